@@ -145,10 +145,11 @@ fn check_commands(stage: &Stage) {
         let unknown = tally(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }
-    let whole = tally(stage, "trace alder-001", 0);
-    assert!(whole.contains("governor: rejected 9"), "{whole}");
-    assert!(whole.contains("levy.yes: votes 405"), "{whole}");
-    let levy = tally(stage, "trace alder-001 --contest levy", 0);
+    let whole = tally(stage, "trace alder-001", 0).to_lowercase();
+    assert!(whole.contains("governor: blank or rejected 9"), "{whole}");
+    assert!(whole.contains(" yes: votes 405"), "{whole}");
+    assert!(!whole.contains("levy.yes"), "{whole}");
+    let levy = tally(stage, "trace alder-001 --contest levy", 0).to_lowercase();
     assert!(
         levy.contains("  yes: votes 405") && !levy.contains("291,"),
         "{levy}"

@@ -300,7 +300,7 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
     check(
         0,
         &send("attest", 9, "s.key"),
-        "agree with the current report. The unit is under review",
+        "agree with the current report. The precinct is under review",
     );
 
     let tally = "TALLY_READ_KEY=keys/reader/reader-1.key tally";

@@ -76,7 +76,7 @@ test("results are certified when two publishers have signed the totals", async (
   const feeds = await open(browser, board("/feeds"));
   await feeds.getByText(`The latest certification is log entry ${entry}.`).waitFor();
   await hold(feeds, "feeds-certified");
-  assert.match(tally("results"), /^Certified; certification of \d{4}-\d\d-\d\dT/m);
+  assert.match(tally("results"), /^Certified; certification of \w+day, .* [AP]M \(.+\);/m);
   const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
   assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);
   tally("hold", "--all", "--reason", "a fault is checked", ...publishers, "--yes");

@@ -2,11 +2,12 @@
 
 use clap::Args;
 use client_core::connection::Connections;
-use export::canvass::{Canvass, CanvassArea, CanvassUnit};
+use export::canvass::{Canvass, CanvassArea, CanvassUnit, Lead};
 use ledger::PaperState;
 use proto::v1;
 
 use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::output::counted;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
 };
@@ -105,9 +106,20 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
 pub(crate) fn two_lines(canvass: &Canvass) -> String {
     let mut lines = vec![canvass.summary.clone()];
     let contests = canvass.contests.iter();
-    lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, it.lead.outlook)));
-    lines.push(canvass.lead.outlook.clone());
+    lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, outlook(&it.lead))));
+    lines.push(outlook(&canvass.lead));
     lines.join("\n")
+}
+
+/// Who leads, and whether that can change. The canvass's own text calls precincts "open" although they have reported.
+pub(crate) fn outlook(lead: &Lead) -> String {
+    match lead.outlook.split_once(" The number of voters is unknown") {
+        Some((verdict, _)) => format!(
+            "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
+            counted(lead.unbounded, "such precinct")
+        ),
+        None => lead.outlook.clone(),
+    }
 }
 
 fn words(canvass: &Canvass) -> String {
@@ -153,7 +165,7 @@ fn units_table(units: &[CanvassUnit]) -> String {
             unit.reason.clone().unwrap_or_default(),
         ]
     };
-    let header = ["county", "unit", "name", "paper", "entry", "reason"];
+    let header = ["county", "precinct", "name", "paper", "entry", "reason"];
     table(header, units.iter().map(row))
 }
 

@@ -2,11 +2,14 @@
 
 use caucus::Standing;
 use clap::Args;
+use client_core::connection::Connections;
 use proto::v1;
 
 use super::contest::{self, ContestFlag};
+use super::results;
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table};
+use crate::cli::shared::output::counted;
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table};
 
 /// Show whether open questions can still change who leads, for each total.
 #[derive(Debug, Args)]
@@ -51,18 +54,40 @@ impl Outlook {
             })
             .await
             .map_err(|error| contest::no_answer("fetch the outlook", &error))?;
+        let wording = if output.json {
+            Wording::json()
+        } else {
+            self.wording(connections, outlook.unreleased).await
+        };
         output.result("tally.outlook/v1", &outlook, || {
-            self.contest
-                .with_hint(words(&outlook), &outlook.contest, &outlook.other_contests)
+            self.contest.with_hint(
+                words(&outlook, &wording),
+                &outlook.contest,
+                &outlook.other_contests,
+            )
         })
+    }
+
+    /// An outlook has only the ids of candidates. The results have their names.
+    async fn wording(&self, connections: &Connections, unreleased: bool) -> Wording {
+        let request = v1::GetResultsRequest {
+            local: true,
+            unreleased,
+            contest: self.contest.id(),
+            ..v1::GetResultsRequest::default()
+        };
+        let results = results::fetch(connections, request).await;
+        let rows = results.iter().flat_map(|it| &it.statewide);
+        Wording::default().with_rows(rows.map(|row| (&row.group, &row.name)))
     }
 }
 
-fn words(outlook: &v1::Outlook) -> String {
+fn words(outlook: &v1::Outlook, wording: &Wording) -> String {
     if outlook.contests.is_empty() {
         return "nothing to compare yet: no precinct has reported".to_owned();
     }
-    let mut parts: Vec<String> = outlook.contests.iter().map(contest_words).collect();
+    let contests = outlook.contests.iter();
+    let mut parts: Vec<String> = contests.map(|it| contest_words(it, wording)).collect();
     if outlook.unreleased {
         let shown = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
         parts.push(shown.to_owned());
@@ -70,7 +95,7 @@ fn words(outlook: &v1::Outlook) -> String {
     parts.join("\n\n")
 }
 
-fn contest_words(contest: &v1::ContestOutlook) -> String {
+fn contest_words(contest: &v1::ContestOutlook, wording: &Wording) -> String {
     let v1::ContestOutlook {
         name, leader, tied, ..
     } = contest;
@@ -97,9 +122,9 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
     };
     let mut lines = vec![format!("{name}: {headline} {verdict}")];
     if contest.units_unbounded > 0 {
-        let units = contest.units_unbounded;
+        let units = counted(contest.units_unbounded, "open precinct");
         lines.push(format!(
-            "  {units} open precincts have no limit, because the number of people who may vote there is unknown"
+            "  The election does not say how many people may vote in {units}, so a change there can be of any size."
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
@@ -111,7 +136,12 @@ fn contest_words(contest: &v1::ContestOutlook) -> String {
     };
     let nearest = behind().take(1);
     let others = behind().skip(1).filter(|rival| !rival.decided);
-    lines.extend(nearest.chain(others).map(rival_words));
+    let is_limited = contest.units_unbounded == 0;
+    lines.extend(
+        nearest
+            .chain(others)
+            .map(|it| rival_words(it, is_limited, wording)),
+    );
     if !is_decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));
         let listed = u64::try_from(contest.units.len()).unwrap_or(u64::MAX);
@@ -152,19 +182,55 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
             .to_owned(),
         ]
     };
-    let header = ["  precinct", "name", "question", "at most"];
+    let header = ["  precinct", "name", "state", "can change at most"];
     table(header, units.iter().map(row))
 }
 
-fn rival_words(rival: &v1::RivalOutlook) -> String {
+/// A candidate's distance from the leader. The nodes' limits leave out precincts without one, so they are shown only if
+/// there is no such precinct.
+fn rival_words(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
+    let behind = format!("  {} is {} behind", wording.row(&rival.group), rival.margin);
+    let parts = [
+        ("under review", &rival.open_held),
+        ("disputed", &rival.open_disputed),
+        ("not reported", &rival.open_silent),
+        ("games of chance", &rival.open_coins),
+    ];
+    let parts: Vec<String> = parts
+        .into_iter()
+        .filter(|(_, amount)| amount.contains(|digit| matches!(digit, '1'..='9')))
+        .map(|(cause, amount)| format!("{cause} {amount}"))
+        .collect();
+    if !is_limited || parts.is_empty() {
+        return format!("{behind}.");
+    }
     format!(
-        "  {} is {} behind; open {} (under review {}, disputed {}, not reported {}, games of chance {})",
-        rival.group,
-        rival.margin,
+        "{behind}. Open precincts can change that by at most {} ({}).",
         rival.open,
-        rival.open_held,
-        rival.open_disputed,
-        rival.open_silent,
-        rival.open_coins
+        parts.join(", ")
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rival_words_has_the_name_and_only_true_limits() {
+        let rival = v1::RivalOutlook {
+            group: "02-penaloza".to_owned(),
+            margin: "20".to_owned(),
+            open: "50".to_owned(),
+            open_held: "50".to_owned(),
+            open_coins: "0".to_owned(),
+            ..v1::RivalOutlook::default()
+        };
+        let wording = Wording::default().with_rows([(&rival.group, &"Peñaloza".to_owned())]);
+        assert_eq!(
+            rival_words(&rival, true, &wording),
+            "  Peñaloza is 20 behind. Open precincts can change that by at most 50 (under review 50)."
+        );
+        let unlimited = rival_words(&rival, false, &wording);
+        assert_eq!(unlimited, "  Peñaloza is 20 behind.");
+    }
 }

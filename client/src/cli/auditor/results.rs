@@ -2,9 +2,9 @@
 
 use caucus::{GroupId, ResultRow, Rules, Standing};
 use clap::Args;
-use client_core::clock::timestamp;
 use client_core::connection::Connections;
 use export::{Official, percent_rounded_down};
+use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use proto::v1;
 use release::Equivalents;
@@ -13,7 +13,9 @@ use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, table, without_nulls};
+use crate::cli::shared::output::counted;
+use crate::cli::shared::time::WrittenTime;
+use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -73,8 +75,9 @@ impl Results {
             all_contests: false,
         };
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
+        let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
-            let (wire, words) = (&snapshot.wire, snapshot.words(self.areas));
+            let (wire, words) = (&snapshot.wire, snapshot.words(self.areas, &wording));
             self.contest
                 .with_hint(words, &wire.contest, &wire.other_contests)
         })
@@ -166,21 +169,32 @@ pub(crate) const fn has_figures(row: &v1::GroupResult) -> bool {
 }
 
 impl Snapshot {
-    pub(crate) fn words(&self, areas: bool) -> String {
+    /// The wording for these results. It asks the nodes for the time zone only if a time will be shown.
+    pub(crate) async fn wording(&self, output: Output, network: &Network) -> Wording {
+        let names = self.wire.statewide.iter().map(|it| (&it.group, &it.name));
+        let wording = Wording::default().with_rows(names);
+        if !output.json && (self.wire.embargoed || self.wire.certification.is_some()) {
+            wording.with_zone_of(network).await
+        } else {
+            wording
+        }
+    }
+
+    pub(crate) fn words(&self, areas: bool, wording: &Wording) -> String {
         if self.wire.embargoed && !self.wire.unreleased {
-            return self.heading();
+            return self.heading(wording);
         }
         let wire = &self.wire;
         let ranking = wire.summary.as_ref().and_then(|it| it.ranking.as_ref());
         let mut parts = vec![
-            self.heading(),
+            self.heading(wording),
             ranked(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
         ];
         let withdrawn = self.wire.statewide.iter();
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
         parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
         parts.extend(self.wire.units_impossible.and_then(impossible_words));
-        if let Some(national) = self.national_words() {
+        if let Some(national) = self.national_words(wording) {
             parts.push(national);
         }
         if areas {
@@ -195,7 +209,7 @@ impl Snapshot {
     }
 
     /// How complete, how reliable and how old the results are.
-    pub(crate) fn heading(&self) -> String {
+    pub(crate) fn heading(&self, wording: &Wording) -> String {
         let rehearsal = if self.wire.rehearsal {
             "REHEARSAL "
         } else {
@@ -210,8 +224,8 @@ impl Snapshot {
             )
         };
         let shown = if self.wire.embargoed {
-            let (time, own) = (&self.wire.first_results, self.wire.unreleased);
-            let advice = if own {
+            let time = planned(&self.wire.first_results, wording);
+            let advice = if self.wire.unreleased {
                 "do not pass them on"
             } else {
                 "readers see them with --unreleased --read-key FILE"
@@ -244,17 +258,17 @@ impl Snapshot {
              {not_reported} not reported{disputed}\n{}{shown}; log of {} leaves, {sure}",
             self.wire.election,
             precincts.saturating_sub(not_reported),
-            self.official_words(),
+            self.official_words(wording),
             self.wire.tree_size,
         )
     }
 
     /// How official the results are, and when two publishers certified them.
-    fn official_words(&self) -> String {
+    fn official_words(&self, wording: &Wording) -> String {
         let official = self.wire.summary.as_ref();
         let official = official.and_then(|it| Official::parse(&it.official));
         let signed = self.wire.certification.map(|signed| {
-            let at = timestamp(UnixSeconds::new(signed.time));
+            let at = wording.time(UnixSeconds::new(signed.time));
             match official {
                 None if signed.corrected => format!("certification of {at}, corrected since"),
                 Some(_) | None => format!("certification of {at}"),
@@ -265,7 +279,7 @@ impl Snapshot {
     }
 
     /// The groups with national delegates, the most first.
-    fn national_words(&self) -> Option<String> {
+    fn national_words(&self, wording: &Wording) -> Option<String> {
         let mut some: Vec<&v1::NationalResult> = self
             .wire
             .national
@@ -279,7 +293,7 @@ impl Snapshot {
         });
         let list: Vec<String> = some
             .iter()
-            .map(|row| format!("{} {}", row.group, row.delegates))
+            .map(|row| format!("{} {}", wording.row(&row.group), row.delegates))
             .collect();
         (!list.is_empty())
             .then(|| format!("national delegates with these figures: {}", list.join(", ")))
@@ -287,10 +301,10 @@ impl Snapshot {
 
     fn units_table(&self) -> String {
         let header = [
-            "precinct", "name", "state", "leaf", "seq", "people", "remarks",
+            "precinct", "name", "state", "leaf", "report", "people", "remarks",
         ];
         let row = |unit: &v1::UnitResult| {
-            let rivals = (unit.rivals > 0).then(|| format!("{} rivals", unit.rivals));
+            let rivals = (unit.rivals > 0).then(|| counted(unit.rivals, "other report"));
             let withheld = (!unit.released).then(|| "not published".to_owned());
             let marks = unit.marks.iter().chain(&unit.findings).cloned();
             let remarks: Vec<String> = rivals.into_iter().chain(withheld).chain(marks).collect();
@@ -302,11 +316,18 @@ impl Snapshot {
                 unit.leaf_index.to_string(),
                 unit.seq.to_string(),
                 people(unit).to_string(),
-                remarks.join(" "),
+                remarks.join(", "),
             ]
         };
         table(header, self.wire.units.iter().map(row))
     }
+}
+
+/// The time of the release, which nodes send as the rule file has it.
+fn planned(written: &str, wording: &Wording) -> String {
+    let time = written.parse::<WrittenTime>().ok();
+    let time = time.and_then(|it| it.resolve(&TimeZone::UTC).ok());
+    time.map_or_else(|| written.to_owned(), |time| wording.time(time))
 }
 
 /// The number of people at a unit; if only votes are counted, the number of votes.
@@ -315,22 +336,26 @@ fn people(unit: &v1::UnitResult) -> u64 {
     votes.fold(unit.attendees, u64::saturating_add)
 }
 
-/// The table of an election that counts votes: the form's columns, the result, and the result of verified units.
+/// The table of an election that counts votes: the form's columns, the result if there are several, and the result of
+/// confirmed precincts.
 fn count_totals(reported: &[v1::GroupResult], verified: &[v1::GroupResult]) -> String {
     let groups = || reported.iter().filter(|row| !row.group.is_empty());
     let columns = groups()
         .next()
         .map(|row| row.numbers.keys().map(String::as_str));
-    let header = std::iter::once("group")
+    let has_result = groups().any(|row| row.numbers.len() != 1);
+    let header = std::iter::once("name")
         .chain(columns.into_iter().flatten())
-        .chain(["result", "confirmed only"]);
+        .chain(has_result.then_some("result"))
+        .chain(["confirmed only"]);
     let rows = groups().map(|row| {
         let verified = verified.iter().find(|other| other.group == row.group);
         let verified = verified.map_or_else(|| "-".to_owned(), |row| row.result.to_string());
         let numbers = row.numbers.values().map(ToString::to_string);
         std::iter::once(row.name.clone())
             .chain(numbers)
-            .chain([row.result.to_string(), verified])
+            .chain(has_result.then(|| row.result.to_string()))
+            .chain([verified])
             .collect::<Vec<_>>()
     });
     table(header, rows)
@@ -347,7 +372,7 @@ fn totals(
         return count_totals(reported, verified);
     }
     let header = [
-        "group",
+        "name",
         "first alignment",
         "final alignment",
         "state delegate equivalents",
@@ -429,5 +454,24 @@ pub(crate) fn row_json(rules: &Rules, row: &ResultRow) -> Value {
                 "result": result,
             }))
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn count_totals_repeats_no_single_column_as_the_result() {
+        let row = v1::GroupResult {
+            group: "02-ash".to_owned(),
+            name: "Ash".to_owned(),
+            numbers: [("votes".to_owned(), 7)].into(),
+            result: 7,
+            ..v1::GroupResult::default()
+        };
+        let table = count_totals(&[row], &[]);
+        let words: Vec<&str> = table.split_whitespace().collect();
+        assert_eq!(words.join(" "), "name votes confirmed only Ash 7 -");
     }
 }

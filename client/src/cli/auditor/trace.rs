@@ -1,21 +1,19 @@
 //! `tally trace`: shows the signed notes behind a unit's published figures, and their receipt.
 
+mod words;
+
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use client_core::connection::Connections;
-use ledger::PaperState;
 use proto::v1;
-use receipt::{Election, Leaf};
+use receipt::Election;
 use serde::Serialize;
 
 use super::contest;
-use super::results::has_figures;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{
-    Exit, OrFail, Outcome, Output, ReadKeyFlag, describe, files, table, trust,
-};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
@@ -110,7 +108,7 @@ impl Trace {
             wire,
             receipt: checked,
         };
-        output.result("tally.trace/v1", &traced, || traced.words())?;
+        output.result("tally.trace/v1", &traced, || traced.words(election))?;
         Ok(exit)
     }
 
@@ -185,260 +183,4 @@ fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()
         files::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
     Ok(())
-}
-
-impl TracedUnit {
-    fn words(&self) -> String {
-        let wire = &self.wire;
-        let finding = |finding: &v1::Finding| {
-            let settled = finding
-                .settled_by
-                .map_or_else(String::new, |leaf| format!(" by leaf {leaf}"));
-            format!(
-                "{}{settled}: {} ({})",
-                finding.state, finding.for_headquarters, finding.code
-            )
-        };
-        let dispute = |dispute: &v1::Dispute| {
-            format!(
-                "leaf {} ({}): {}; {}",
-                dispute.leaf_index,
-                dispute.state,
-                dispute.claims.join(", "),
-                dispute.reason
-            )
-        };
-        let counted = |count: &v1::CountedAgain| {
-            let not = if count.adopted { "" } else { "not " };
-            let groups = count
-                .groups
-                .iter()
-                .filter(|row| has_figures(row))
-                .map(short);
-            let groups = groups.collect::<Vec<_>>().join(", ");
-            let v1::CountedAgain {
-                kind, leaf_index, ..
-            } = count;
-            format!("{kind} in leaf {leaf_index}, {not}adopted: {groups}")
-        };
-        let entry = |entry: &v1::TrailEntry| {
-            format!(
-                "leaf {} {} by {}: {}",
-                entry.leaf_index,
-                act_name(entry),
-                if entry.signers.is_empty() {
-                    "nobody (derived)".to_owned()
-                } else {
-                    entry.signers.join(", ")
-                },
-                entry.effects.join(", ")
-            )
-        };
-        let parts = [
-            Some(self.heading()),
-            self.contests(),
-            Some(self.figures()),
-            section("The award, step by step", &wire.worked, String::clone),
-            section("Findings", &wire.findings, finding),
-            self.other_records(),
-            self.paper(),
-            section("Disputes", &wire.disputes, dispute),
-            section("Counted again", &wire.counted_again, counted),
-            section("Notes", &wire.trail, entry),
-            Some(self.receipt.words()),
-        ];
-        parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
-    }
-
-    fn other_records(&self) -> Option<String> {
-        let line = |it: &v1::Beside| match (it.leaf_index, it.standing.as_str()) {
-            (leaf, "agrees" | "differs") if self.wire.head.is_none() => format!(
-                "leaf {leaf}: a report that does not count; `tally recanvass --from {leaf} --adopt` shows it to two reviewers"
-            ),
-            (leaf, standing) => format!("leaf {leaf}: {standing}"),
-        };
-        section("Other reports and records", &self.wire.beside, line)
-    }
-
-    /// The contests on the unit's sheet, and which of them are shown.
-    fn contests(&self) -> Option<String> {
-        let title = match self.wire.contest.as_str() {
-            "" => "Contests".to_owned(),
-            id => format!("Contests; only the figures of `{id}` are shown"),
-        };
-        section(&title, &self.wire.contests, |contest| {
-            format!("{}: {}", contest.id, contest.name)
-        })
-    }
-
-    fn paper(&self) -> Option<String> {
-        let state = PaperState::parse(&self.wire.paper)?;
-        (state != PaperState::Missing).then(|| format!("Paper: {state}"))
-    }
-
-    fn heading(&self) -> String {
-        let rehearsal = if self.wire.rehearsal {
-            "REHEARSAL "
-        } else {
-            ""
-        };
-        let place = match (self.wire.county.as_str(), self.wire.pool.as_str()) {
-            ("", pool) => format!("{} of pool {pool}", self.wire.kind),
-            (county, _) => format!("{} of county {county}", self.wire.kind),
-        };
-        let gone = if self.wire.open {
-            ""
-        } else {
-            "; no longer on the roster"
-        };
-        let released = if self.unit.released {
-            "published"
-        } else {
-            "not published"
-        };
-        let marks = self.unit.marks.join(", ");
-        let marks = if marks.is_empty() {
-            marks
-        } else {
-            format!(", {marks}")
-        };
-        format!(
-            "{rehearsal}{}  {} ({place}){gone}\n{}{marks}; {released}; log of {} leaves",
-            self.unit.unit,
-            self.unit.name,
-            describe::standing(&self.unit.standing),
-            self.wire.tree_size
-        )
-    }
-
-    /// The sheet's figures, as reported and as recomputed.
-    fn figures(&self) -> String {
-        let unit = &self.unit;
-        if unit.groups.is_empty() {
-            return "this unit has no current report".to_owned();
-        }
-        if unit.groups.iter().any(|row| row.sde.is_empty()) {
-            // The room first, then the groups.
-            let (room, groups): (Vec<_>, Vec<_>) =
-                unit.groups.iter().partition(|row| row.group.is_empty());
-            // A contest's own row has numbers, but no result.
-            let is_contest = |id: &str| self.wire.contests.iter().any(|it| it.id == id);
-            let is_whole = self.wire.contest.is_empty();
-            let groups = groups.into_iter();
-            let groups =
-                groups.filter(|row| has_figures(row) || is_whole && is_contest(&row.group));
-            let rows = room.into_iter().chain(groups).map(counted);
-            return format!(
-                "Figures of leaf {} ({}, number {})\n  {}",
-                self.wire.figures_leaf,
-                self.wire.origin,
-                unit.seq,
-                rows.collect::<Vec<_>>().join("\n  ")
-            );
-        }
-        let header = [
-            "group",
-            "first",
-            "final",
-            "delegates",
-            "by the rules",
-            "worth",
-        ];
-        let row = |row: &v1::GroupResult| {
-            let by_rules = recomputed_delegates(unit, row);
-            [
-                row.group.clone(),
-                row.first_alignment.to_string(),
-                row.final_alignment.to_string(),
-                row.delegates.to_string(),
-                by_rules.map_or_else(|| "-".to_owned(), |count| count.to_string()),
-                row.sde.clone(),
-            ]
-        };
-        let rows = unit.groups.iter().filter(|row| has_figures(row)).map(row);
-        let undecided = if unit.undecided > 0 {
-            format!(
-                "; {} undecided, because no game of chance or decision is recorded",
-                unit.undecided
-            )
-        } else {
-            String::new()
-        };
-        format!(
-            "Figures of leaf {} ({}, number {}): {} people elect {}{undecided}\n{}",
-            self.wire.figures_leaf,
-            self.wire.origin,
-            unit.seq,
-            unit.attendees,
-            unit.elects,
-            table(header, rows)
-        )
-    }
-}
-
-impl ReceiptState {
-    fn words(&self) -> String {
-        match self {
-            Self::NothingStands => {
-                "Receipt: none, because the unit has no current report".to_owned()
-            }
-            Self::Pending => {
-                "Receipt: not yet; the report is recorded, but too few nodes have cosigned"
-                    .to_owned()
-            }
-            Self::NotVerified => {
-                "Receipt: fetched, but not verified; give --bundle DIR to verify it".to_owned()
-            }
-            Self::Verified { code, cosigned_by } => format!(
-                "Receipt: verified; code {code}, cosigned by {}",
-                cosigned_by.join(", ")
-            ),
-            Self::Invalid { why } => format!("Receipt: NOT VALID: {why}"),
-        }
-    }
-}
-
-/// The name of a leaf's act. In the log a certification is a close that names totals.
-fn act_name(entry: &v1::TrailEntry) -> &str {
-    match Leaf::parse_entry(&entry.note) {
-        Ok((Leaf::Close(close), _)) if close.certified().is_some() => "certification",
-        Ok(_) | Err(_) => &entry.r#type,
-    }
-}
-
-/// A title with one line for each item; `None` if there are no items.
-fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<String> {
-    let lines: Vec<String> = items.iter().map(line).collect();
-    (!lines.is_empty()).then(|| format!("{title}\n  {}", lines.join("\n  ")))
-}
-
-/// A row of counted votes, such as `romney: early 12, hall 17`. The row of the room has no name.
-fn counted(row: &v1::GroupResult) -> String {
-    let numbers = row.numbers.iter();
-    let numbers: Vec<String> = numbers
-        .map(|(id, number)| format!("{id} {number}"))
-        .collect();
-    let name = match row.group.as_str() {
-        "" => String::new(),
-        group => format!("{group}: "),
-    };
-    format!("{name}{}", numbers.join(", "))
-}
-
-/// `biden 12/15/2` for first alignment, final alignment and delegates, or `biden 12` for votes.
-fn short(row: &v1::GroupResult) -> String {
-    if row.sde.is_empty() {
-        return format!("{} {}", row.group, row.result);
-    }
-    format!(
-        "{} {}/{}/{}",
-        row.group, row.first_alignment, row.final_alignment, row.delegates
-    )
-}
-
-/// The group's delegates by the rules.
-fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<u64> {
-    let mut rows = unit.recomputed.iter();
-    let found = rows.find(|other| other.group == row.group);
-    found.map(|row| row.delegates)
 }

@@ -9,7 +9,7 @@ use proto::v1;
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag};
+use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]
@@ -48,6 +48,7 @@ impl Watch {
         let mut seen = ShownChanges {
             changes: 0,
             tree_size: 0,
+            wording: None,
         };
         let mut tries = 0;
         loop {
@@ -103,7 +104,13 @@ impl Watch {
             seen.tree_size = wire.tree_size;
             seen.changes = seen.changes.saturating_add(1);
             let snapshot = Snapshot::from(wire);
-            output.result("tally.results/v1", &snapshot, || snapshot.heading())?;
+            let wording = match seen.wording.take() {
+                Some(wording) => wording,
+                None if output.json => Wording::json(),
+                None => Wording::default().with_zone_of(&self.network).await,
+            };
+            output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
+            seen.wording = Some(wording);
         }
         Ok(End::Enough)
     }
@@ -113,6 +120,8 @@ impl Watch {
 struct ShownChanges {
     changes: u64,
     tree_size: u64,
+    /// Kept, so that the nodes are asked for the time zone once.
+    wording: Option<Wording>,
 }
 
 /// Why the stream of a node ended.

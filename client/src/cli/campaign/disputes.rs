@@ -50,7 +50,7 @@ pub(super) async fn raise(
     let says = plan
         .disputes
         .iter()
-        .map(|leaf| describe::says(leaf, &session.election).join("\n"));
+        .map(|leaf| session.says(leaf).join("\n"));
     let shown = [listing.words()]
         .into_iter()
         .chain(says)

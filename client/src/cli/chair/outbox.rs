@@ -18,7 +18,7 @@ use crate::cli::on_network;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
-    describe, effect, files, trust, warn, warnings,
+    Wording, describe, effect, files, trust, warn, warnings,
 };
 
 /// List the saved reports and acts, send those without a receipt, copy them.
@@ -234,14 +234,15 @@ impl Send {
         let is_new = |it: &&Warning| {
             it.stops() || it.is(Code::MayUndo) || replaces && it.is(Code::OtherKeyStays)
         };
+        let wording = Wording::of(client.election().latest().rules());
         let why = match answer.warnings.iter().find(is_new) {
-            Some(warning) => warnings::words(warning),
+            Some(warning) => warnings::words(warning, &wording),
             None if effect::lacks_warnings(&answer) && answer.undoes > 0 => {
                 "it would undo an act that was recorded after it was made".to_owned()
             }
             None => return Ok(None),
         };
-        output.say(&describe::says(leaf, client.election()).join("\n"));
+        output.say(&describe::says(leaf, client.election(), &wording).join("\n"));
         warn(&format!("{name}: {why}"));
         if warnings::stop(&answer).is_some() {
             return Ok(Some(Exit::Refused));

@@ -173,11 +173,11 @@ impl ReportSession {
                 return Ok(Some(note));
             }
             if !refused {
-                other = Some(entry.name);
+                other = Some((entry.name, is_receipted));
             }
         }
         match other {
-            Some(name) => Err(Failure::new(
+            Some((name, is_receipted)) => Err(Failure::new(
                 Exit::Conflict,
                 format!(
                     "the outbox already has a report of {} with other figures",
@@ -185,10 +185,12 @@ impl ReportSession {
                 ),
             )
             .why(format!("see `{name}` in `tally outbox list`"))
-            .now(
+            .now(if is_receipted && !self.session.output.json {
+                "that report has its receipt; if the new figures are right, send them with `tally correct`"
+            } else {
                 "`tally outbox send` sends the saved report; if the new figures are right, send \
-                 them afterwards with `tally correct`",
-            )),
+                 them afterwards with `tally correct`"
+            })),
             None => Ok(None),
         }
     }
@@ -278,9 +280,10 @@ impl ReportSession {
         if self.channel.is_none() && !options.dry_run {
             output.say(&describe::summary(rules, &self.unit, worksheet));
         }
+        let wording = self.session.wording();
         let names = std::iter::once("worked out").chain(std::iter::repeat(""));
         for (name, line) in names.zip(caucus::worked(rules, &self.unit, worksheet)) {
-            output.say(&describe::row(name, line));
+            output.say(&describe::row(name, wording.with_names(&line)));
         }
         for finding in &findings {
             output.say(&format!("  {}", remarks::finding_line(finding)));

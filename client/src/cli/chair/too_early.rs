@@ -1,9 +1,7 @@
 //! Warns before a report of a live election is sent before the election opens. Such a report counts.
 
 use admin::members::View;
-use client_core::clock::timestamp;
 use client_core::connection::Connections;
-use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use proto::v1;
 use receipt::ElectionKind;
@@ -21,10 +19,8 @@ pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
         return Ok(());
     }
     warn(&format!(
-        "the election opens at {}. This is not practice: a report that you send now counts as the precinct's result",
-        timestamp(opens)
-            .to_zoned(TimeZone::system())
-            .strftime("%Y-%m-%d %H:%M %Z")
+        "the election opens on {}. This is not practice: a report that you send now counts as the precinct's result",
+        session.wording_with_zone().await.time(opens)
     ));
     let options = &session.options;
     if options.yes || options.dry_run || session.output.ask("Send a real report now?")? {

@@ -205,7 +205,9 @@ async fn contests(
         {
             return Err(close_first(CHANGED));
         }
-        shown.push(Snapshot::from(results).words(false));
+        let snapshot = Snapshot::from(results);
+        let network = &session.options.remote.network;
+        shown.push(snapshot.words(false, &snapshot.wording(session.output, network).await));
     }
     Ok(shown.join("\n\n"))
 }

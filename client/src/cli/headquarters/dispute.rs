@@ -8,7 +8,7 @@ use receipt::leaf::{Answered, ClaimedCell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::CurrentReport;
 use crate::cli::shared::leaf_name::{LeafName, leaf_name};
-use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, describe, warn};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, warn};
 
 /// Dispute figures of a unit's current report; one observer signs.
 #[derive(Debug, Args)]
@@ -83,7 +83,7 @@ impl Act for AnswerDispute {
         let found = self.dispute.find(session).await?;
         match &found.leaf {
             Some(leaf @ Leaf::Dispute(_)) => {
-                let says = describe::says(leaf, &session.election);
+                let says = session.says(leaf);
                 session.aloud().say(&says.join("\n"));
             }
             Some(leaf) => {

@@ -141,7 +141,7 @@ fn warn_if_not_open(standing: &CurrentReport, findings: &[FindingName]) {
     for code in findings {
         if !codes.contains(&code.as_str()) {
             warn(&format!(
-                "`{}` is not open for this unit; open: {open}",
+                "`{}` is not open for this precinct; open: {open}",
                 code.as_str()
             ));
         }

@@ -16,15 +16,16 @@ use admin::members::checkup::{self, Check, Verdict};
 use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
-use client_core::clock::{Clock as _, SystemClock, timestamp};
+use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{BadAddress, Connections, NodeAddress};
 use monitor::Site;
 use note::UnixSeconds;
+use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
 use super::status::{ended, restartable_in_words};
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, effect, files, warnings, without_nulls};
+use crate::cli::shared::{Outcome, Output, Wording, effect, files, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -58,6 +59,7 @@ pub(crate) struct Doctor {
 pub(crate) struct Checkup {
     checks: Vec<Check>,
     restartable: Vec<String>,
+    early: Vec<EarlyReport>,
 }
 
 impl Doctor {
@@ -68,6 +70,9 @@ impl Doctor {
         if let Some(site) = &self.readers {
             let authority = files::read(self.network.authority()?)?;
             checkup.checks.push(readers(site, &authority).await);
+        }
+        if !output.json && !checkup.early.is_empty() {
+            checkup.reword(&Wording::default().with_zone_of(&self.network).await);
         }
         if self.checklist.readiness {
             let found = (&view, checkup.checks.as_slice());
@@ -91,9 +96,12 @@ impl Checkup {
         } else {
             checkup::of(view, now)
         };
-        if view.leader().is_ok() {
-            checks.extend(early_reports(connections).await);
-        }
+        let night = match view.leader() {
+            Ok(_) => effect::fetch(connections, "").await,
+            Err(_) => None,
+        };
+        let early = night.unwrap_or_default().early;
+        checks.extend(early_reports(&early, &Wording::json()));
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match pages {
             [] => phones(&nodes, false).await,
@@ -102,6 +110,16 @@ impl Checkup {
         Self {
             checks,
             restartable: checkup::restartable(view),
+            early,
+        }
+    }
+
+    /// Writes the times of early reports for people.
+    fn reword(&mut self, wording: &Wording) {
+        if let Some(new) = early_reports(&self.early, wording)
+            && let Some(old) = self.checks.iter_mut().find(|it| it.check == new.check)
+        {
+            *old = new;
         }
     }
 
@@ -163,12 +181,12 @@ async fn readers(site: &Site, authority: &[u8]) -> Check {
 }
 
 /// A warning if reports came before the election opened.
-async fn early_reports(connections: &Connections) -> Option<Check> {
+fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
     const MOST_NAMED: usize = 10;
-    let early = effect::fetch(connections, "").await?.early;
     let first = early.iter().take(MOST_NAMED).map(|report| {
-        let time = timestamp(UnixSeconds::new(report.time));
-        format!("{} ({}) at {time}", report.name, report.unit)
+        let time = wording.time(UnixSeconds::new(report.time));
+        let on = wording.pick("on", "at");
+        format!("{} ({}) {on} {time}", report.name, report.unit)
     });
     let more = early.len().saturating_sub(MOST_NAMED);
     let named: Vec<String> = first
@@ -179,7 +197,7 @@ async fn early_reports(connections: &Connections) -> Option<Check> {
         verdict: Verdict::Warning,
         says: format!(
             "these reports came before the election opened, and they count: {}",
-            named.join(", ")
+            named.join(wording.pick("; ", ", "))
         ),
         mend: Some(warnings::EARLY_REMEDY),
     })

@@ -8,7 +8,7 @@ use receipt::Leaf;
 
 use super::args::LARGEST;
 use super::describe::{self, row};
-use super::{Exit, Failure, Outcome, trust, warn};
+use super::{Exit, Failure, Outcome, Wording, findings, trust, warn};
 
 /// A unit's current report and the figures that count for it, as a node reports them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
@@ -168,7 +168,7 @@ impl CurrentReport {
     /// The current report in words, to read before a decision about it.
     pub(crate) fn words(&self, rules: &Rules) -> String {
         let mut lines = vec![format!(
-            "Current report: leaf {}, {}, report {} of the unit, {}",
+            "Current report: leaf {}, {}, report {} of the precinct, {}",
             self.leaf_index,
             describe::leaf_words(&self.hash),
             self.seq,
@@ -176,11 +176,16 @@ impl CurrentReport {
         )];
         lines.extend(describe::columns(rules, &self.worksheet));
         for other in &self.beside {
-            let leaf = format!("leaf {} {}", other.leaf_index, other.standing);
+            let leaf = format!(
+                "leaf {}, {}",
+                other.leaf_index,
+                describe::other_record(&other.standing)
+            );
             lines.push(row("also recorded", leaf));
         }
+        let wording = Wording::of(rules);
         for finding in &self.open {
-            lines.push(row("open", &finding.for_headquarters));
+            lines.push(row("open", findings::words(finding, &wording)));
         }
         if self.released {
             lines.push(row("published", "yes"));
@@ -194,9 +199,10 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     let mut differences = caucus::differences(rules, before, after);
     // Sorted by row, in the order in which a person compares sheets.
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));
+    let wording = Wording::of(rules);
     let changes = differences.iter().map(|difference| {
         let Difference { cell, head, other } = difference;
-        let what = describe::cell(rules, cell);
+        let what = describe::cell(rules, cell, &wording);
         format!("{what}: {head} -> {other}")
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
@@ -204,6 +210,6 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     // Contests that the unit does not have are missing from both sheets.
     let absent = after.missing_groups(rules);
     let added = added.filter(|group| !(rules.has_contests() && absent.contains(group)));
-    let added = added.map(|group| format!("{group}: the row was missing"));
+    let added = added.map(|group| format!("{}: the row was missing", wording.row(group.as_str())));
     added.chain(changes).chain(ties).collect()
 }

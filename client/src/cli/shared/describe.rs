@@ -5,8 +5,8 @@
 mod amend;
 
 use caucus::{
-    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Standing, Tie, TieKind, Unit, UnitId,
-    Worksheet,
+    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Slot, Standing, Tie, TieKind, Unit,
+    UnitId, Worksheet,
 };
 use merkle::LeafHash;
 use receipt::leaf::{
@@ -14,6 +14,8 @@ use receipt::leaf::{
     Dispute, Earlier, Enrol, Evidence, Figures, Place, Review, Revoke, Scope, Submission,
 };
 use receipt::{Election, Leaf, ShortCode};
+
+use super::{Wording, findings};
 
 /// The width of the column with the names.
 const NAMES: usize = 17;
@@ -26,11 +28,35 @@ pub(crate) fn standing(wire: &str) -> &str {
     }
 }
 
+/// What a leaf beside the current report is, in words for people. A state of a later release keeps its name.
+pub(crate) fn other_record(wire: &str) -> &str {
+    match wire {
+        "agrees" => "another report with the same figures",
+        "differs" => "another report with other figures",
+        "superseded" => "a report that a correction has replaced",
+        "voided" => "a report that was voided",
+        "stray" => "a report that does not count",
+        "attests" => "a second entry",
+        other => other,
+    }
+}
+
+/// The person who has a precinct's key.
+pub(crate) const fn holder(slot: Slot) -> &'static str {
+    match slot {
+        Slot::A => "the chair",
+        Slot::B => "the chair's sealed spare",
+        Slot::S => "the secretary",
+    }
+}
+
 /// Describes a leaf: first its kind, then one line for each fact.
-pub(crate) fn says(leaf: &Leaf, election: &Election) -> Vec<String> {
-    let teller = Teller { election };
+pub(crate) fn says(leaf: &Leaf, election: &Election, wording: &Wording) -> Vec<String> {
+    let teller = Teller { election, wording };
     let mut lines = teller.act(leaf);
-    if let Some(reason) = leaf.reason() {
+    // The reason of a certification is not a person's text. It names the totals, which have their own line.
+    let certifies = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+    if let Some(reason) = leaf.reason().filter(|_| wording.is_json() || !certifies) {
         lines.push(row("reason", reason.as_str()));
     }
     lines
@@ -58,14 +84,18 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
         worksheet: worksheet.clone(),
         evidence: Vec::new(),
     };
-    attested_columns(rules, &figures.attested())
+    attested_columns(rules, &figures.attested(), &Wording::of(rules))
 }
 
 /// The name of a cell.
-pub(crate) fn cell(rules: &Rules, cell: &Cell) -> String {
+pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
-    let named = |row| rules.row_name(row).filter(|_| rules.has_contests());
+    let named = |row| {
+        rules
+            .row_name(row)
+            .filter(|_| rules.has_contests() || !wording.is_json())
+    };
     match &cell.group {
         Some(row) if let Some(name) = named(row) => format!("{name}, {column}"),
         Some(group) => format!("{group} {column}"),
@@ -86,9 +116,9 @@ pub(crate) fn unit(election: &Election, id: &UnitId) -> String {
 }
 
 /// The name of the units that a publish or hold concerns.
-pub(crate) fn scope(election: &Election, scope: &Scope) -> String {
+pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> String {
     match scope {
-        Scope::All => "all units".to_owned(),
+        Scope::All => wording.pick("all precincts", "all units").to_owned(),
         Scope::County(id) => {
             let county = election.latest().roster().county(id);
             county.map_or_else(
@@ -113,8 +143,9 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
 }
 
 /// Describes a game of chance.
-pub(crate) fn game(tie: &Tie) -> String {
-    let groups: Vec<&str> = tie.groups().iter().map(GroupId::as_str).collect();
+fn game(tie: &Tie, wording: &Wording) -> String {
+    let groups = tie.groups().iter().map(|it| wording.row(it.as_str()));
+    let groups: Vec<&str> = groups.collect();
     let (about, verdict) = match tie.kind() {
         TieKind::Award => ("a delegate more", "won by"),
         TieKind::Reduce => ("a delegate fewer", "lost by"),
@@ -123,14 +154,14 @@ pub(crate) fn game(tie: &Tie) -> String {
     format!(
         "{about} between {}: {verdict} {} by {}",
         groups.join(", "),
-        tie.settled_for(),
+        wording.row(tie.settled_for().as_str()),
         tie.by()
     )
 }
 
 /// The room's numbers, the columns and the games of chance. Groups with zero people are left out; `?` is an unreadable
 /// cell.
-fn attested_columns(rules: &Rules, figures: &AttestedFigures) -> Vec<String> {
+fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
     let shown =
         |cell: &Option<u64>| cell.map_or_else(|| "?".to_owned(), |number| number.to_string());
     let single = |sheet: &Worksheet<_>, column: &Column| {
@@ -146,19 +177,29 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures) -> Vec<String> {
             let cells = cells.filter(|(_, number)| *number != Some(0));
             let cells = cells.filter_map(|(cell, number)| {
                 let group = cell.group.as_ref()?;
-                Some(format!("{group} {}", shown(number)))
+                // The contest's name is in the line above.
+                let name = part.group(group).filter(|_| !wording.is_json());
+                let name = name.map_or(group.as_str(), |it| &it.name);
+                Some(format!("{name} {}", shown(number)))
             });
-            row(&column.name, cells.collect::<Vec<_>>().join("  "))
+            let between = wording.pick(", ", "  ");
+            row(&column.name, cells.collect::<Vec<_>>().join(between))
         }));
         lines.extend(form.each().iter().map(|column| single(&sheet, column)));
     }
-    lines.extend(whole.ties.iter().map(|tie| row("chance", game(tie))));
+    lines.extend(
+        whole
+            .ties
+            .iter()
+            .map(|tie| row("chance", game(tie, wording))),
+    );
     lines
 }
 
 /// Describes leaves with the election's names of units and groups.
 struct Teller<'a> {
     election: &'a Election,
+    wording: &'a Wording,
 }
 
 impl Teller<'_> {
@@ -182,7 +223,7 @@ impl Teller<'_> {
                 let unit = self.unit(&void.unit);
                 vec![
                     format!("Void the current report of {unit}; the log keeps it"),
-                    row("goes", leaf_words(&void.of)),
+                    row(self.wording.pick("report", "goes"), leaf_words(&void.of)),
                 ]
             }
             Leaf::Dispute(dispute) => self.dispute(dispute),
@@ -200,12 +241,12 @@ impl Teller<'_> {
             Leaf::Recount(again) => self.again("Recount", again),
             Leaf::Publish(gate) => vec![format!(
                 "Show the results of {} on the result pages and feeds",
-                scope(self.election, &gate.scope)
+                scope(self.election, &gate.scope, self.wording)
             )],
             Leaf::Hold(gate) => self.hold(&gate.scope),
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
-            Leaf::Revoke(revoke) => revoked(revoke),
+            Leaf::Revoke(revoke) => revoked(revoke, self.wording),
             Leaf::Roster(change) => vec![self.amendment(&change.amendment)],
             Leaf::Amend(amend) => amend::says(amend, self.election),
             Leaf::Close(close) => match close.certified() {
@@ -226,16 +267,17 @@ impl Teller<'_> {
             Channel::Photo => "read from a photograph of the sheet",
             Channel::Room => "written down in the room",
         };
-        let heading = format!("Second record of {}, {how}", self.unit(&attest.unit));
+        let what = self.wording.pick("Second entry", "Second record");
+        let heading = format!("{what} of {}, {how}", self.unit(&attest.unit));
         std::iter::once(heading)
-            .chain(sheet(self.rules(), &attest.figures))
+            .chain(sheet(self.rules(), &attest.figures, self.wording))
             .collect()
     }
 
     fn dispute(&self, dispute: &Dispute) -> Vec<String> {
         let heading = format!("Dispute the current report of {}", self.unit(&dispute.unit));
         let cells = dispute.cells.iter().map(|ClaimedCell { cell, claimed }| {
-            let cell = self::cell(self.rules(), cell);
+            let cell = self::cell(self.rules(), cell, self.wording);
             row("should be", format!("{cell}: {claimed}"))
         });
         [heading, row("disputed", leaf_words(&dispute.of))]
@@ -245,7 +287,7 @@ impl Teller<'_> {
     }
 
     fn hold(&self, withheld: &Scope) -> Vec<String> {
-        let scope = scope(self.election, withheld);
+        let scope = scope(self.election, withheld, self.wording);
         let embargo = self.election.latest().rules().embargo();
         let when = embargo.map_or("", |_| ", except during the embargo");
         vec![format!(
@@ -255,13 +297,17 @@ impl Teller<'_> {
 
     fn enrol(&self, enrol: &Enrol) -> Vec<String> {
         let place = match &enrol.place {
-            Place::Slot { unit, slot } => format!("slot {slot} of {}", self.unit(unit)),
-            Place::Role(role) => format!("role {role}"),
+            Place::Slot { unit, slot } if self.wording.is_json() => {
+                format!("slot {slot} of {}", self.unit(unit))
+            }
+            Place::Slot { unit, slot } => format!("{} of {}", holder(*slot), self.unit(unit)),
+            Place::Role(role) => format!("{} {role}", self.wording.pick("the role", "role")),
         };
+        let verb = self.wording.pick("Add", "Enrol");
         let replaces = enrol.replaces.as_ref();
         let replaces = replaces.map(|key| row("replaces", key.to_string()));
         let key = format!("{} {}", enrol.key.name(), enrol.key.id());
-        [format!("Enrol a key for {place}"), row("key", key)]
+        [format!("{verb} a key for {place}"), row("key", key)]
             .into_iter()
             .chain(replaces)
             .collect()
@@ -285,21 +331,34 @@ impl Teller<'_> {
         let corrects = submission.supersedes.as_ref();
         lines.extend(corrects.map(|leaf| row("in place of", leaf_words(leaf))));
         let voucher = submission.voucher.as_ref();
-        lines.extend(voucher.map(|code| row("voucher", code.to_string())));
-        lines.extend(sheet(self.rules(), &submission.figures.attested()));
+        lines.extend(voucher.map(|code| {
+            row(
+                self.wording.pick("telephone code", "voucher"),
+                code.to_string(),
+            )
+        }));
+        lines.extend(sheet(
+            self.rules(),
+            &submission.figures.attested(),
+            self.wording,
+        ));
         lines
     }
 
     fn review(&self, review: &Review) -> Vec<String> {
         let unit = self.unit(&review.unit);
+        let noun = self.wording.pick("precinct", "unit");
         let mut lines = vec![
             match &review.decision {
                 Decision::Accept => format!("Accept the current report of {unit}"),
                 Decision::Take(_) => format!("Take other figures for {unit}"),
-                Decision::Ask => format!("Ask the chair of {unit}; the unit stays under review"),
+                Decision::Ask => format!("Ask the chair of {unit}; the {noun} stays under review"),
                 Decision::Hold => format!("Put {unit} under review"),
             },
-            row("stands", leaf_words(&review.of)),
+            row(
+                self.wording.pick("current report", "stands"),
+                leaf_words(&review.of),
+            ),
         ];
         if let Decision::Take(leaf) = &review.decision {
             lines.push(row("figures from", leaf_words(leaf)));
@@ -312,6 +371,9 @@ impl Teller<'_> {
             .findings
             .iter()
             .map(|code| match FindingCode::parse(code.as_str()) {
+                Some(known) if !self.wording.is_json() => {
+                    row(named, format!("{} [{known}]", findings::sentence(known)))
+                }
                 Some(known) => {
                     let words = caucus::Finding::new(known, Vec::new(), String::new()).for_chair();
                     row(named, format!("{}: {words}", code.as_str()))
@@ -324,12 +386,15 @@ impl Teller<'_> {
 
     fn again(&self, what: &str, again: &CountAgain) -> Vec<String> {
         let adopt = match again.adopt {
-            Answered::Yes => "these figures become the unit's",
+            Answered::Yes => self.wording.pick(
+                "these figures become the precinct's",
+                "these figures become the unit's",
+            ),
             Answered::No => "recorded beside the current figures",
         };
         let heading = format!("{what} of {}: {adopt}", self.unit(&again.unit));
         std::iter::once(heading)
-            .chain(sheet(self.rules(), &again.figures.attested()))
+            .chain(sheet(self.rules(), &again.figures.attested(), self.wording))
             .collect()
     }
 
@@ -374,10 +439,13 @@ impl Teller<'_> {
     }
 }
 
-fn revoked(revoke: &Revoke) -> Vec<String> {
+fn revoked(revoke: &Revoke, wording: &Wording) -> Vec<String> {
     let earlier = match revoke.earlier {
-        Earlier::Doubt => "in doubt: its units come under review; their figures still count",
-        Earlier::Stand => "stand",
+        Earlier::Doubt => wording.pick(
+            "in doubt: its precincts come under review; their figures still count",
+            "in doubt: its units come under review; their figures still count",
+        ),
+        Earlier::Stand => wording.pick("stay valid", "stand"),
     };
     vec![
         "Revoke a key: it can no longer sign".to_owned(),
@@ -387,8 +455,8 @@ fn revoked(revoke: &Revoke) -> Vec<String> {
 }
 
 /// A whole sheet with its evidence.
-fn sheet(rules: &Rules, figures: &AttestedFigures) -> Vec<String> {
-    let mut lines = attested_columns(rules, figures);
+fn sheet(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
+    let mut lines = attested_columns(rules, figures, wording);
     let file = |evidence: &Evidence| {
         row(
             "evidence",

@@ -11,7 +11,7 @@ use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
 
 use super::describe::row;
-use super::{Output, warnings};
+use super::{Output, Wording, warnings};
 
 /// Asks the nodes for the effect of an act. `None` if no node answers, or all run a release without effects.
 pub(crate) async fn ask(connections: &Connections, request: GetEffectRequest) -> Option<ActEffect> {
@@ -64,7 +64,9 @@ pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &
         let Some(answer) = &fetch(connections, &leaf.text()).await else {
             return;
         };
-        answer.warnings.iter().for_each(warnings::say);
+        for warning in &answer.warnings {
+            warnings::say(warning, &Wording::default());
+        }
         if left == 0 {
             output.say(&Effect { leaf, answer }.state().join("\n"));
         }
@@ -88,7 +90,7 @@ pub(crate) struct Effect<'e> {
 
 impl Effect<'_> {
     /// What the act will change.
-    pub(crate) fn changes(&self) -> Vec<String> {
+    pub(crate) fn changes(&self, wording: &Wording) -> Vec<String> {
         let answer = self.answer;
         if answer.recorded {
             return vec!["The log has this act already; sending it again changes nothing.".into()];
@@ -98,14 +100,14 @@ impl Effect<'_> {
         else {
             return Vec::new();
         };
-        let mut rows = night_changes(before, after);
+        let mut rows = night_changes(before, after, wording);
         if gate(self.leaf).is_some() && before.published == after.published {
             rows.push(row("published", format!("stays at {}", published(after))));
         }
         rows.extend(self.unit_rows());
         rows.extend(answer.totals.iter().map(total_row));
         let changed = answer.leads.iter().filter(|it| self.shows_change(it));
-        rows.extend(changed.map(lead_row));
+        rows.extend(changed.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
         if gate(self.leaf).is_some() && !answer.leads.is_empty() && after.under_review > 0 {
             let units = format!("{} of all precincts", after.under_review);
@@ -137,12 +139,13 @@ impl Effect<'_> {
         let progress = format!("{reported} of {units} precincts, {review} under review");
         rows.push(row("reported", progress));
         rows.push(row("published", published(night)));
-        rows.push(row("night", phase(night)));
+        rows.push(row("night", phase(night, &Wording::default())));
         // Only elections with an embargo have this role.
         if night.keys.contains_key(Role::Reader.as_str()) {
             rows.push(row("embargo", embargo(night)));
         }
-        let staying = self.answer.warnings.iter().map(warnings::words);
+        let staying = self.answer.warnings.iter();
+        let staying = staying.map(|it| warnings::words(it, &Wording::default()));
         rows.extend(staying.map(|staying| format!("  {staying}")));
         rows
     }
@@ -190,20 +193,20 @@ fn headline_row(summary: &v1::Summary) -> Option<String> {
     })
 }
 
-fn lead_row(lead: &v1::LeadEffect) -> String {
+fn lead_row(lead: &v1::LeadEffect, wording: &Wording) -> String {
     let [before, after] = [&lead.before, &lead.after].map(|names| match names.as_slice() {
         [] => "no candidate".to_owned(),
         names => caucus::listed(names, "and"),
     });
-    let area = if lead.area.is_empty() {
-        "the election"
-    } else {
-        &lead.area
+    // In the whole election it may be about a last seat or a threshold.
+    let (name, area) = match lead.area.as_str() {
+        "" => (wording.pick("outcome", "lead"), "the election"),
+        county => ("lead", county),
     };
-    row("lead", format!("{after} instead of {before}, in {area}"))
+    row(name, format!("{after} instead of {before}, in {area}"))
 }
 
-fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
+fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> Vec<String> {
     let counts = [
         ("on the roster", before.units, after.units),
         ("reported", before.reported, after.reported),
@@ -218,8 +221,9 @@ fn night_changes(before: &NightState, after: &NightState) -> Vec<String> {
         let change = format!("{} -> {}", before.published, published(after));
         rows.push(row("published", change));
     }
-    if phase(before) != phase(after) {
-        rows.push(row("night", change(phase(before), phase(after))));
+    let [old, new] = [before, after].map(|night| phase(night, wording));
+    if old != new {
+        rows.push(row("night", change(old, new)));
     }
     if before.embargoed != after.embargoed {
         rows.push(row("embargo", change(embargo(before), embargo(after))));
@@ -246,9 +250,10 @@ const fn embargo(night: &NightState) -> &'static str {
     }
 }
 
-fn phase(night: &NightState) -> &'static str {
+fn phase(night: &NightState, wording: &Wording) -> &'static str {
     match (night.closed, night.certification.as_str()) {
-        (false, _) => "open",
+        // The night may not have opened yet.
+        (false, _) => wording.pick("not closed", "open"),
         _ if Official::parse(&night.official) == Some(Official::Withheld) => {
             "closed, and unofficial while results are withheld"
         }

@@ -25,7 +25,7 @@ pub(crate) enum RivalStatus {
     Replaced,
     /// The current report has other figures, and this report does not correct it.
     Rival,
-    /// The unit has no current report, and this one waits for reviewers.
+    /// The precinct has no current report, and this one waits for reviewers.
     Waits,
     /// It does not count: it waits for reviewers or was voided, or its unit does not meet.
     Nowhere,
@@ -39,14 +39,14 @@ pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<Strin
     let found = current_report::find(client.connections(), &attest.unit).await;
     let Some(current) = found.ok()? else {
         return Some(
-            "\nThe unit has no report yet. The nodes compare your numbers when it arrives."
+            "\nThe precinct has no report yet. The nodes compare your numbers when it arrives."
                 .to_owned(),
         );
     };
     let state = describe::standing(&current.word);
     let Some(worksheet) = leaf.worksheet() else {
         return Some(format!(
-            "\nThe nodes compare the cells that you could read. The unit is {state}."
+            "\nThe nodes compare the cells that you could read. The precinct is {state}."
         ));
     };
     let rules = client.election().latest().rules();
@@ -58,10 +58,10 @@ pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<Strin
         ""
     };
     Some(if changes.is_empty() {
-        format!("\nYour numbers agree with the current report. The unit is {state}.{kept}")
+        format!("\nYour numbers agree with the current report. The precinct is {state}.{kept}")
     } else {
         format!(
-            "\nYour numbers DIFFER from the current report (report -> yours). The unit is {state}.\n  {changes}\n\
+            "\nYour numbers DIFFER from the current report (report -> yours). The precinct is {state}.\n  {changes}\n\
              Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{kept}"
         )
     })

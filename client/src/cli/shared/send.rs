@@ -150,7 +150,10 @@ pub(crate) async fn deliver(
             {
                 sent.words
                     .extend(rival::of_attestation(&client, receipted.receipt.leaf()).await);
-                sent.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
+                let night = super::effect::night(known).await;
+                if night.is_none_or(|night| night.embargoed) {
+                    sent.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
+                }
             }
             Ok(sent)
         }

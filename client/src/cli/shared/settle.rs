@@ -11,7 +11,9 @@ use super::describe::{self, row};
 use super::effect::{self, Effect};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
-use super::{Exit, Failure, Outcome, Output, SessionKey, SigningSession, amended, warn, warnings};
+use super::{
+    Exit, Failure, Outcome, Output, SessionKey, SigningSession, Wording, amended, warn, warnings,
+};
 
 /// How many acts are on their way at the same time.
 const AT_ONCE: usize = 8;
@@ -98,12 +100,13 @@ impl SigningSession {
         }
         let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
         hands.needed = hands.needed.max(needed.unwrap_or_default());
-        let says = self.describe(acts, answer);
+        let wording = self.wording_for(answer).await;
+        let says = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
             self.aloud().say(&says.join("\n"));
         }
         match answer {
-            Some(answer) => self.heed(answer, &hands)?,
+            Some(answer) => self.heed(answer, &hands, &wording)?,
             None => self.warn_without_answer(leaf),
         }
         if self.options.dry_run {
@@ -122,12 +125,21 @@ impl SigningSession {
         self.with_state(sent, leaf).await.tell(self.output)
     }
 
+    /// The session's wording, with the election's time zone if a warning has a time.
+    async fn wording_for(&self, answer: Option<&ActEffect>) -> Wording {
+        if answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0)) {
+            self.wording_with_zone().await
+        } else {
+            self.wording()
+        }
+    }
+
     /// The acts and their effect in words.
-    fn describe(&self, acts: &Acts, answer: Option<&ActEffect>) -> Vec<String> {
+    fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
-        let mut says = describe::says(leaf, &self.election);
+        let mut says = self.says(leaf);
         let gates = acts.named.iter().filter_map(|act| effect::gate(&act.leaf));
-        let names = gates.map(|gate| describe::scope(&self.election, &gate.scope));
+        let names = gates.map(|gate| describe::scope(&self.election, &gate.scope, wording));
         let names: Vec<String> = names.collect();
         if !names.is_empty() {
             says.push(row("also by name", names.join(", ")));
@@ -141,7 +153,7 @@ impl SigningSession {
         says.extend(
             answer
                 .iter()
-                .flat_map(|answer| Effect { leaf, answer }.changes()),
+                .flat_map(|answer| Effect { leaf, answer }.changes(wording)),
         );
         says
     }
@@ -150,12 +162,13 @@ impl SigningSession {
     /// the act alone, so only the warnings that stay true are printed.
     pub(crate) async fn say_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
+            let wording = self.wording_for(Some(answer)).await;
             self.aloud()
-                .say(&Effect { leaf, answer }.changes().join("\n"));
+                .say(&Effect { leaf, answer }.changes(&wording).join("\n"));
             let warnings = answer.warnings.iter();
             warnings
                 .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
-                .for_each(warnings::say);
+                .for_each(|it| warnings::say(it, &wording));
         }
     }
 
@@ -163,16 +176,16 @@ impl SigningSession {
     ///
     /// A script with `--yes` sends an act that will be refused, and gets the nodes' own refusal. A note for a file may
     /// be right by the time it is sent.
-    fn heed(&self, answer: &ActEffect, hands: &NoteSigners) -> Outcome<()> {
-        if let Some(failure) = warnings::stop(answer) {
-            return Err(failure);
+    fn heed(&self, answer: &ActEffect, hands: &NoteSigners, wording: &Wording) -> Outcome<()> {
+        if let Some(warning) = warnings::stop(answer) {
+            return Err(warnings::failure(warning, wording));
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
         let lacks_signers = hands.signers.len() < hands.needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refused) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
-                return Err(warnings::failure(refused));
+                return Err(warnings::failure(refused, wording));
             }
             if lacks_signers {
                 let what = format!(
@@ -188,7 +201,9 @@ impl SigningSession {
                 hands.needed
             ));
         }
-        answer.warnings.iter().for_each(warnings::say);
+        for warning in &answer.warnings {
+            warnings::say(warning, wording);
+        }
         if effect::lacks_warnings(answer) {
             warn("the nodes run an earlier release, which sends no warnings about an act");
             if !answer.refusal.is_empty() {
@@ -207,7 +222,7 @@ impl SigningSession {
         }
         if effect::gate(leaf).is_some_and(|gate| !matches!(gate.scope, Scope::Unit(_))) {
             warn(
-                "no node shows the effect or its warnings; counties and units that were published or withheld by name stay as they are",
+                "no node shows the effect or its warnings; counties and precincts that were published or withheld by name stay as they are",
             );
         } else if has_embargo && matches!(leaf, Leaf::Attest(_)) {
             self.output

@@ -8,7 +8,7 @@ use note::{SignatureLine, VerifierKey};
 use receipt::leaf::{KeyReference, Place, Role, Signers};
 use receipt::{Election, Leaf};
 
-use super::{Exit, Failure, Outcome, SessionKey};
+use super::{Exit, Failure, Outcome, SessionKey, describe};
 
 /// How two people sign one act.
 pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
@@ -116,21 +116,13 @@ fn allowed(asked: &Signers, unit: Option<&UnitId>, place: &Place, name: &str) ->
     }
     let is = match place {
         Place::Role(role) => format!("a key of role {role}"),
-        Place::Slot { unit, slot } => format!("the key of {} of {unit}", slot_words(*slot)),
+        Place::Slot { unit, slot } => format!("the key of {} of {unit}", describe::holder(*slot)),
     };
     Err(
         Failure::new(Exit::Usage, format!("`{name}` cannot sign this"))
             .why(format!("it is {is}; {} may", who(asked)))
             .now("`tally key show FILE` shows who owns a key"),
     )
-}
-
-fn slot_words(slot: Slot) -> &'static str {
-    match slot {
-        Slot::A => "the chair",
-        Slot::B => "the chair's sealed spare",
-        Slot::S => "the secretary",
-    }
 }
 
 /// The people who must sign an act.

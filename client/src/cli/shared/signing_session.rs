@@ -25,7 +25,7 @@ use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
-    SessionKey, current_report, describe, effect, files, key_card, trust, warn,
+    SessionKey, Wording, current_report, describe, effect, files, key_card, trust, warn,
 };
 
 /// The keys that sign, and the options for sending.
@@ -203,6 +203,26 @@ impl SigningSession {
         self.election.latest().rules()
     }
 
+    /// The election's names on a screen; with `--json`, the released wording.
+    pub(crate) fn wording(&self) -> Wording {
+        if self.output.json {
+            Wording::json()
+        } else {
+            Wording::of(self.rules())
+        }
+    }
+
+    /// As [`Self::wording`], for texts with times.
+    pub(crate) async fn wording_with_zone(&self) -> Wording {
+        let network = &self.options.remote.network;
+        self.wording().with_zone_of(network).await
+    }
+
+    /// A leaf in plain words.
+    pub(crate) fn says(&self, leaf: &Leaf) -> Vec<String> {
+        describe::says(leaf, &self.election, &self.wording())
+    }
+
     /// Warns if a unit is not on the bundle's roster. It may be mistyped, or added tonight.
     pub(crate) fn check_unit(&self, unit: &UnitId) {
         if self.election.latest().roster().unit(unit).is_none() {
@@ -245,8 +265,7 @@ impl SigningSession {
     /// Describes a leaf in plain words. In a dry run the description is part of the result instead.
     pub(crate) fn say(&self, leaf: &Leaf) {
         if !self.options.dry_run {
-            self.aloud()
-                .say(&describe::says(leaf, &self.election).join("\n"));
+            self.aloud().say(&self.says(leaf).join("\n"));
         }
     }
 
@@ -278,7 +297,7 @@ impl SigningSession {
     ) -> Outcome<Option<SendResult>> {
         let hands = self.hands(leaf, &before)?;
         if self.options.dry_run {
-            self.plan(leaf, &describe::says(leaf, &self.election), &hands, None)?;
+            self.plan(leaf, &self.says(leaf), &hands, None)?;
             return Ok(None);
         }
         let note = self.sign(leaf, before)?;
@@ -382,10 +401,15 @@ impl SigningSession {
             .with("signers", &hands.signers)
             .with("signers_needed", hands.needed);
         self.output.result("tally.signed/v1", &facts, || {
-            let (hands, file) = (hands.words(), shell::path(file));
+            let file = shell::path(file);
+            let next = if hands.signers.len() < hands.needed {
+                format!("`tally sign {file} --key FILE` on the next signer's machine")
+            } else {
+                format!("`tally sign {file}` sends it; it needs no further signature")
+            };
             format!(
-                "signed by {hands}; nothing was sent\n  \
-                 next `tally sign {file} --key FILE` on the next signer's machine"
+                "signed by {}; nothing was sent\n  next {next}",
+                hands.words()
             )
         })
     }

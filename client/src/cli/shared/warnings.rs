@@ -1,11 +1,10 @@
 //! Puts the nodes' warnings into words for a terminal. The nodes decide which apply, and how much each weighs.
 
-use client_core::clock::timestamp;
 use note::UnixSeconds;
 use proto::v1::{ActEffect, Warning};
 use proto::warning::Code;
 
-use super::{Exit, Failure, warn};
+use super::{Exit, Failure, Wording, findings, warn};
 
 /// What to do about reports from before the election opened.
 pub(crate) const EARLY_REMEDY: &str =
@@ -15,13 +14,13 @@ pub(crate) const EARLY_REMEDY: &str =
 pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
 
 /// Prints a warning with what to do about it, also with `--quiet`.
-pub(crate) fn say(warning: &Warning) {
-    warn(&words(warning));
+pub(crate) fn say(warning: &Warning, wording: &Wording) {
+    warn(&words(warning, wording));
 }
 
 /// A warning with what to do about it.
-pub(crate) fn words(warning: &Warning) -> String {
-    let sentence = sentence(warning);
+pub(crate) fn words(warning: &Warning, wording: &Wording) -> String {
+    let sentence = sentence(warning, wording);
     match Code::parse(&warning.code).and_then(remedy) {
         Some(remedy) if sentence.ends_with('.') => format!("{sentence} {remedy}"),
         Some(remedy) => format!("{sentence}; {remedy}"),
@@ -29,18 +28,18 @@ pub(crate) fn words(warning: &Warning) -> String {
     }
 }
 
-/// The failure if an act must not be signed, also with `--yes`.
-pub(crate) fn stop(answer: &ActEffect) -> Option<Failure> {
-    answer.warnings.iter().find(|it| it.stops()).map(failure)
+/// The reason why an act must not be signed, also with `--yes`.
+pub(crate) fn stop(answer: &ActEffect) -> Option<&Warning> {
+    answer.warnings.iter().find(|it| it.stops())
 }
 
 /// A warning as the reason why nothing was signed.
-pub(crate) fn failure(warning: &Warning) -> Failure {
+pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
     let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
-        Failure::new(Exit::Usage, sentence(warning))
+        Failure::new(Exit::Usage, sentence(warning, wording))
     } else {
         let what = "this act cannot be recorded, so nothing was signed";
-        Failure::new(Exit::Refused, what).why(sentence(warning))
+        Failure::new(Exit::Refused, what).why(sentence(warning, wording))
     };
     match Code::parse(&warning.code).and_then(remedy) {
         Some(remedy) => failure.now(remedy),
@@ -48,15 +47,24 @@ pub(crate) fn failure(warning: &Warning) -> Failure {
     }
 }
 
-fn sentence(warning: &Warning) -> String {
+fn sentence(warning: &Warning, wording: &Wording) -> String {
     let (text, time) = (&warning.text, UnixSeconds::new(warning.time));
     if warning.is(Code::BeforePlannedTime) {
-        let planned = super::time::in_words(time, &jiff::tz::TimeZone::system());
+        let planned = wording.time(time);
         format!("this is EARLY: the release is planned for {planned}")
     } else if warning.is(Code::Refused) {
         format!("the nodes will refuse this: {text}")
+    } else if warning.is(Code::BreaksRule) && !warning.names.is_empty() {
+        let rules = warning.names.iter();
+        let rules: Vec<String> = rules.map(|it| findings::of_text(it, wording)).collect();
+        format!("the new figures break a rule: {}", rules.join("; "))
+    } else if let Some((_, change)) = text.split_once(": ")
+        && warning.is(Code::ChangesLeader)
+    {
+        // The code is also for a last seat and a threshold.
+        format!("this changes the outcome: {change}")
     } else if warning.time > 0 {
-        format!("{text} ({})", timestamp(time))
+        format!("{text} ({})", wording.time(time))
     } else {
         text.clone()
     }
@@ -128,8 +136,21 @@ mod tests {
             ..ActEffect::default()
         };
         assert!(stop(&answer("confirm")).is_none());
-        assert_eq!(words(&answer("note").warnings[0]), "the nodes' own words");
-        let failure = stop(&answer("stop")).unwrap();
+        let wording = Wording::default();
+        let note = words(&answer("note").warnings[0], &wording);
+        assert_eq!(note, "the nodes' own words");
+        let failure = failure(stop(&answer("stop")).unwrap(), &wording);
         assert!(failure.to_string().contains("the nodes' own words"));
+    }
+
+    #[test]
+    fn words_does_not_call_a_last_seat_the_lead() {
+        let warning = Warning {
+            code: Code::ChangesLeader.as_str().to_owned(),
+            text: "this changes who leads: Board: Rourke instead of Board: Aldana".to_owned(),
+            ..Warning::default()
+        };
+        let said = words(&warning, &Wording::default());
+        assert!(said.starts_with("this changes the outcome: Board: Rourke instead of"));
     }
 }

@@ -11,6 +11,7 @@ use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
+use crate::cli::auditor::canvass::outlook;
 use crate::cli::auditor::log::time_zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::in_words;
@@ -127,7 +128,7 @@ impl<'v> Document<'v> {
 
     fn opening(&self) -> Vec<Block> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
-        let canvass = format!("{}\n{}", self.canvass.summary, self.canvass.lead.outlook);
+        let canvass = format!("{}\n{}", self.canvass.summary, outlook(&self.canvass.lead));
         let caveat = if self.canvass.counts.missing > 0 {
             "\n\"Missing\" means that no signed sheet was typed. The precinct's report counts all the same, if it has one."
         } else {
@@ -153,7 +154,7 @@ impl<'v> Document<'v> {
             heading = format!("Totals: {}", contest.name);
             let mut contests = self.canvass.contests.iter();
             let canvass = contests.find(|it| it.contest == contest.id.as_str());
-            lines.extend(canvass.map(|it| it.lead.outlook.clone()));
+            lines.extend(canvass.map(|it| outlook(&it.lead)));
         }
         [Block::Heading(heading), Block::Paragraph(lines.join("\n"))]
     }

@@ -269,7 +269,7 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     let is_in_force = sent.first().is_some_and(|enrol| enrol.exit == Exit::Done);
     let mut lines = vec![
         if is_in_force {
-            "The new key is valid, and a key that it replaces is not. A unit's vouchers stay valid."
+            "The new key is valid, and a key that it replaces is not. A precinct's telephone codes stay valid."
         } else {
             "The key is not replaced yet."
         }

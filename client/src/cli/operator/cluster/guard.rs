@@ -8,7 +8,7 @@ use clap::Args;
 use client_core::clock::SystemClock;
 use client_core::connection::Connections;
 
-use crate::cli::shared::{Exit, Failure, Outcome, warn};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
 /// How long a node that has just started, or a new leader, may take to count.
 const SETTLING: Duration = Duration::from_secs(3);
@@ -26,6 +26,7 @@ impl Guard {
     /// the order pass, which then fails by itself.
     pub(super) async fn check(
         self,
+        output: Output,
         connections: &Connections,
         loss: Loss,
         ids: &[String],
@@ -45,6 +46,7 @@ impl Guard {
             return Ok(());
         };
         let what = format!("without {id} the healthy voters are no majority");
+        let (what, voters) = (as_nodes(output, what), as_nodes(output, voters));
         if self.force {
             warn(&format!("{what} ({voters})"));
             return Ok(());
@@ -60,5 +62,14 @@ impl Guard {
                 .why(voters)
                 .now(now),
         )
+    }
+}
+
+/// A text about the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.
+pub(super) fn as_nodes(output: Output, text: String) -> String {
+    if output.json {
+        text
+    } else {
+        text.replace("healthy voters", "healthy nodes")
     }
 }

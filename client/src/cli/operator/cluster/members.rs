@@ -16,7 +16,7 @@ use proto::v1;
 use receipt::Election;
 use serde_json::json;
 
-use super::guard::Guard;
+use super::guard::{Guard, as_nodes};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
@@ -208,7 +208,9 @@ impl GuardedOrder {
     ) -> Outcome {
         let open = self.order.options.open(output)?;
         let node = std::slice::from_ref(&self.order.node);
-        self.guard.check(&open.connections, loss, node).await?;
+        self.guard
+            .check(output, &open.connections, loss, node)
+            .await?;
         self.order.send(output, &open, words, order).await
     }
 }
@@ -252,7 +254,9 @@ impl ReplaceMember {
             ),
         )?;
         let node = std::slice::from_ref(&self.node);
-        let guarding = self.guard.check(&open.connections, Loss::Replacement, node);
+        let guarding = self
+            .guard
+            .check(output, &open.connections, Loss::Replacement, node);
         guarding.await?;
         let replacement = Replacement {
             out: self.node,
@@ -278,7 +282,7 @@ impl ReplaceMember {
             "manifest_version": version,
             "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
         });
-        let voters = voters_now(&open).await;
+        let voters = as_nodes(output, voters_now(&open).await);
         output.result("tally.node-replaced/v1", &replaced, || {
             format!(
                 "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  stop \
@@ -311,7 +315,9 @@ fn describe_step(step: ReplaceStep, out: &str, by: &str) -> String {
         ReplaceStep::InForce(version) => {
             format!("manifest version {version} is in force: receipts count {by}, not {out}")
         }
-        ReplaceStep::Voting => format!("{by} votes, {out} has left"),
+        ReplaceStep::Voting => {
+            format!("{by} is a full member of the cluster, and {out} is removed")
+        }
         ReplaceStep::Ready => format!("{by} is ready"),
     }
 }
@@ -368,7 +374,7 @@ async fn done(
     nodes: &[String],
     words: &str,
 ) -> Outcome {
-    let voters = voters_now(open).await;
+    let voters = as_nodes(output, voters_now(open).await);
     let done = json!({ "did": did, "nodes": nodes, "voters": voters });
     output.result("tally.cluster-order/v1", &done, || {
         format!("{} {words}\n  {voters}", nodes.join(", "))

@@ -46,7 +46,9 @@ pub(crate) struct Restart {
 impl Restart {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let open = self.options.open(output)?;
-        let guarding = self.guard.check(&open.connections, Loss::Stop, &self.only);
+        let guarding = self
+            .guard
+            .check(output, &open.connections, Loss::Stop, &self.only);
         guarding.await?;
         let others = if self.guard.force {
             OtherNodes::Ignored

@@ -110,7 +110,7 @@ impl Member {
             (false, false, ..) => "not ready",
         };
         let role = match says.role.as_str() {
-            "follower" if self.votes => "voter",
+            "silent" => "not responding",
             role => role,
         };
         let line = Some(self.line.as_str()).filter(|line| !line.is_empty());
@@ -186,13 +186,13 @@ impl ClusterSummary {
             "node", "address", "line", "role", "term", "log", "applied", "behind", "state",
         ];
         let mut lines = vec![table(header, self.members.iter().map(Member::row))];
-        let leader = self.leader.as_deref().unwrap_or("nobody");
+        let leader = self.leader.as_deref().unwrap_or("no node");
         lines.push(format!(
-            "{leader} leads; {} vote; manifest version {}{}",
+            "{leader} leads; full members: {}; manifest version {}{}",
             self.voters.join(", "),
             self.manifest_version,
             if self.joint {
-                "; the voters are being changed"
+                "; the members are being changed"
             } else {
                 ""
             }

@@ -211,6 +211,6 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
     let summary = describe::summary(&rules, &unit, &report);
     assert_eq!(
         summary.split_whitespace().collect::<Vec<_>>().join(" "),
-        "One (P-1) Ballots 9 Mayor Votes ash 9 Blank 0 Dues Votes yes 7 Blank 2"
+        "One (P-1) Ballots 9 Mayor Votes Ash 9 Blank 0 Dues Votes Yes 7 Blank 2"
     );
 }

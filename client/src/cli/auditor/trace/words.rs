@@ -1,0 +1,332 @@
+//! A precinct's trace in words for people.
+
+use caucus::Slot;
+use ledger::PaperState;
+use proto::v1;
+use receipt::{Election, Leaf};
+
+use super::{ReceiptState, TracedUnit};
+use crate::cli::auditor::results::has_figures;
+use crate::cli::shared::{Wording, describe, findings, table};
+
+impl TracedUnit {
+    /// Nodes send the names of candidates and contests. Those of columns and counties need the bundle's `election`.
+    pub(super) fn words(&self, election: Option<&Election>) -> String {
+        let wire = &self.wire;
+        let rules = election.map(|it| it.latest().rules());
+        let wording = &rules
+            .map_or_else(Wording::default, Wording::of)
+            .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
+            .with_rows(wire.contests.iter().map(|it| (&it.id, &it.name)));
+        let parts = [
+            Some(self.heading(election)),
+            self.contests(),
+            Some(self.figures(wording)),
+            section("The award, step by step", &wire.worked, |it| {
+                wording.with_names(it)
+            }),
+            section("Findings", &wire.findings, |it| finding(it, wording)),
+            self.other_records(),
+            self.paper(),
+            section("Disputes", &wire.disputes, |it| dispute(it, wording)),
+            section("Counted again", &wire.counted_again, |it| {
+                counted_again(it, wording)
+            }),
+            section("Notes", &wire.trail, entry),
+            Some(self.receipt.words()),
+        ];
+        parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+    }
+
+    fn other_records(&self) -> Option<String> {
+        let line = |it: &v1::Beside| match (it.leaf_index, it.standing.as_str()) {
+            (leaf, "agrees" | "differs") if self.wire.head.is_none() => format!(
+                "leaf {leaf}: a report that does not count; `tally recanvass --from {leaf} --adopt` shows it to two reviewers"
+            ),
+            (leaf, standing) => format!("leaf {leaf}: {}", describe::other_record(standing)),
+        };
+        section("Other reports and records", &self.wire.beside, line)
+    }
+
+    /// The contests on the unit's sheet, and which of them are shown.
+    fn contests(&self) -> Option<String> {
+        let title = match self.wire.contest.as_str() {
+            "" => "Contests".to_owned(),
+            _ => format!(
+                "Contests; only the figures of {} are shown",
+                self.wire.contest_name
+            ),
+        };
+        section(&title, &self.wire.contests, |contest| {
+            format!("{} (--contest {})", contest.name, contest.id)
+        })
+    }
+
+    fn paper(&self) -> Option<String> {
+        let state = PaperState::parse(&self.wire.paper)?;
+        (state != PaperState::Missing).then(|| format!("Paper: {state}"))
+    }
+
+    fn heading(&self, election: Option<&Election>) -> String {
+        let rehearsal = if self.wire.rehearsal {
+            "REHEARSAL "
+        } else {
+            ""
+        };
+        let place = match (self.wire.county.as_str(), self.wire.pool.as_str()) {
+            ("", pool) => format!("{} of pool {pool}", self.wire.kind),
+            (id, _) => {
+                let mut counties = election
+                    .iter()
+                    .flat_map(|it| it.latest().roster().counties());
+                let county = counties.find(|it| it.id.as_str() == id);
+                format!(
+                    "{} of county {}",
+                    self.wire.kind,
+                    county.map_or(id, |it| &it.name)
+                )
+            }
+        };
+        let gone = if self.wire.open {
+            ""
+        } else {
+            "; no longer on the roster"
+        };
+        let released = if self.unit.released {
+            "published"
+        } else {
+            "not published"
+        };
+        let marks = self.unit.marks.join(", ");
+        let marks = if marks.is_empty() {
+            marks
+        } else {
+            format!(", {marks}")
+        };
+        format!(
+            "{rehearsal}{}  {} ({place}){gone}\n{}{marks}; {released}; log of {} leaves",
+            self.unit.unit,
+            self.unit.name,
+            describe::standing(&self.unit.standing),
+            self.wire.tree_size
+        )
+    }
+
+    /// Where the figures that count come from.
+    fn source(&self) -> String {
+        let origin = match self.wire.origin.as_str() {
+            "submitted" => "as reported",
+            "taken" => "chosen by reviewers",
+            "adopted" => "counted again",
+            other => other,
+        };
+        let (leaf, number) = (self.wire.figures_leaf, self.unit.seq);
+        format!("Figures of leaf {leaf} ({origin}, report {number})")
+    }
+
+    /// The sheet's figures.
+    fn figures(&self, wording: &Wording) -> String {
+        let unit = &self.unit;
+        if unit.groups.is_empty() {
+            return "this precinct has no current report".to_owned();
+        }
+        if unit.groups.iter().all(|row| !row.sde.is_empty()) {
+            return self.award(wording);
+        }
+        // The room first, then the groups.
+        let (room, groups): (Vec<_>, Vec<_>) =
+            unit.groups.iter().partition(|row| row.group.is_empty());
+        // A contest's own row has numbers, but no result.
+        let is_contest = |id: &str| self.wire.contests.iter().any(|it| it.id == id);
+        let is_whole = self.wire.contest.is_empty();
+        let groups = groups.into_iter();
+        let groups = groups.filter(|row| has_figures(row) || is_whole && is_contest(&row.group));
+        let rows = room.into_iter().chain(groups);
+        let rows: Vec<String> = rows.map(|row| counted(row, wording)).collect();
+        format!("{}\n  {}", self.source(), rows.join("\n  "))
+    }
+
+    /// The alignments and the delegates, as reported and by the rules.
+    fn award(&self, wording: &Wording) -> String {
+        let unit = &self.unit;
+        let header = [
+            "name",
+            "first",
+            "final",
+            "delegates",
+            "by the rules",
+            "worth",
+        ];
+        let row = |row: &v1::GroupResult| {
+            let by_rules = recomputed_delegates(unit, row);
+            [
+                wording.row(&row.group).to_owned(),
+                row.first_alignment.to_string(),
+                row.final_alignment.to_string(),
+                row.delegates.to_string(),
+                by_rules.map_or_else(|| "-".to_owned(), |count| count.to_string()),
+                row.sde.clone(),
+            ]
+        };
+        let rows = unit.groups.iter().filter(|row| has_figures(row)).map(row);
+        let undecided = if unit.undecided > 0 {
+            format!(
+                "; {} undecided, because no game of chance or decision is recorded",
+                unit.undecided
+            )
+        } else {
+            String::new()
+        };
+        format!(
+            "{}: {} people elect {}{undecided}\n{}",
+            self.source(),
+            unit.attendees,
+            unit.elects,
+            table(header, rows)
+        )
+    }
+}
+
+impl ReceiptState {
+    fn words(&self) -> String {
+        match self {
+            Self::NothingStands => {
+                "Receipt: none, because the precinct has no current report".to_owned()
+            }
+            Self::Pending => {
+                "Receipt: not yet; the report is recorded, but too few nodes have cosigned"
+                    .to_owned()
+            }
+            Self::NotVerified => {
+                "Receipt: fetched, but not verified; give --bundle DIR to verify it".to_owned()
+            }
+            Self::Verified { code, cosigned_by } => format!(
+                "Receipt: verified; code {code}, cosigned by {}",
+                cosigned_by.join(", ")
+            ),
+            Self::Invalid { why } => format!("Receipt: NOT VALID: {why}"),
+        }
+    }
+}
+
+fn finding(finding: &v1::Finding, wording: &Wording) -> String {
+    let settled = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
+    let (settled, words) = (
+        settled.unwrap_or_default(),
+        findings::words(finding, wording),
+    );
+    format!("{}{settled}: {words}", finding.state)
+}
+
+fn dispute(dispute: &v1::Dispute, wording: &Wording) -> String {
+    let claim = |claim: &String| match claim.rsplit_once(' ') {
+        Some((cell, number)) => format!("{} should be {number}", wording.cell(cell)),
+        None => claim.clone(),
+    };
+    let claims: Vec<String> = dispute.claims.iter().map(claim).collect();
+    let v1::Dispute {
+        leaf_index,
+        state,
+        reason,
+        ..
+    } = dispute;
+    format!(
+        "leaf {leaf_index} ({state}): {}; {reason}",
+        claims.join("; ")
+    )
+}
+
+fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
+    let not = if count.adopted { "" } else { "not " };
+    let groups = count.groups.iter().filter(|row| has_figures(row));
+    let groups: Vec<String> = groups.map(|row| short(row, wording)).collect();
+    let v1::CountedAgain {
+        kind, leaf_index, ..
+    } = count;
+    format!(
+        "{kind} in leaf {leaf_index}, {not}adopted: {}",
+        groups.join(", ")
+    )
+}
+
+fn entry(entry: &v1::TrailEntry) -> String {
+    let signers: Vec<&str> = entry.signers.iter().map(|it| signer(it)).collect();
+    let by = match signers.as_slice() {
+        [] => "the nodes".to_owned(),
+        signers => signers.join(" and "),
+    };
+    let (leaf, act) = (entry.leaf_index, act_name(entry));
+    format!("leaf {leaf} {act} by {by}: {}", entry.effects.join(", "))
+}
+
+/// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
+fn signer(key: &str) -> &str {
+    match key.split('/').collect::<Vec<_>>().as_slice() {
+        [_, "hq", person] => person,
+        [_, _, slot] => Slot::parse(slot).map_or(key, |slot| describe::holder(slot)),
+        _ => key,
+    }
+}
+
+/// The name of a leaf's act. In the log a certification is a close that names totals.
+fn act_name(entry: &v1::TrailEntry) -> &str {
+    match Leaf::parse_entry(&entry.note) {
+        Ok((Leaf::Close(close), _)) if close.certified().is_some() => "certification",
+        Ok((Leaf::Submission(_), _)) => "report",
+        Ok((Leaf::Attest(_), _)) => "second entry",
+        Ok((Leaf::Vouchers(_), _)) => "telephone codes",
+        Ok(_) | Err(_) => &entry.r#type,
+    }
+}
+
+/// A title with one line for each item; `None` if there are no items.
+fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<String> {
+    let lines: Vec<String> = items.iter().map(line).collect();
+    (!lines.is_empty()).then(|| format!("{title}\n  {}", lines.join("\n  ")))
+}
+
+/// A row of counted votes, such as `Romney: early 12, hall 17`. The row of the room has no name.
+fn counted(row: &v1::GroupResult, wording: &Wording) -> String {
+    let numbers = row.numbers.iter();
+    let numbers: Vec<String> = numbers
+        .map(|(id, number)| format!("{} {number}", wording.column(id)))
+        .collect();
+    let name = match row.group.as_str() {
+        "" => String::new(),
+        group => format!("{}: ", wording.row(group)),
+    };
+    format!("{name}{}", numbers.join(", "))
+}
+
+/// `Biden 12/15/2` for first alignment, final alignment and delegates, or `Biden 12` for votes.
+fn short(row: &v1::GroupResult, wording: &Wording) -> String {
+    let name = wording.row(&row.group);
+    if row.sde.is_empty() {
+        return format!("{name} {}", row.result);
+    }
+    format!(
+        "{name} {}/{}/{}",
+        row.first_alignment, row.final_alignment, row.delegates
+    )
+}
+
+/// The group's delegates by the rules.
+fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<u64> {
+    let mut rows = unit.recomputed.iter();
+    let found = rows.find(|other| other.group == row.group);
+    found.map(|row| row.delegates)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn signer_names_people_and_keeps_other_keys() {
+        let keys = ["ia/P-1/s", "ia/hq/a", "ia/P-1/later", "other"];
+        assert_eq!(
+            keys.map(signer),
+            ["the secretary", "a", "ia/P-1/later", "other"]
+        );
+    }
+}

@@ -1,0 +1,140 @@
+//! Words a recorded finding for reviewers and organisers, from its code and its cells. `remarks.rs` speaks to chairs.
+
+use caucus::{Finding, FindingCode};
+use proto::v1;
+
+use super::Wording;
+
+/// What was found, about whom, with which numbers, and the code that `tally review` takes.
+pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
+    // Only the node's text has the numbers, after the code and the ids.
+    let figures = finding.for_headquarters.split_once(": ");
+    let figures = figures.map_or("", |(_, figures)| figures);
+    let Some(code) = FindingCode::parse(&finding.code) else {
+        return finding.for_headquarters.clone();
+    };
+    let details = if code == FindingCode::AttestDiffers {
+        differences(&finding.cells, figures, "second entry", wording)
+    } else if code == FindingCode::RivalDiffers {
+        differences(&finding.cells, figures, "other report", wording)
+    } else if matches!(code, FindingCode::Asked | FindingCode::HeldByReview) {
+        format!("\"{figures}\"")
+    } else {
+        let mut rows: Vec<&str> = Vec::new();
+        for (row, _) in finding.cells.iter().filter_map(|it| it.split_once(' ')) {
+            let is_named = figures.split(' ').any(|word| word == row);
+            if !is_named && !rows.contains(&wording.row(row)) {
+                rows.push(wording.row(row));
+            }
+        }
+        let parts = [rows.join(", "), wording.with_names(figures)];
+        let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
+        parts.join(": ")
+    };
+    match details.as_str() {
+        "" => format!("{} [{code}]", sentence(code)),
+        details => format!("{} ({details}) [{code}]", sentence(code)),
+    }
+}
+
+/// As [`words`], for a finding of which a node has sent only the text, as in `E_must [mayor]: …`.
+pub(crate) fn of_text(text: &str, wording: &Wording) -> String {
+    let head = text.split(": ").next().unwrap_or_default();
+    let (code, rows) = head.split_once(" [").unwrap_or((head, ""));
+    let rows = rows.trim_end_matches(']').split_terminator(", ");
+    let finding = v1::Finding {
+        code: code.to_owned(),
+        cells: rows.map(|row| format!("{row} ")).collect(),
+        for_headquarters: text.to_owned(),
+        ..v1::Finding::default()
+    };
+    words(&finding, wording)
+}
+
+/// What a code means, without the advice for the chair.
+pub(crate) fn sentence(code: FindingCode) -> String {
+    use FindingCode as Code;
+    const OWN: [(FindingCode, &str); 8] = [
+        (
+            Code::AttestDiffers,
+            "a second entry differs from the report",
+        ),
+        (Code::RivalDiffers, "another report has other figures"),
+        (Code::Asked, "a reviewer has asked the chair"),
+        (Code::HeldByReview, "a reviewer keeps it under review"),
+        (
+            Code::TotalsDiffer,
+            "the two alignments have different totals",
+        ),
+        (
+            Code::OverAwarded,
+            "more delegates were given than the precinct elects",
+        ),
+        (
+            Code::UnderAwarded,
+            "fewer delegates were given than the precinct elects",
+        ),
+        (
+            Code::SilentWhileNeighboursReport,
+            "nearly all other precincts of the county have reported",
+        ),
+    ];
+    if let Some((_, own)) = OWN.iter().find(|(known, _)| *known == code) {
+        return (*own).to_owned();
+    }
+    let for_chair = Finding::new(code, Vec::new(), String::new()).by_its_code();
+    for_chair.split(';').next().unwrap_or_default().to_owned()
+}
+
+/// Each cell with its two numbers. `figures` has one part for each cell, which ends with these numbers.
+fn differences(cells: &[String], figures: &str, other: &str, wording: &Wording) -> String {
+    let mut parts = figures.split("; ");
+    let line = |cell: &String| {
+        let words = parts.next().unwrap_or_default().rsplit([' ', ',']);
+        let mut numbers = words.filter_map(|word| word.parse::<u64>().ok());
+        let cell = wording.cell(cell);
+        match (numbers.next(), numbers.next()) {
+            (Some(theirs), Some(current)) => format!("{cell}: report {current}, {other} {theirs}"),
+            _ => cell,
+        }
+    };
+    cells.iter().map(line).collect::<Vec<_>>().join("; ")
+}
+
+#[cfg(test)]
+mod tests {
+    use caucus::{Cell, ColumnId, Difference, GroupId, Rules};
+
+    use super::*;
+
+    #[test]
+    fn words_gives_both_numbers_of_a_second_entry_by_name() {
+        let biden = GroupId::parse("biden").unwrap();
+        let found = Finding::attest_differs(vec![Difference {
+            cell: Cell::of(ColumnId::FINAL, &biden),
+            head: 30,
+            other: 21,
+        }]);
+        let sent = v1::Finding {
+            code: found.code.to_string(),
+            cells: found.cells.iter().map(ToString::to_string).collect(),
+            for_headquarters: found.for_headquarters(),
+            ..v1::Finding::default()
+        };
+        assert_eq!(
+            words(&sent, &Wording::of(&Rules::iowa_2020())),
+            "a second entry differs from the report \
+             (Joe Biden, final alignment: report 30, second entry 21) [E_attest_differs]"
+        );
+    }
+
+    #[test]
+    fn of_text_names_rows_and_keeps_the_text_of_an_unknown_code() {
+        let wording = Wording::of(&Rules::iowa_2020());
+        assert_eq!(
+            of_text("E_viable_unrewarded [yang]: final 22, needed 17", &wording),
+            "a viable group was given no delegate (Andrew Yang: final 22, needed 17) [E_viable_unrewarded]"
+        );
+        assert_eq!(of_text("E_later: 1", &wording), "E_later: 1");
+    }
+}

@@ -1,0 +1,152 @@
+//! The names and the time zone with which a screen shows ids and moments.
+//!
+//! Texts inside JSON are a released format, so they keep ids, UTC and their first words.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use caucus::Rules;
+use client_core::clock::timestamp;
+use jiff::tz::TimeZone;
+use note::UnixSeconds;
+
+use super::{Network, calendar, time};
+
+/// How long a command waits for the time zone. A node that does not respond must not delay it for longer.
+const ZONE_DEADLINE: Duration = Duration::from_secs(2);
+
+/// How to write ids and moments. Without a name it writes the id, and without a zone UTC.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Wording {
+    rows: BTreeMap<String, String>,
+    columns: BTreeMap<String, String>,
+    zone: Option<TimeZone>,
+    is_json: bool,
+}
+
+impl Wording {
+    /// For texts inside JSON.
+    pub(crate) fn json() -> Self {
+        Self {
+            is_json: true,
+            ..Self::default()
+        }
+    }
+
+    /// For a screen, with the names of the candidates, contests and columns of these rules.
+    pub(crate) fn of(rules: &Rules) -> Self {
+        let groups = rules.parts().flat_map(|part| {
+            let groups = part.groups().iter();
+            groups.map(|group| part.whole_group(&group.id))
+        });
+        let contests = rules.parts().filter_map(Rules::contest);
+        let rows = groups.chain(contests.map(|contest| contest.id.row()));
+        let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
+        let form = rules.form();
+        let columns = form.room().iter().chain(form.columns()).chain(form.each());
+        Self {
+            rows: rows.collect(),
+            columns: columns
+                .map(|column| (column.id.to_string(), column.name.clone()))
+                .collect(),
+            ..Self::default()
+        }
+    }
+
+    /// Adds the ids and names of rows that a node has sent. They replace those of the rules, which may be older.
+    #[must_use]
+    pub(crate) fn with_rows<'r>(
+        mut self,
+        rows: impl IntoIterator<Item = (&'r String, &'r String)>,
+    ) -> Self {
+        let named = rows.into_iter().filter(|(_, name)| !name.is_empty());
+        self.rows
+            .extend(named.map(|(id, name)| (id.clone(), name.clone())));
+        self
+    }
+
+    /// Asks the nodes for the election's time zone.
+    pub(crate) async fn with_zone_of(mut self, network: &Network) -> Self {
+        let asked = async { network.desks().ok()?.time_zone().await };
+        let name = tokio::time::timeout(ZONE_DEADLINE, Box::pin(asked)).await;
+        self.zone = name.ok().flatten().and_then(|it| calendar::zone(&it).ok());
+        self
+    }
+
+    pub(crate) const fn is_json(&self) -> bool {
+        self.is_json
+    }
+
+    /// The first text on a screen, the second in JSON.
+    pub(crate) const fn pick<'t>(&self, screen: &'t str, json: &'t str) -> &'t str {
+        if self.is_json { json } else { screen }
+    }
+
+    /// The name of a candidate or contest.
+    pub(crate) fn row<'w>(&'w self, id: &'w str) -> &'w str {
+        self.rows.get(id).map_or(id, String::as_str)
+    }
+
+    /// The name of a column.
+    pub(crate) fn column<'w>(&'w self, id: &'w str) -> &'w str {
+        self.columns.get(id).map_or(id, String::as_str)
+    }
+
+    /// The name of a cell that a node writes as `biden final` or `attendees`.
+    pub(crate) fn cell(&self, cell: &str) -> String {
+        match cell.split_once(' ') {
+            Some((row, column)) => format!("{}, {}", self.row(row), self.column(column)),
+            None => self.column(cell).to_owned(),
+        }
+    }
+
+    /// Replaces the ids of candidates in a calculation by their names. Numbers and the shortest ids stay, because they
+    /// may be ordinary words.
+    pub(crate) fn with_names(&self, text: &str) -> String {
+        let name = |word: &str| {
+            let id = word.trim_end_matches([',', ':', ';']);
+            if id.len() > 2 && id.contains(char::is_alphabetic) {
+                word.replacen(id, self.row(id), 1)
+            } else {
+                word.to_owned()
+            }
+        };
+        text.split(' ').map(name).collect::<Vec<_>>().join(" ")
+    }
+
+    /// A moment with its zone.
+    pub(crate) fn time(&self, moment: UnixSeconds) -> String {
+        if self.is_json {
+            return timestamp(moment).to_string();
+        }
+        time::in_words(moment, self.zone.as_ref().unwrap_or(&TimeZone::UTC))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wording_names_cells_and_keeps_unknown_ids() {
+        let wording = Wording::of(&Rules::iowa_2020());
+        assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
+        assert_eq!(wording.cell("attendees"), "people present");
+        assert_eq!(wording.cell("later extra"), "later, extra");
+        let named = wording.with_names("the award: biden 2, yang, bidens 1");
+        assert_eq!(named, "the award: Joe Biden 2, Andrew Yang, bidens 1");
+    }
+
+    #[test]
+    fn time_names_its_zone_on_screens_and_stays_utc_in_json() {
+        let moment = UnixSeconds::new(1_832_979_600);
+        let in_chicago = Wording {
+            zone: TimeZone::get("America/Chicago").ok(),
+            ..Wording::default()
+        };
+        let expected = "Monday, January 31, 2028, 7:00 PM (America/Chicago)";
+        assert_eq!(in_chicago.time(moment), expected);
+        assert!(Wording::default().time(moment).ends_with("1:00 AM (UTC)"));
+        assert_eq!(Wording::json().time(moment), "2028-02-01T01:00:00Z");
+    }
+}
