@@ -4,6 +4,7 @@ import { after, before } from "node:test";
 import { hold, launch, WORKER } from "./browser.mjs";
 import { enter, next, say, signIn } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
+import { begin } from "./publishers.mjs";
 
 const [card] = kept.headquarters.operators;
 let browser;
@@ -48,7 +49,7 @@ test("a desk whose node dies goes on at the others without a certificate, and so
 
 test("a publisher without a majority is told so, and sees that her hold has failed", async () => {
   const page = await signIn(browser, kept.headquarters.publishers[0], "desk 1", { size: { width: 1366, height: 600 } });
-  await page.getByLabel("Withhold results", { exact: true }).check();
+  await begin(page, "hold");
   await page.locator("#why").fill("a fault is checked");
   await page.locator("table.changes").waitFor();
   for (const [at, address] of kept.pages.entries()) if (address !== new URL(page.url()).origin) await cluster.kill(at);
@@ -58,5 +59,6 @@ test("a publisher without a majority is told so, and sees that her hold has fail
     const { x = 0, y = 0, height = 0 } = document.querySelector(".publish .problem")?.getBoundingClientRect() ?? {};
     return document.elementFromPoint(x + 20, y + height / 2)?.closest(".problem") != null;
   });
+  assert.equal(await page.locator(".publish .wrong").count(), 0);
   await hold(page, "desk-no-majority");
 });

@@ -4,13 +4,21 @@ import { after, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
-import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
-import { en, fill } from "./sheet.mjs";
+import {
+  begin,
+  confirmPoints,
+  openProposal,
+  request,
+  publish as say,
+  signFirst,
+  signSecond,
+  toOverview,
+} from "./publishers.mjs";
+import { beginning, en, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
 import { warned } from "./warnings.mjs";
 
-const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 let browser;
 
 before(async () => {
@@ -29,17 +37,25 @@ function nextSecond() {
   return until("the log's time has moved on", () => Date.now() > 1000 * second);
 }
 
-async function choosePrecinct(page) {
+async function beginForPrecinct(page, kind) {
   const { name } = await (await fetch(new URL(`/v1/units/${own}/sheet`, kept.board))).json();
-  await page.getByLabel(say.scopes.unit, { exact: true }).check();
-  await page.getByPlaceholder(atDesk.findPrecinct).fill(own);
-  await page.getByRole("button").filter({ hasText: name }).first().click();
+  await begin(page, kind, { precinct: name, search: own });
+}
+
+/** The page has only this signature: no earlier outcome, every row above the button, and nothing that could cover one. */
+async function assertOwnPage(page) {
+  const { y: top } = await page.locator("[data-signs]").boundingBox();
+  const { y, height } = await page.getByRole("row").last().boundingBox();
+  assert.ok(y + height < top, "a row is not above the button");
+  assert.equal(await page.locator(".publish p.done").count(), 0);
+  const sticking = (all) => all.filter((one) => /sticky|fixed/.test(getComputedStyle(one).position)).length;
+  assert.equal(await page.locator("main *:visible").evaluateAll(sticking), 0);
 }
 
 /** A chair's phone on which a correction is ready to be sent. */
 async function filledPhone() {
   const phone = await open(browser, kept.chair);
-  await phone.getByText(en.report.isThisYours).waitFor();
+  await beginning(phone).waitFor();
   await fill(phone);
   return phone;
 }
@@ -48,47 +64,57 @@ test("one publisher withholds a county, the other sees what changes and signs, a
   const [paula, pedro] = await twoPublishers();
   const county = (await counties()).find(({ units_released: released }) => released > 0);
   const released = async () => (await counties()).find(({ id }) => id === county.id).units_released;
-  await paula.getByRole("heading", { name: say.change }).waitFor();
+  const afterwards = (page) => page.getByRole("columnheader", { name: say.afterwards }).first().waitFor();
+  await paula.getByText(say.noHolds).waitFor();
+  await paula.getByRole("button", { name: /^List: .* under review/ }).click();
+  await paula.locator(".unit-list", { hasText: " · " }).waitFor();
   for (const [kind, left] of [
     ["hold", 0],
     ["publish", county.units_released],
   ]) {
-    if (kind === "hold") {
-      await paula.getByText(say.noHolds).waitFor();
-      await paula.getByLabel(say.kinds[kind]).check();
-      await paula.getByLabel(say.scopes.county, { exact: true }).first().check();
-      await paula.getByRole("combobox", { name: say.scopes.county }).selectOption(county.id);
-    } else {
+    if (kind === "hold") await begin(paula, kind, { county: county.id });
+    else {
+      await begin(paula, kind);
       await paula
         .getByRole("heading", { name: say.does.publish(say.except(say.everything, say.countyOf(county.name))) })
         .waitFor();
-      await button(paula, `${say.release} ${county.name}`).click();
+      await toOverview(paula);
+      await button(paula, `${say.release} ${say.countyOf(county.name)}`).click();
     }
     await paula.getByLabel(say.reason).fill("the chair of the county checks it");
     const what = say.does[kind](say.countyOf(county.name));
     await paula.getByRole("heading", { name: what }).waitFor();
-    await paula.getByRole("columnheader", { name: say.afterwards }).waitFor();
+    await afterwards(paula);
+    await assertOwnPage(paula);
     if (kind === "hold") await hold(paula, "desk-publish-choose");
     await paula.getByLabel(say.reason).press("Enter");
     await button(paula, say.sign).press("Enter");
     await paula.getByText(atDesk.enterNeverSigns).waitFor();
-    assert.equal(await paula.getByRole("article").count(), 0, "Enter has signed");
-    await paula.getByRole("button", { name: say.sign }).click();
-    await paula.getByText(say.waitsForSecond).waitFor();
+    assert.equal(await request(paula).count(), 0, "Enter has signed");
+    await signFirst(paula);
 
     // Nothing has changed yet. The second publisher sees the same proposal.
     assert.equal(await released(), left === 0 ? county.units_released : 0);
-    const waiting = pedro.getByRole("article").filter({ hasText: what });
-    await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
-    if (kind === "hold") await warned(waiting, "hold_not_secret").waitFor();
+    await request(pedro, what).waitFor();
+    assert.equal(await pedro.locator("[data-signs]").count(), 0);
+    if (kind === "publish") {
+      await pedro.getByText(say.waitsForYou).waitFor();
+      await pedro.locator(".publish p.done").waitFor({ state: "detached" });
+      await hold(pedro, "desk-publish-overview");
+    }
+    await openProposal(pedro, what);
+    await afterwards(pedro);
+    await assertOwnPage(pedro);
+    if (kind === "hold") await warned(pedro, "hold_not_secret").waitFor();
     if (kind === "hold") await hold(pedro, "desk-publish-sign");
     assert.deepEqual(await pedro.locator("[data-signs]").allTextContents(), [say.signToo]);
     await button(pedro, say.refuse).click();
     await button(pedro, atDesk.keepIt).click();
-    await waiting.getByRole("button", { name: say.signToo }).click();
+    await signSecond(pedro);
     await pedro.getByText(say.isDone(what)).waitFor();
+    assert.equal(await request(pedro).count(), 0, "the recorded proposal still waits");
     await until(`${left} precincts are published`, async () => (await released()) === left);
-    await paula.getByRole("heading", { name: say.change }).waitFor();
+    await paula.getByText(say.ownRecorded).waitFor();
   }
 
   // The county is now published by name. One confirmation of each publisher withholds it with everything else.
@@ -98,37 +124,32 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     ["hold", 0],
     ["publish", before],
   ]) {
-    await paula.getByLabel(say.kinds[kind], { exact: true }).check();
-    await paula.getByLabel(say.scopes.all, { exact: true }).check();
-    await paula.getByLabel(say.reason).fill("a fault is checked");
+    await begin(paula, kind);
     if (kind === "publish") {
       await paula.getByText(/^Still withheld/).waitFor();
       await hold(paula, "desk-publish-holds");
       await paula.getByRole("checkbox").check();
     }
     await paula.getByText(/^The same is signed/).waitFor();
-    await paula.getByRole("button", { name: say.sign }).click();
-    await paula.getByText(say.secondSigns).waitFor();
-    const waiting = pedro.getByRole("article").filter({ hasText: say.does[kind](say.everything) });
-    await waiting.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
-    await waiting.getByRole("columnheader", { name: say.afterwards }).waitFor();
+    await signFirst(paula, "a fault is checked");
+    await openProposal(pedro, say.does[kind](say.everything));
+    await pedro.getByText(say.alsoByName(say.countyOf(county.name))).waitFor();
+    await afterwards(pedro);
     assert.match(
-      await waiting.getByText(say.nationalAfterwards).innerText(),
+      await pedro.getByText(say.nationalAfterwards).innerText(),
       kind === "hold" ? / 0 \(now [1-9]/ : / [1-9]\d* \(now 0\)/,
     );
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
-    await waiting.getByRole("button", { name: say.signToo }).click();
+    await signSecond(pedro);
     await pedro
       .getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`)
       .waitFor();
     await until(`${left} precincts are published`, async () => (await all()) === left);
-    await paula.getByRole("heading", { name: say.change }).waitFor();
+    await paula.getByText(say.ownRecorded).waitFor();
   }
-  await paula.getByText(say.ownRecorded).waitFor();
-  await paula.getByLabel(say.kinds.hold, { exact: true }).check();
-  await paula.getByLabel(say.reason).fill("another fault is checked");
-  await button(paula, say.sign).click();
-  await pedro.getByRole("heading", { name: say.does.hold(say.everything) }).waitFor();
+  await begin(paula, "hold");
+  await signFirst(paula, "another fault is checked");
+  await openProposal(pedro, say.does.hold(say.everything));
   await button(pedro, say.refuse).click();
   await button(pedro, atDesk.yesDoIt).click();
   await paula.getByText(say.ownRemoved).waitFor();
@@ -162,6 +183,7 @@ test("one publisher covers the names on a photographed sheet, the other looks, a
         .first()
         .waitFor(),
     );
+  for (const page of [paula, pedro]) await button(page, say.scans).click();
   await sheet(paula).click();
   await paula.getByRole("img", { name: say.originalSheet }).waitFor();
   await paula.getByRole("button", { name: say.addCover }).click();
@@ -211,32 +233,36 @@ isolatedTest(
   "an older proposal with a fast clock lifts no emergency stop, and a certification names the withheld precincts",
   async () => {
     const [paula, pedro] = await twoPublishers({ clock: new Date(Date.now() + 120_000) });
-    await paula.getByLabel(say.reason).fill("all is well");
-    await button(paula, say.sign).click();
-    await button(pedro, say.somethingElse).click();
+    await begin(paula, "publish");
+    await signFirst(paula, "all is well");
     await nextSecond();
-    await pedro.getByLabel(say.kinds.hold, { exact: true }).check();
-    await pedro.getByLabel(say.reason).fill("a fault is checked");
-    await button(pedro, say.sign).click();
-    await button(paula, say.signToo).click();
+    await begin(pedro, "hold");
+    await signFirst(pedro, "a fault is checked");
+    await openProposal(paula, "a fault is checked");
+    await signSecond(paula);
+    await openProposal(pedro, "all is well");
     await warned(pedro, "overtaken").waitFor();
     assert.equal(await pedro.locator("[data-signs]").count(), 0);
     await hold(pedro, "desk-publish-lapsed");
 
-    await button(pedro, say.somethingElse).click();
-    await pedro.getByLabel(say.kinds.certify).check();
+    await begin(pedro, "certify");
     await pedro.getByRole("columnheader", { name: say.official }).waitFor();
     await warned(pedro, "withheld").getByText(": 240.").waitFor();
+    await warned(pedro, "no_paper").waitFor();
+    await assertOwnPage(pedro);
     await hold(pedro, "desk-certify-withheld");
+    await confirmPoints(pedro);
+    await pedro.getByRole("checkbox").last().uncheck();
+    assert.ok(await button(pedro, say.sign).isDisabled(), "a point needs no tick of its own");
   },
 );
 
 isolatedTest("the release of a precinct lapses if its chair reports between the signatures", async () => {
   const [paula, pedro] = await twoPublishers();
-  await choosePrecinct(paula);
-  await paula.getByLabel(say.reason).fill("checked");
-  await button(paula, say.sign).click();
-  await pedro.getByText(say.changesNothing).and(pedro.locator("article *")).waitFor();
+  await beginForPrecinct(paula, "publish");
+  await signFirst(paula, "checked");
+  for (const page of [paula, pedro]) await openProposal(page);
+  await pedro.getByText(say.changesNothing).waitFor();
   const phone = await filledPhone();
   assert.ok(await button(pedro, say.signToo).isEnabled());
   await button(phone, en.report.send).click();
@@ -246,7 +272,7 @@ isolatedTest("the release of a precinct lapses if its chair reports between the 
 
 isolatedTest("the first signature of a release waits until the publisher has seen a new report", NIGHTLY, async () => {
   const [paula, pedro] = await twoPublishers();
-  await choosePrecinct(paula);
+  await beginForPrecinct(paula, "publish");
   await paula.getByLabel(say.reason).fill("checked");
   await paula.getByText(say.changesNothing).waitFor();
   const phone = await filledPhone();
@@ -254,34 +280,35 @@ isolatedTest("the first signature of a release waits until the publisher has see
   await phone.getByText(en.report.writeCode).waitFor();
   await cluster.settle();
   await button(paula, say.sign).click();
-  await paula.getByText(say.unseenRecord).or(paula.getByRole("article")).waitFor();
-  assert.equal(await paula.getByRole("article").count(), 0, "the release was signed");
-  await paula.getByText(say.changesNothing).or(paula.getByRole("table")).waitFor();
+  await paula.getByText(say.unseenRecord).or(request(paula)).waitFor();
+  assert.equal(await request(paula).count(), 0, "the release was signed");
+  await paula.getByRole("table").waitFor();
   await hold(paula, "desk-publish-unseen");
-  await button(paula, say.sign).click();
-  await button(pedro, say.signToo).click();
+  await signFirst(paula);
+  await openProposal(pedro);
+  await signSecond(pedro);
   await paula.getByText(say.ownRecorded).waitFor();
 });
 
 isolatedTest("a proposal that lifts holds by name lapses if one of them is renewed", NIGHTLY, async () => {
   const [paula, pedro] = await twoPublishers();
   const withhold = async (reason) => {
-    await pedro.getByLabel(say.kinds.hold, { exact: true }).check();
-    await choosePrecinct(pedro);
-    await pedro.getByLabel(say.reason).fill(reason);
-    await button(pedro, say.sign).click();
-    await button(paula, say.signToo).click();
+    await beginForPrecinct(pedro, "hold");
+    await signFirst(pedro, reason);
+    await openProposal(paula, reason);
+    await signSecond(paula);
     await pedro.getByText(say.ownRecorded).waitFor();
   };
   await withhold("a first doubt");
+  await begin(paula, "publish");
   await paula.getByRole("checkbox").check();
-  await paula.getByLabel(say.reason).fill("all is well");
-  await button(paula, say.sign).click();
+  await paula.getByText(/^The same is signed/).waitFor();
+  await signFirst(paula, "all is well");
+  await openProposal(pedro);
   await pedro.getByText(/^The same is signed/).waitFor();
-  await button(pedro, say.somethingElse).click();
   await nextSecond();
   await withhold("a second doubt");
-  await button(pedro, say.signToo).click();
-  await warned(pedro, "overtaken").or(pedro.getByText(say.noHolds)).waitFor();
-  assert.equal(await pedro.getByText(say.noHolds).count(), 0, "the newer hold was lifted");
+  await openProposal(pedro, "all is well");
+  await warned(pedro, "overtaken").waitFor();
+  assert.equal(await pedro.locator("[data-signs]").count(), 0, "the newer hold can be lifted");
 });

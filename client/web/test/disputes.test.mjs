@@ -9,6 +9,7 @@ import { signIn } from "./desks.mjs";
 import { cluster, kept, isolatedTest as test } from "./fixture.mjs";
 import { electionFolder, PROGRAMS } from "./night.mjs";
 import { codeOfSheet, openPaper, scan } from "./paper.mjs";
+import { begin } from "./publishers.mjs";
 
 const election = electionFolder(kept);
 const command = ["-c", '. ./tally.env && exec "$0" "$@"', resolve(PROGRAMS, "tally")];
@@ -83,7 +84,7 @@ test("the list of disputes shows each state and answer, and no figure of a withh
   await picture(desk, "desk-dispute");
 
   const publisher = await signIn(browser, kept.headquarters.publishers[0], "desk 7");
-  await publisher.getByLabel("Certify the results").check();
-  await publisher.getByText("Precincts with an unanswered dispute: 2.").waitFor();
+  await begin(publisher, "certify");
+  await publisher.getByText("2 precincts have an unanswered dispute.").waitFor();
   await picture(publisher, "desk-certify-disputes");
 });

@@ -6,11 +6,11 @@ import { chair } from "./chair-words.mjs";
 import { button, say as desk, enter, gridIsReady, next } from "./desks.mjs";
 import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
-import { check, en } from "./sheet.mjs";
+import { begin, confirmPoints, openProposal, publish, request, signFirst } from "./publishers.mjs";
+import { beginning, check, en } from "./sheet.mjs";
 import { hurry } from "./wait.mjs";
-import { tick, warning } from "./warnings.mjs";
+import { warning } from "./warnings.mjs";
 
-const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const { chairs } = await load('export { en as chairs } from "./desk/chairs/words.ts";');
 const say = en.report;
 
@@ -67,7 +67,7 @@ async function sees(page, text, screenshot) {
 
 /** Types and sends a sheet. Returns the code of its receipt. */
 async function send(page, votes, beforeSigning = () => undefined) {
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   for (const [at, number] of votes.entries()) await page.locator("input.count").nth(at).fill(number);
   await button(page, say.next).click();
   await beforeSigning();
@@ -81,6 +81,7 @@ async function report() {
   const first = await scan("P-1");
   const code = await send(first, ["713", "20"]);
   await picture(first, "embargo-chair");
+  await first.getByText(chair.keepReceipt).click();
   const [download] = await Promise.all([first.waitForEvent("download"), button(first, say.save).click()]);
   await download.saveAs(night.path("first.tlog-proof"));
   const second = await scan("P-1", { clock: WRONG_CLOCK });
@@ -205,11 +206,11 @@ async function review(rita) {
 
 /** Paula takes a release back while Pedro's page still offers it. */
 async function takeBack(paula, pedro) {
-  await paula.getByLabel(publish.reason).fill("by mistake");
-  await tick(paula).check();
-  await button(paula, publish.sign).click();
-  await sees(pedro, "by mistake");
-  await tick(pedro).check();
+  await begin(paula, "publish");
+  await signFirst(paula, "by mistake");
+  await sees(pedro, "by mistake", "overview");
+  for (const page of [paula, pedro]) await openProposal(page);
+  await confirmPoints(pedro);
   assert.equal(await button(paula, desk.publishing(1)).count(), 0);
   const stale = await (await pedro.waitForResponse("**/v1/headquarters")).json();
   await pedro.evaluate(() => document.addEventListener("click", () => Object.assign(window, { clicked: true }), true));
@@ -229,11 +230,10 @@ async function release(paula, pedro) {
   await sees(paula, EXPECTED);
   await sees(paula, "we check 731");
   for (const kind of ["close", "hold"]) {
-    await paula.getByLabel(publish.kinds[kind]).check();
+    await begin(paula, kind);
     await sees(paula, warning("totals_guessable"), kind);
   }
-  await paula.getByLabel(publish.scopes.county, { exact: true }).check();
-  await paula.getByLabel(publish.kinds.publish).check();
+  await begin(paula, "publish");
   await paula.getByLabel(publish.liftHolds("North")).check();
   assert.equal(await paula.getByLabel(publish.scopes.county).count(), 0);
   await paula.getByLabel(publish.reason).fill("all rooms have voted");
@@ -241,19 +241,23 @@ async function release(paula, pedro) {
     [paula, publish.sign, "first"],
     [pedro, publish.signToo, "second"],
   ]) {
-    await hurry(page, button(page, label).waitFor());
+    if (page === pedro) {
+      await hurry(page, request(page, "all rooms have voted").waitFor());
+      await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
+      await openProposal(page);
+    }
+    await page.getByRole("heading", { name: publish.embargo.end(publish.everything) }).waitFor();
     await sees(page, warning("ends_embargo"));
     await sees(page, EARLY);
     await sees(page, warning("unreported", { count: 1 }));
     await sees(page, /^731/, `${name}-signature`);
-    await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
     assert.equal(await button(page, label).isEnabled(), false);
-    await tick(page).check();
+    await confirmPoints(page);
     await button(page, label).click();
   }
   await sees(pedro, `${publish.shows(1, 1)} ${publish.allReadable}`);
   await sees(paula, publish.embargo.ended);
-  await pedro.getByLabel(publish.kinds.hold).check();
+  await begin(pedro, "hold");
   await sees(pedro, warning("hold_not_secret"), "ended");
 }
 

@@ -4,13 +4,12 @@ import { writeFileSync } from "node:fs";
 import { connect } from "node:http2";
 import { text as textOf } from "node:stream/consumers";
 import { after, before, test } from "node:test";
-import { DESK, hold, launch, open } from "./browser.mjs";
+import { DESK, hold, launch, open, picture } from "./browser.mjs";
 import { ROSTER, RULES } from "./contests.mjs";
 import { say as atDesk, enter } from "./desks.mjs";
-import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
+import { begin, publish as say, toOverview } from "./publishers.mjs";
 
-const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 const night = new NewElection();
 let browser;
 
@@ -50,6 +49,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
   night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
   night.send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
   const page = await signIn();
+  await begin(page, "publish");
   await lines(page, "Governor", "Elm leads Ash by 19 votes.");
   await lines(page, "House district 1", "Fir and Oak are tied.");
 
@@ -62,10 +62,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
     "Governor: Elm 54 instead of 0",
     "headline House district 2: Yew leads Ash by 37 votes.",
   ]);
-  await page.getByLabel(say.kinds.hold, { exact: true }).check();
-  await page.getByLabel(say.scopes.unit, { exact: true }).check();
-  await page.getByPlaceholder(atDesk.findPrecinct).fill("P-2");
-  await page.getByRole("button").filter({ hasText: "South" }).first().click();
+  await begin(page, "hold", { precinct: "South", search: "P-2" });
   await lines(page, "Governor", say.leadChanges("Elm leads Ash by 19 votes.", "Ash leads Elm by 11 votes."));
   await hold(page, "contests-hold");
 
@@ -87,7 +84,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
   night.send("correct", "P-2", [41, 5, 35, 1, 30, 10, 1, 1, 38, 2]);
   check(`certify ${night.both("publisher")}`, ["the results have changed"], 2);
   night.tally(`close --reason again ${night.both("publisher")}`);
-  await page.getByLabel(say.kinds.certify, { exact: true }).check();
+  await begin(page, "certify");
   await page.getByRole("columnheader", { name: say.official }).nth(3).waitFor();
   await lines(page, "House district 2", say.included("1", "1"));
   await hold(page, "contests-certify");
@@ -97,4 +94,9 @@ test("publishers see every contest before they sign, and a campaign disputes two
     "Fir and Oak are tied",
     "Yew leads Ash by 37 votes.",
   ]);
+  await toOverview(page);
+  await page.getByText(say.isCertified.certified).waitFor();
+  assert.equal(await page.getByRole("button", { name: /^(Certify|Close)/ }).count(), 0);
+  await page.getByRole("listitem").filter({ hasText: "House district 1" }).getByText("Fir and Oak are tied.").waitFor();
+  await picture(page, "contests-certified");
 });

@@ -4,13 +4,11 @@ import { after, before, test } from "node:test";
 import { DESK, hold, launch, open, textOfPages } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
 import { button, say as desk, enter, next } from "./desks.mjs";
-import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
+import { begin, confirmPoints, publish } from "./publishers.mjs";
 import { en } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
-import { tick, warned, warning } from "./warnings.mjs";
-
-const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
+import { warned, warning } from "./warnings.mjs";
 
 const RULES = `precinct-tally/rules/v1
 title Straw poll
@@ -91,7 +89,7 @@ async function compareWithCommand(paula) {
   const said = night.tally(`hold --all --reason stop --dry-run --json ${night.both("publisher")}`);
   const plan = JSON.parse(said.trim().split("\n").at(-1));
   const answer = paula.waitForResponse((sent) => /hold/.test(sent.url()) && /new=true/.test(sent.url()));
-  await paula.getByLabel(publish.kinds.hold, { exact: true }).check();
+  await begin(paula, "hold");
   await hurry(paula, warned(paula, "hides_certified").waitFor());
   const codes = await paula.locator("[data-code]").evaluateAll((all) => all.map(({ dataset }) => dataset.code));
   assert.deepEqual(
@@ -99,7 +97,7 @@ async function compareWithCommand(paula) {
     plan.warnings.map(({ code }) => code),
   );
   await paula.getByLabel(publish.reason).fill("stop");
-  await tick(paula).check();
+  await confirmPoints(paula);
   await hold(paula, "desk-hold-certified");
   const scopes = ({ acts }) => acts.map((act) => act.scope);
   assert.deepEqual(scopes(await (await answer).json()), ["all", "unit P-1"]);

@@ -4,11 +4,9 @@ import { rmSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { DESK, open } from "./browser.mjs";
 import { say as atDesk, enter } from "./desks.mjs";
-import { load } from "./load.mjs";
+import { begin, publish as say } from "./publishers.mjs";
 import { expectedReading, IN_FILE, readSummary, readText } from "./readings.mjs";
 import { until } from "./wait.mjs";
-
-const { say } = await load('export { en as say } from "./desk/publish/en.ts";');
 
 const LEAD = ["headline", "otherLeaders"];
 const TABLE = [...LEAD, "ranked"];
@@ -203,12 +201,7 @@ export class Screens {
     const { desk } = this;
     const heading = { close: say.recorded, certify: say.official }[kind] ?? say.afterwards;
     const choose = async () => {
-      await desk.getByLabel(say.kinds[kind], { exact: true }).check();
-      if (precinct !== null) {
-        await desk.getByLabel(say.scopes.unit, { exact: true }).check();
-        await desk.getByPlaceholder(atDesk.findPrecinct).fill(precinct);
-        await desk.getByRole("button").filter({ hasText: precinct }).first().click();
-      }
+      await begin(desk, kind, precinct === null ? {} : { precinct });
       await desk.getByRole("columnheader", { name: heading }).first().waitFor();
       return desk.getByRole("main").innerText();
     };

@@ -8,6 +8,3 @@ export const warning = (code, values = {}) => en.codes[code]({ count: "", names:
 
 /** The warning with this code on a publisher's page. */
 export const warned = (page, code) => page.locator(`[data-code=${code}]`);
-
-/** The box with which a publisher confirms all warnings. */
-export const tick = (page) => page.getByLabel(en.confirm);

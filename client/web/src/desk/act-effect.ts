@@ -48,8 +48,11 @@ function ofEarlierRelease(effect: Effect, text: string, { withNamed }: Flags): E
   return { ...effect, warnings: [missing], acts: scopes.map((scope) => ({ scope, leaf: "" })), signers: 2 };
 }
 
-/** The effect of the act with this text. Null until a node has answered for this very text and these flags. */
-export function useEffectOf(text: string | null, flags: Flags = {}): Effect | null {
+/**
+ * The effect of the act with this text. Null until a node has answered for this very text and these flags.
+ * A new `version` fetches it again at once.
+ */
+export function useEffectOf(text: string | null, flags: Flags = {}, version: unknown = null): Effect | null {
   const [known, setKnown] = useState<ReadonlyMap<string, Effect>>(new Map());
   const path = text === null ? "" : pathOf(text, flags);
   const look = (): void => {
@@ -60,6 +63,6 @@ export function useEffectOf(text: string | null, flags: Flags = {}): Effect | nu
       () => undefined,
     );
   };
-  useRepeated(look, REFRESH_MS, [path]);
+  useRepeated(look, REFRESH_MS, [path, version]);
   return known.get(path) ?? null;
 }

@@ -1,4 +1,5 @@
 /** The nodes' warnings about an act in English. The library `proto::warning` says what each code means. */
+import { counted } from "./counted.ts";
 
 /** The values of a warning, ready to be read. */
 export interface Values {
@@ -10,7 +11,7 @@ export interface Values {
 }
 
 export const en = {
-  confirm: "I have read the warnings, and want to sign.",
+  quoted: (name: string) => `“${name}”`,
   codes: {
     overtaken: ({ names, time }: Values) =>
       `${names === "" ? "Results were withheld, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,
@@ -25,14 +26,14 @@ export const en = {
       `${names === "" ? "The opposite was decided" : `${names} got a new record`} at ${time}, after this was first signed. Signing undoes that.`,
     signed_ahead: (_: Values) => "The first signer's clock is ahead, so a hold might not cancel this.",
     ends_embargo: ({ names }: Values) =>
-      `This ends the embargo. Every report becomes public and cannot be hidden again.${names === "" ? "" : " Anybody can then read withheld figures from the nodes too."}`,
+      `This ends the embargo. Every report becomes public and cannot be hidden again, so make sure that no room is still voting.${names === "" ? "" : " Anybody can then read withheld figures from the nodes too."}`,
     before_planned_time: ({ time }: Values) => `It is too early: the release is planned for ${time}.`,
     closes_night: (_: Values) =>
       "The night is still open. Certifying closes it for good: later reports are marked as late.",
     totals_guessable: (_: Values) =>
       "This puts a hash of the totals into the log. With few candidates and counties the totals can be guessed from it, despite the embargo.",
     breaks_rule: ({ count }: Values) => `Rules that the new figures break: ${count}.`,
-    changes_leader: ({ names }: Values) => `This changes who leads${names === "" ? "" : `: ${names}`}.`,
+    changes_leader: ({ names }: Values) => `This changes who leads.${names === "" ? "" : ` Afterwards: ${names}.`}`,
     changes_certified: (_: Values) =>
       "The results were certified. The results page will call them corrected, until the publishers certify again.",
     hides_certified: (_: Values) =>
@@ -40,19 +41,23 @@ export const en = {
     merged_after_report: ({ names }: Values) => `${names} has reported already; its report will stand for both.`,
     no_leader: ({ names }: Values) =>
       `The figures of ${names} cannot be right. Where they decide, the statement will name no leader.`,
-    paper_unchecked: ({ count }: Values) => `Precincts that do not agree with their paper yet: ${count}.`,
-    unreported: ({ count }: Values) => `Precincts that have not reported and may still be voting: ${count}.`,
-    under_review: ({ count }: Values) => `Open reviews, including requested ones: ${count}.`,
+    paper_unchecked: ({ count }: Values) =>
+      `${counted(count, "precinct is", "precincts are")} not confirmed by paper yet.`,
+    unreported: ({ count }: Values) => `${counted(count, "precinct has", "precincts have")} not reported.`,
+    under_review: ({ count }: Values) =>
+      `${counted(count, "precinct is under review, or a review was requested", "precincts are under review, or a review was requested")}.`,
     withheld: ({ count }: Values) =>
       `Included, but not published: ${count}. The results page says “Certified” only once it shows them all.`,
     early_reports: ({ count, names }: Values) =>
       `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
     rivals_waiting: ({ count, names }: Values) =>
       `Reports that wait for reviewers and do not count: ${count}. ${names}`,
-    decisions_waiting: ({ count }: Values) => `Decisions that wait for a second reviewer: ${count}.`,
-    disputes_open: ({ count }: Values) => `Precincts with an unanswered dispute: ${count}.`,
-    calls_open: ({ count }: Values) => `Open calls: ${count}.`,
-    photographs_open: ({ count }: Values) => `Photographs that are not typed yet: ${count}.`,
+    decisions_waiting: ({ count }: Values) =>
+      `${counted(count, "decision waits", "decisions wait")} for a second reviewer.`,
+    disputes_open: ({ count }: Values) => `${counted(count, "precinct has", "precincts have")} an unanswered dispute.`,
+    calls_open: ({ count }: Values) =>
+      `${counted(count, "call is open or waits", "calls are open or wait")} for a second operator.`,
+    photographs_open: ({ count }: Values) => `${counted(count, "photograph is", "photographs are")} not typed yet.`,
     few_keys: ({ names }: Values) => `Fewer than two keys will be left for this role: ${names}.`,
     no_reader: (_: Values) => "No reader will be left, and the backup service needs one under the embargo.",
     other_key_stays: ({ names }: Values) => `Another key stays valid beside the new one: ${names}.`,
@@ -60,7 +65,8 @@ export const en = {
     stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
     hold_not_secret: (_: Values) =>
       "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
-    // The page adds this one itself.
+    // The page adds these itself.
     no_warnings: (_: Values) => "This node runs an earlier release, which sends no warnings.",
+    no_paper: (_: Values) => "No paper sheet has been typed to check the reports.",
   },
 };

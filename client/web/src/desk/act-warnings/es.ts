@@ -1,8 +1,9 @@
 /** The nodes' warnings about an act in Spanish. */
+import { counted } from "./counted.ts";
 import type { en } from "./en.ts";
 
 export const es: typeof en = {
-  confirm: "He leído los avisos y quiero firmar.",
+  quoted: (name) => `«${name}»`,
   codes: {
     overtaken: ({ names, time }) =>
       `${names === "" ? "Se retuvieron resultados, o se recuperó el registro," : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Esto ya no se puede firmar; empiece de nuevo si sigue siendo correcto.`,
@@ -17,14 +18,14 @@ export const es: typeof en = {
       `${names === "" ? "Se decidió lo contrario" : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Firmar lo deshace.`,
     signed_ahead: () => "El reloj de la primera firma va adelantado, así que una retención quizá no anule esto.",
     ends_embargo: ({ names }) =>
-      `Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar.${names === "" ? "" : " Cualquiera podrá leer también las cifras retenidas en los nodos."}`,
+      `Esto termina el embargo. Todos los reportes se hacen públicos y no se pueden volver a ocultar; asegúrese de que ninguna sala siga votando.${names === "" ? "" : " Cualquiera podrá leer también las cifras retenidas en los nodos."}`,
     before_planned_time: ({ time }) => `Es demasiado pronto: la publicación está prevista a las ${time}.`,
     closes_night: () =>
       "La noche sigue abierta. Certificar la cierra definitivamente: los reportes posteriores se marcan como tardíos.",
     totals_guessable: () =>
       "Esto escribe un hash de los totales en el registro. Con pocos candidatos y condados permite adivinar los totales, a pesar del embargo.",
     breaks_rule: ({ count }) => `Reglas que incumplen las cifras nuevas: ${count}.`,
-    changes_leader: ({ names }) => `Esto cambia quién va primero${names === "" ? "" : `: ${names}`}.`,
+    changes_leader: ({ names }) => `Esto cambia quién va primero.${names === "" ? "" : ` Después: ${names}.`}`,
     changes_certified: () =>
       "Los resultados están certificados. La página de resultados los llamará corregidos hasta que los publicadores certifiquen de nuevo.",
     hides_certified: () =>
@@ -32,18 +33,22 @@ export const es: typeof en = {
     merged_after_report: ({ names }) => `${names} ya ha reportado; su reporte valdrá para los dos.`,
     no_leader: ({ names }) =>
       `Las cifras de ${names} no pueden ser correctas. Donde sean decisivas, el acta no dirá quién va primero.`,
-    paper_unchecked: ({ count }) => `Precintos que aún no coinciden con su papel: ${count}.`,
-    unreported: ({ count }) => `Precintos que no han reportado y quizá sigan votando: ${count}.`,
-    under_review: ({ count }) => `Revisiones abiertas, incluidas las pedidas: ${count}.`,
+    paper_unchecked: ({ count }) =>
+      `${counted(count, "precinto aún no está confirmado", "precintos aún no están confirmados")} con su papel.`,
+    unreported: ({ count }) => `${counted(count, "precinto no ha", "precintos no han")} reportado.`,
+    under_review: ({ count }) =>
+      `${counted(count, "precinto está en revisión, o se pidió una", "precintos están en revisión, o se pidió una")}.`,
     withheld: ({ count }) =>
       `Incluidos, pero sin publicar: ${count}. La página de resultados dice «certificados» solo cuando los muestra todos.`,
     early_reports: ({ count, names }) =>
       `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
     rivals_waiting: ({ count, names }) => `Reportes que esperan a los revisores y no cuentan: ${count}. ${names}`,
-    decisions_waiting: ({ count }) => `Decisiones que esperan al segundo revisor: ${count}.`,
-    disputes_open: ({ count }) => `Precintos con una impugnación sin respuesta: ${count}.`,
-    calls_open: ({ count }) => `Llamadas pendientes: ${count}.`,
-    photographs_open: ({ count }) => `Fotos sin transcribir: ${count}.`,
+    decisions_waiting: ({ count }) => `${counted(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
+    disputes_open: ({ count }) =>
+      `${counted(count, "precinto tiene", "precintos tienen")} una impugnación sin respuesta.`,
+    calls_open: ({ count }) =>
+      `${counted(count, "llamada está abierta o espera", "llamadas están abiertas o esperan")} al segundo operador.`,
+    photographs_open: ({ count }) => `${counted(count, "foto está", "fotos están")} sin transcribir.`,
     few_keys: ({ names }) => `Quedarán menos de dos claves para esta función: ${names}.`,
     no_reader: () => "No quedará ningún lector, y el servicio de copias necesita uno bajo el embargo.",
     other_key_stays: ({ names }) => `Otra clave sigue siendo válida junto a la nueva: ${names}.`,
@@ -52,5 +57,6 @@ export const es: typeof en = {
     hold_not_secret: () =>
       "Esto solo afecta a la página de resultados y a los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
     no_warnings: () => "Este nodo usa una versión anterior, que no envía avisos.",
+    no_paper: () => "No se ha transcrito ninguna hoja de papel para cotejar los reportes.",
   },
 };

@@ -6,14 +6,18 @@ import type { Warning } from "../act-effect.ts";
 import { en, type Values } from "./en.ts";
 import { es } from "./es.ts";
 
-export const say = language === "es" ? es : en;
+const say = language === "es" ? es : en;
 
 /** A warning in the reader's language. For a code of a later release it is the nodes' English text. */
 export function sentenceOf({ code, count: number, names, time, text }: Warning): string {
   const sentences: Partial<Record<string, (values: Values) => string>> = say.codes;
   const at = plannedTime(new Date(time * 1000), new Date());
-  return sentences[code]?.({ count: count(number), names: names.join(", "), time: at, text }) ?? text;
+  const shown = code === "changes_leader" ? names.map(leaderName) : names;
+  return sentences[code]?.({ count: count(number), names: shown.join(", "), time: at, text }) ?? text;
 }
+
+/** Nodes put a contest's name and a colon before a candidate's. After a question the colon is left out. */
+const leaderName = (name: string): string => say.quoted(name.replace("?: ", "? "));
 
 /** Whether a person must confirm a warning. That is also the case if its weight is unknown. */
 export const needsConfirming = ({ weight }: Warning): boolean => weight !== "note" && weight !== "stop";

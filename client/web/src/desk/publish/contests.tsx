@@ -24,29 +24,29 @@ function leadersOf({ groups, whole }: Totals): string[] {
 
 export const headlineOf = (totals: Totals): string => withFullStops(headline(totals)) || say.noFigures;
 
-/** A count's headline after an act, with the earlier one if a seat changes. `precincts` is shown for a contest. */
+/** A count's headline after an act, with the earlier one if a seat changes. */
 export function Headline({ totals, before, precincts }: { totals: Totals; before: Totals; precincts: string }) {
   const name = totals.contest_name;
   const changes = hasResults(before) && leadersOf(before).join() !== leadersOf(totals).join();
   return (
-    <>
-      <p class={name == null ? "headline" : "headline contest-lines"}>
-        {name != null && (
-          <>
-            <b>{name}</b>
-            <br />
-          </>
-        )}
+    <div class={name == null ? undefined : "contest-lines"}>
+      {name != null && <h2>{name}</h2>}
+      <p class="signing-headline">
         {changes ? <strong>{say.leadChanges(headlineOf(before), headlineOf(totals))}</strong> : headlineOf(totals)}{" "}
-        {name != null && <span class="soft">{precincts}</span>}
+        <span class="soft">{precincts}</span>
       </p>
-      <BeingChecked totals={totals} />
-    </>
+      <Doubts totals={totals} />
+    </div>
   );
 }
 
-/** Names the precincts that keep a headline from naming a leader. `opening` stands before them. */
-export function BeingChecked({ totals, opening = "" }: { totals: Totals; opening?: string }) {
-  const names = (totals.whole.being_checked ?? []).map(({ name }) => name).join(", ");
-  return names === "" ? null : <Says what="again">{`${opening} ${say.beingChecked(names)}`.trim()}</Says>;
+/** Why a headline may not be the outcome: the precincts that keep it from naming a leader, and write-ins. */
+export function Doubts({ totals: { whole } }: { totals: Totals }) {
+  const names = (whole.being_checked ?? []).map(({ name }) => name).join(", ");
+  return (
+    <>
+      {names !== "" && <Says what="again">{say.beingChecked(names)}</Says>}
+      {whole.headline?.some(({ kind }) => kind === "write_ins_ahead") && <Says what="again">{say.writeInsAhead}</Says>}
+    </>
+  );
 }

@@ -1,17 +1,14 @@
 /** What a publisher reads of an act's effect: the nodes' warnings before she signs, and the state afterwards. */
-import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
-import { Says } from "../../shared/frame.tsx";
 import { count } from "../../shared/results/numbers.ts";
-import { type Effect, stopIn, type Warning } from "../act-effect.ts";
-import { needsConfirming, say as ofWarnings, sentenceOf } from "../act-warnings/sentence.ts";
+import type { Effect, Warning } from "../act-effect.ts";
+import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
 import { say } from "./words.ts";
 
 type Exception = components["schemas"]["Exception"];
 
 export const namesOf = (exceptions: readonly Pick<Exception, "scope" | "name">[]): string =>
-  exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join(", ");
+  exceptions.map(({ scope, name }) => (scope.startsWith("county ") ? say.countyOf(name) : name)).join("; ");
 
 /** The counties and precincts that earlier acts have named: those that are signed for too, or those that stay. */
 export const exceptionsIn = ({ exceptions, acts }: Effect, areSigned: boolean): Exception[] =>
@@ -27,40 +24,19 @@ function inWords(warning: Warning, effect: Effect): string {
 export const codesToConfirm = (effect: Effect | null): string[] =>
   (effect?.warnings ?? []).filter(needsConfirming).map(({ code }) => code);
 
-interface Warned {
-  /** They stand beside the button, so that no signer misses them. */
-  warnings: ComponentChildren;
-  /** The box to tick, if a warning needs one. */
-  field: ComponentChildren;
-  canSign: boolean;
-}
+export const warningIn = (warning: Warning, effect: Effect) => (
+  <span data-code={warning.code}>{inWords(warning, effect)}</span>
+);
 
-/** `act` is the text of the act. A tick counts for no other act. */
-export function useWarnings(effect: Effect | null, act: string | null): Warned {
-  const [confirmed, setConfirmed] = useState<readonly string[]>([]);
-  const codes = codesToConfirm(effect).map((code) => `${code} ${act}`);
-  // A warning that goes away, for example after a review, does not ask for the tick again.
-  const isConfirmed = codes.every((code) => confirmed.includes(code));
-  const stop = stopIn(effect);
-  const warnings = effect !== null && effect.warnings.length > 0 && (
-    <div class="act-warnings">
-      <Says what={stop === undefined ? "again" : "wrong"}>
-        {effect.warnings.map((warning) => (
-          <span key={warning.code} data-code={warning.code}>
-            {inWords(warning, effect)}{" "}
-          </span>
-        ))}
-      </Says>
-    </div>
-  );
-  const field = codes.length > 0 && (
-    <label class="tick again">
-      <input type="checkbox" checked={isConfirmed} onChange={() => setConfirmed(isConfirmed ? [] : codes)} />
-      {ofWarnings.confirm}
-    </label>
-  );
-  return { warnings, field, canSign: effect !== null && stop === undefined && isConfirmed };
-}
+/** A warning that the page takes from the totals. */
+export const pointOf = (code: string, units = 0): Warning => ({
+  code,
+  weight: "confirm",
+  count: units,
+  names: [],
+  time: 0,
+  text: "",
+});
 
 /** The state after an act was recorded, in sentences. `official` is the status of the results page. */
 export function stateOf(effect: Effect, official: string): string {

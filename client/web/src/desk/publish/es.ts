@@ -1,11 +1,10 @@
 /** The texts of the publishers' page in Spanish. */
+import { listed, one } from "../../shared/words/forms.ts";
 import type { PublishWords } from "./en.ts";
 
 export const es: PublishWords = {
   title: "Lo que muestra la página de resultados",
   waiting: "Espera a otra persona que publica",
-  change: "Cambiar algo",
-  what: "Qué",
   where: "Dónde",
   kinds: {
     publish: "Mostrar resultados",
@@ -24,11 +23,9 @@ export const es: PublishWords = {
     close: () => "Cerrar la noche",
     certify: () => "Certificar los resultados",
   },
-  closes:
-    "Los reportes que lleguen después se cuentan y se marcan como tardíos. Los totales de este momento quedan en el registro.",
   official: "Estos resultados pasan a ser oficiales",
   closeFirst:
-    "Primero cierre la noche, aunque ya la haya cerrado. Así se registran los totales actuales, que luego certifica.",
+    "Los resultados cambiaron desde que sus totales se escribieron en el registro. Primero cierre la noche, aunque ya la haya cerrado.",
   corrects:
     "Para corregir un precinto: reténgalo, deje que un revisor lo abra en la lista de hojas y lo corrija, y muéstrelo de nuevo.",
   reason: "¿Por qué? Todos pueden leerlo.",
@@ -38,7 +35,7 @@ export const es: PublishWords = {
   beingChecked: (names) =>
     `Las cifras de ${names} no pueden ser correctas y deciden quién va primero. Pida a los revisores que las comprueben primero.`,
   leadChanges: (now, afterwards) => `Ahora: ${now} Después: ${afterwards}`,
-  changes: "Lo que cambia",
+  changes: "En la página de resultados",
   now: "ahora",
   precincts: (before, after, reported) =>
     `Precintos que se muestran ahora: ${before}; después: ${after}. Con reporte: ${reported}.`,
@@ -57,16 +54,16 @@ export const es: PublishWords = {
     withheld:
       "Los resultados están certificados. Mientras haya alguno retenido, la página de resultados los llama no oficiales.",
   },
-  sign: "Firmar; después firma la otra persona",
-  secondSigns: "Ha firmado. Nada cambia hasta que firme también la otra persona.",
+  sign: "Poner la primera de dos firmas",
+  secondSigns: "Nada cambia hasta que firme otra persona.",
   signedBy: (name, at) => (name === null ? `Usted lo firmó a las ${at}.` : `${name} lo firmó a las ${at}.`),
   because: (reason) => `Motivo: ${reason}`,
-  waitsForSecond: "Falta la firma de la otra persona en esta página; no sirve un comando.",
-  signToo: "Firmar también; vale enseguida",
+  waitsForSecond: "Falta la firma de otra persona en una mesa; no sirve un comando.",
+  signToo: "Poner la segunda de dos firmas",
   takeBack: "Retirarlo",
   refuse: "No firmar; quitarlo",
   isDone: (what) => `${what}: registrado.`,
-  scans: "Fotografías de las hojas",
+  scans: "Hojas escaneadas",
   scansLede:
     "La página de resultados puede mostrar una hoja cuando dos personas han comprobado que no se lee ningún nombre.",
   noScans: "Ninguna fotografía se ha convertido todavía en un reporte.",
@@ -88,7 +85,6 @@ export const es: PublishWords = {
   noNameShows: "No se lee ningún nombre: firmar también",
   coverMore: "Tapar más",
   takeBackScan: "Quitarla de la página de resultados",
-  otherSheets: "Otras hojas",
   notConfirmed: "Los registradores aún no le han confirmado. Para eso usan `tally headquarters admit`.",
   afterwards: "después",
   nationalAfterwards: "Delegados nacionales después:",
@@ -97,31 +93,96 @@ export const es: PublishWords = {
   ownRemoved: "Su propuesta se quitó sin una segunda firma. No cambió nada.",
   noLongerWaits: "Usted no firmó nada: esa propuesta ya no está en espera.",
   cannotConfirm: "Ningún nodo confirma que esta propuesta siga en espera. Inténtelo de nuevo en un momento.",
-  notOwn: "Esta es la propuesta del otro publicador. La suya también espera.",
   unseenRecord:
     "No se firmó nada: acaba de llegar una retención o un registro nuevo. Revise las cifras otra vez y luego firme.",
   figuresAreLive:
     "Las cifras de abajo son las de este momento, no las de la primera firma. También se publican los reportes y correcciones posteriores.",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
-  firstOf: (proposals) => `1 de ${proposals}`,
-  somethingElse: "Proponer otra cosa",
   removes: (what) => `¿Quitar la propuesta firmada «${what}»?`,
   onlyRemoves:
     "Eso solo la quita de esta página. Para anular con certeza una publicación firmada, retenga los resultados.",
   newWarning: "No se firmó nada, porque los nodos tienen un aviso nuevo. Léalo y luego firme.",
   takesBackScan: "¿Quitar esta hoja de la página de resultados? Para mostrarla otra vez deben firmar dos personas.",
   published: "Publicado ahora",
-  openPage: "Abrir la página",
-  publishedByName: (names) => `Publicados por su nombre: ${names}.`,
-  withheld: "Retenido ahora",
-  noHolds: "No hay ninguna retención.",
+  openPage: "Abrir la página de resultados",
+  withheld: "Retenido",
+  noHolds: "No hay ningún condado ni precinto retenido.",
   neverPublished: (units) => `Con reporte y nunca publicados: ${units}.`,
-  keepsBack: (units) => `${units} con reporte`,
-  release: "Liberar",
+  keepsBack: (units) => one(units, "precinto con reporte", "precintos con reporte"),
+  release: "Mostrar…",
   notSecret: "Las cifras retenidas no son secretas: cualquiera puede leerlas en el registro.",
   allReadable: "Cualquiera puede leer todos los reportes.",
+  begin: {
+    publish: "Mostrar resultados…",
+    hold: "Retener un condado o precinto…",
+    close: "Cerrar la noche…",
+    certify: "Certificar los resultados…",
+  },
+  closeAgain: "Cerrar la noche otra vez…",
+  withholdAll: "Retener todo",
+  publicSees: (shown, all) => `El público ve ${shown} de ${all} precintos`,
+  seesNothing: "El público no ve ninguna cifra",
+  reportedOf: (reported, all) => `Con reporte: ${reported} de ${all} precintos`,
+  noReports:
+    "Ningún precinto ha reportado. Una vez que dos personas firman «Mostrar resultados», los reportes aparecen al llegar.",
+  steps: {
+    title: "Los pasos de la noche",
+    paper: "Cotejar con el papel",
+    certify: "Certificar",
+    nothingShown: "Aún no hay reportes que mostrar",
+    allShown: "Se muestran todos los reportes",
+    notShown: (units) => `${units} con reporte y sin mostrar`,
+    missing: (units) => `${units} sin reportar`,
+    allReported: "Todos los precintos reportaron",
+    closed: "Cerrada",
+    changed: "Otra vez: los resultados cambiaron",
+    noPaper: "Ninguna hoja transcrita",
+    checked: (checked, all) => `${checked} de ${all} hojas cotejadas`,
+    needsTwo: "Requiere dos firmas",
+  },
+  asks: (name, what) => `${name} le pide que firme: ${what}`,
+  youSigned: (what) => `Usted firmó: ${what}`,
+  lapsed: (what) => `Esto ya no se puede firmar: ${what}`,
+  signedAt: (at) => `Firmado a las ${at}`,
+  seeEffect: "Ver el efecto",
+  seeOwn: "Verlo o retirarlo",
+  seeWhy: "Ver por qué",
+  waitsForYou: "Espera su firma",
+  beforeClosing: "Antes de cerrar",
+  beforeCertifying: "Antes de certificar",
+  stillOpen: "Sigue pendiente",
+  nothingOpen: "No queda nada pendiente.",
+  list: "Lista",
+  notListed: (units) => `Un supervisor puede nombrar ${units} más.`,
+  decided: "Los precintos que faltan o están en revisión no pueden cambiar quién va primero.",
+  undecided: (contests) =>
+    `Los precintos pendientes podrían cambiar el resultado${
+      contests.length === 0
+        ? ""
+        : ` de ${listed(
+            contests.map((name) => `«${name}»`),
+            "y",
+          )}`
+    }.`,
+  more: "Más",
+  back: "Volver",
+  backUnsigned: "Volver sin firmar",
+  county: "Condado",
+  confirmEach: "Confirme cada punto",
+  confirmFirst: "Primero confirme cada punto.",
+  consequence: {
+    close: "Los totales de este momento quedan en el registro. Los reportes posteriores se marcan como tardíos.",
+    certify:
+      "Si después cambia una cifra o un nombre, la página de resultados dice que se corrigieron tras la certificación.",
+  },
+  atOnce: "Vale enseguida.",
+  writeInsAhead: "Puede haber ganado un nombre escrito a mano. Haga contarlos por nombre antes de anunciar quién gana.",
+  reviewersKnow: "Pregunte a los revisores por los nombres.",
+  scansWaiting: (sheets) => `${one(sheets, "hoja espera", "hojas esperan")} a otra persona`,
   embargo: {
+    title: "El público no ve cifras hasta que termine el embargo",
+    end: (what) => `Terminar el embargo y mostrar ${what}`,
     howToEnd: "El embargo solo termina cuando dos personas firman «Mostrar resultados».",
     allOnly:
       "Bajo embargo solo se puede mostrar todo. Si se mostrara un condado o un precinto, podrían deducirse otras cifras.",

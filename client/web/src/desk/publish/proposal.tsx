@@ -1,5 +1,5 @@
-/** An act that has one publisher's signature and needs the other's. */
-import { useState } from "preact/hooks";
+/** The page of an act that has one publisher's signature and needs the other's. */
+import { useEffect, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
 import { time } from "../../shared/words/index.ts";
 import { effectOf, stopIn, textIn, useEffectOf } from "../act-effect.ts";
@@ -7,27 +7,23 @@ import { sentenceOf as warningOf } from "../act-warnings/sentence.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import { useRecorder } from "../recorder.ts";
-import { type Desk, isCutOff, look } from "../session.ts";
+import { isCutOff, look } from "../session.ts";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { actIn } from "./act.ts";
-import { codesToConfirm, useWarnings } from "./effect.tsx";
+import { codesToConfirm } from "./effect.tsx";
+import { useFigures } from "./figures.ts";
+import { SigningPage } from "./page.tsx";
+import { usePoints } from "./points.tsx";
 import { Preview } from "./preview.tsx";
-import { type Publisher, sentenceOf, useName } from "./publisher.tsx";
+import { type Proposed, type Publisher, sentenceOf, useName } from "./publisher.tsx";
 import { say } from "./words.ts";
 
-type Proposal = Desk["proposals"][number];
-
-/** `named` are the same act for scopes within it. */
-export function Waiting({
-  proposal,
-  named,
-  publisher: { desk, own, does, counties, now: shown, tell, warn, dropped },
-}: {
-  proposal: Proposal;
-  named: readonly Proposal[];
-  publisher: Publisher;
-}) {
+export function Waiting({ opened, publisher }: { opened: Proposed; publisher: Publisher }) {
+  const { desk, own, does, counties, now: shown, proposals: waiting, leave, tell, warn, dropped } = publisher;
+  const current = waiting.find(({ first }) => first.id === opened.first.id);
+  // While its notes are being recorded, the proposal leaves the list.
+  const { first: proposal, named } = current ?? opened;
   const [problem, setProblem] = useState<string | null>(null);
   const [isSending, setSending] = useState(false);
   const recorder = useRecorder(desk.genesis, setProblem);
@@ -36,7 +32,14 @@ export function Waiting({
   const [text, flags] = [textIn(proposal.note), { withNamed: named.length > 0 }];
   const effect = useEffectOf(text, flags);
   const isOwn = proposal.number === desk.me?.number;
-  const { warnings, field, canSign } = useWarnings(effect, text);
+  const figures = useFigures(act, text, effect, shown);
+  const { points, isConfirmed } = usePoints(act?.kind ?? "publish", text, effect, figures, isOwn);
+  const isGone = current === undefined && !isSending;
+  useEffect(() => {
+    if (!isGone) return;
+    if (!isOwn && !dropped.has(proposal.note)) warn(say.noLongerWaits);
+    leave();
+  }, [isGone]);
   const all = [proposal, ...named];
   const notes = all.map(({ note }) => note);
   if (act === null) return null;
@@ -47,10 +50,9 @@ export function Waiting({
     setProblem(null);
     setSending(true);
     const problem = await recordAll(own).catch(reasonOf);
-    // A recorded proposal stays in the list for a moment, and must not be offered again.
-    setSending(problem === undefined);
-    if (problem !== undefined) return setProblem(problem);
-    tell(`${time(new Date())}: ${say.isDone(sentence)}`, proposal.note);
+    if (problem === undefined) return tell(`${time(new Date())}: ${say.isDone(sentence)}`, notes);
+    setSending(false);
+    setProblem(problem);
   };
   const recordAll = async (key: SigningKey): Promise<string | null | undefined> => {
     // The effect on the screen may be some seconds old.
@@ -62,8 +64,9 @@ export function Waiting({
     // The first signature stays valid after it is taken back, and the list on the screen may be old.
     const { proposals } = await look();
     if (isCutOff()) return say.cannotConfirm;
-    if (!all.every(({ id }) => proposals.some((waiting) => waiting.id === id))) {
+    if (!all.every(({ id }) => proposals.some((one) => one.id === id))) {
       warn(say.noLongerWaits);
+      leave();
       return null;
     }
     for (const note of notes) {
@@ -76,37 +79,35 @@ export function Waiting({
     for (const note of notes) dropped.add(note);
     for (const { id } of [...named, proposal]) await does({ drop_proposal: { id } }, setProblem);
   };
+  const question = say.removes(sentence);
   return (
-    <article class="proposal">
-      <h3 tabIndex={-1}>{sentence}</h3>
+    <SigningPage title={sentence} leave={leave} isUnsigned={!isOwn && !isSending}>
       <p>
         {say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))}{" "}
         {act.kind !== "certify" && say.because(act.reason)}
       </p>
       {!hasLapsed && act.kind === "publish" && <p class="soft">{say.figuresAreLive}</p>}
-      <Preview act={act} text={text} effect={effect} now={shown} />
-      <Problem text={hasLapsed ? null : problem} />
-      <div class="row go">
-        {warnings}
-        {!hasLapsed && isOwn && <p role="status">{say.waitsForSecond}</p>}
-        {!hasLapsed && !isOwn && (
-          <>
-            {field}
-            <SignButton disabled={isSending || !canSign} sign={sign}>
-              {say.signToo}
-            </SignButton>
-          </>
-        )}
+      <Preview kind={act.kind} effect={effect} now={shown} figures={figures} />
+      {points}
+      <Problem what="again" text={hasLapsed ? null : problem} />
+      {!hasLapsed && isOwn && <p role="status">{say.waitsForSecond}</p>}
+      {figures !== null && !isOwn && (
+        <div class="row">
+          <SignButton disabled={isSending || !isConfirmed} sign={sign}>
+            {say.signToo}
+          </SignButton>
+          <small role="status">{isConfirmed ? say.atOnce : say.confirmFirst}</small>
+        </div>
+      )}
+      <div class="row">
         <SureButton
           disabled={isSending}
-          question={
-            act.kind === "publish" && !hasLapsed ? `${say.removes(sentence)} ${say.onlyRemoves}` : say.removes(sentence)
-          }
+          question={act.kind === "publish" && !hasLapsed ? `${question} ${say.onlyRemoves}` : question}
           work={drop}
         >
           {isOwn ? say.takeBack : say.refuse}
         </SureButton>
       </div>
-    </article>
+    </SigningPage>
   );
 }

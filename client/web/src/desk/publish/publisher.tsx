@@ -1,4 +1,4 @@
-/** What the form for a new act and a waiting proposal share. */
+/** What the publishers' pages share. */
 import { useEffect, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../../shared/api.ts";
 import type { Area, Totals } from "../../shared/results/documents.ts";
@@ -10,6 +10,22 @@ import type { Kind, Scope } from "./act.ts";
 import { exceptionsIn, namesOf } from "./effect.tsx";
 import { say } from "./words.ts";
 
+type Proposal = Desk["proposals"][number];
+
+/** The proposals of one signature. `named` are the same act for scopes within the first. */
+export interface Proposed {
+  first: Proposal;
+  named: readonly Proposal[];
+}
+
+/** An act without a signature. If it has no scope yet, its page asks for one. */
+export interface NewAct {
+  kind: Kind;
+  scope?: Scope;
+}
+
+export type Page = NewAct | Proposed | "scans";
+
 export interface Publisher {
   desk: Desk;
   own: SigningKey | null;
@@ -17,8 +33,12 @@ export interface Publisher {
   counties: readonly Area[];
   /** What the results page shows now. */
   now: Totals;
-  /** Shows the outcome of a signature. If its note is recorded, the current state follows. */
-  tell: (done: string, note?: string) => void;
+  proposals: readonly Proposed[];
+  open: (page: Page) => void;
+  /** Returns to the overview. */
+  leave: () => void;
+  /** Returns to the overview, which says that these notes are recorded. */
+  tell: (done: string, notes: readonly string[]) => void;
   /** Shows a warning that stays when its proposal has gone. */
   warn: (warning: string) => void;
   /** The notes that this desk has removed. */
@@ -41,5 +61,7 @@ export function useName(scope: Scope, counties: readonly Area[]): string {
 /** An act in words, with the counties and precincts for which the opposite stays in force. */
 export function sentenceOf(kind: Kind, name: string, effect: Effect | null): string {
   const staying = effect === null ? [] : exceptionsIn(effect, false);
-  return say.does[kind](staying.length === 0 ? name : say.except(name, namesOf(staying)));
+  const what = staying.length === 0 ? name : say.except(name, namesOf(staying));
+  const endsEmbargo = effect?.warnings.some(({ code }) => code === "ends_embargo");
+  return endsEmbargo ? say.embargo.end(what) : say.does[kind](what);
 }

@@ -12,6 +12,7 @@ import { type SigningKey, alsoSigned, signed } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import { type Desk, look, picture, post, read } from "../session.ts";
 import { type Cover, Covers, covered } from "./covers.tsx";
+import { SigningPage } from "./page.tsx";
 import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { say } from "./words.ts";
@@ -29,22 +30,27 @@ async function scanText({ election, genesis }: Desk, { unit, original }: Scan, c
   return textOf("precinct-tally/scan/v1", { election, genesis, unit, original, copy, time });
 }
 
-export function Scans({ desk, own }: Props) {
+/** The photographed sheets, which are null until a node answers. `look` fetches them again. */
+export function useScans(): { scans: readonly Scan[] | null; look: () => void } {
   const [scans, setScans] = useState<readonly Scan[] | null>(null);
-  const [chosen, choose] = useState<string | null>(null);
   const look = (): void => void read<components["schemas"]["Scans"]>("/v1/headquarters/scans").then((found) => setScans(found.scans), () => undefined);
   useRepeated(look, REFRESH_MS);
+  return { scans, look };
+}
+
+export function Scans({ desk, own, leave }: Props & { leave: () => void }) {
+  const { scans, look } = useScans();
+  const [chosen, choose] = useState<string | null>(null);
   const scan = scans?.find(({ original }) => original === chosen);
   if (scan !== undefined) return <Sheet key={`${scan.original} ${scan.state}`} scan={scan} desk={desk} own={own} close={() => { choose(null); look(); }} />;
   return (
-    <section>
-      <h2>{say.scans}</h2>
+    <SigningPage title={say.scans} leave={leave} isUnsigned={false}>
       <p>{say.scansLede}</p>
       {scans?.length === 0 && <p>{say.noScans}</p>}
       <ul class="plainly">{scans?.map(({ original, name, county, state }) => (
         <li key={original}><button class="plain" type="button" onClick={() => choose(original)}>{name} · {county}</button> {say.states[state as keyof typeof say.states]}</li>
       ))}</ul>
-    </section>
+    </SigningPage>
   );
 }
 
@@ -77,18 +83,16 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
   });
   const isEditing = isAgain || scan.state === "uncovered" || scan.state === "withdrawn";
   return (
-    <section>
-      <h2>{scan.name} · {scan.county}</h2>
+    <SigningPage title={`${scan.name} · ${scan.county}`} leave={close} isUnsigned={false}>
       <p>{isEditing ? say.coverNames : isWaiting ? (isOwn ? say.waitsForSecond : say.lookForNames) : say.isPublic}</p>
       {address !== null && (isEditing ? <Covers address={address} covers={covers} change={setCovers} /> : <img class="evidence" src={address} alt={say.sheetOf(scan.name)} />)}
-      <Problem text={problem} />
+      <Problem what="again" text={problem} />
       <div class="row">
         {isEditing && <SignButton disabled={address === null || covers.length === 0} sign={() => attempt(release)}>{say.signCopy}</SignButton>}
         {isWaiting && !isAgain && !isOwn && <SignButton disabled={address === null} sign={() => attempt(async (key) => { await post({ scan: { note: await alsoSigned(scan.note ?? "", key) } }); })}>{say.noNameShows}</SignButton>}
         {isWaiting && !isAgain && <button class="second" type="button" onClick={() => setAgain(true)}>{say.coverMore}</button>}
         {scan.state === "released" && <SureButton question={say.takesBackScan} work={() => attempt(async (key) => { await post({ scan: { note: await signed(await scanText(desk, scan, null), key) } }); })}>{say.takeBackScan}</SureButton>}
-        <button class="plain" type="button" onClick={close}>{say.otherSheets}</button>
       </div>
-    </section>
+    </SigningPage>
   );
 }

@@ -1,0 +1,42 @@
+/** How far the night is, and which act comes next. */
+import { useMemo } from "preact/hooks";
+import { hasResults, type Totals } from "../../shared/results/documents.ts";
+import { useEffectOf, type Warning } from "../act-effect.ts";
+import type { Desk } from "../session.ts";
+import { actText, type Kind } from "./act.ts";
+import { OUTDATED, useTotalsReason } from "./figures.ts";
+
+export interface Night {
+  isClosed: boolean;
+  /** Whether a figure has changed since the close, so that a certification needs another one. */
+  isOutdated: boolean;
+  /** Also while results are withheld, but not after a correction. */
+  isCertified: boolean;
+  /** The unfinished work of which the nodes would warn before a close. */
+  openWork: readonly Warning[];
+  next: Kind | null;
+}
+
+/** These say nothing about work, or the overview has their figures from the totals. */
+const NO_WORK = ["totals_guessable", "unreported"];
+
+/** Null until a node has answered. */
+export function useNight({ election, genesis }: Desk, now: Totals): Night | null {
+  const text = useMemo(
+    () => actText({ election, genesis }, { kind: "close", scope: { of: "all" } }, "preview"),
+    [election, genesis],
+  );
+  const effect = useEffectOf(text, { isNew: true }, now.official);
+  const isClosed = effect?.before?.closed === true;
+  const isCertified = ["certified", "withheld"].includes(effect?.before?.certification || now.official);
+  const isOutdated = useTotalsReason(isClosed && !isCertified) === OUTDATED;
+  if (effect === null) return null;
+  const afterRelease = isCertified ? null : isClosed && !isOutdated ? "certify" : "close";
+  return {
+    isClosed,
+    isOutdated,
+    isCertified,
+    openWork: effect.warnings.filter(({ code }) => !NO_WORK.includes(code)),
+    next: hasResults(now) ? afterRelease : "publish",
+  };
+}

@@ -1,0 +1,91 @@
+/** "Before you close": the work that is unfinished, and the buttons that close and certify. */
+import { useState } from "preact/hooks";
+import { get, type Outlook } from "../../shared/api.ts";
+import { Says } from "../../shared/frame.tsx";
+import { useRepeated } from "../../shared/repeated.ts";
+import { withContest } from "../../shared/results/addresses.ts";
+import type { Totals } from "../../shared/results/documents.ts";
+import { REFRESH_MS } from "../act-effect.ts";
+import { sentenceOf } from "../act-warnings/sentence.ts";
+import { partsOf } from "./contests.tsx";
+import { pointOf } from "./effect.tsx";
+import type { Night } from "./night.ts";
+import type { Publisher } from "./publisher.tsx";
+import { UnitList } from "./unit-list.tsx";
+import { say } from "./words.ts";
+
+export function OpenWork({ night, publisher: { now, proposals, open } }: { night: Night; publisher: Publisher }) {
+  const { isClosed, isOutdated, isCertified, next } = night;
+  const missing = now.whole.progress.not_reported;
+  const work = [...(missing > 0 ? [pointOf("unreported", missing)] : []), ...night.openWork];
+  const unchecked = now.paper == null ? null : now.paper.units - now.paper.checked;
+  const paper =
+    unchecked === null ? [pointOf("no_paper")] : unchecked > 0 ? [pointOf("paper_unchecked", unchecked)] : [];
+  const lines = [...work, ...paper];
+  const isPrimary = proposals.length === 0 && (isClosed || work.length === 0);
+  const begin = (kind: "close" | "certify", label: string) => (
+    <button class={isPrimary && next === kind ? "" : "second"} type="button" onClick={() => open({ kind })}>
+      {label}
+    </button>
+  );
+  return (
+    <section>
+      <h2>{isCertified ? say.stillOpen : isClosed ? say.beforeCertifying : say.beforeClosing}</h2>
+      <ul class="night-list">
+        {lines.length === 0 && <li>{say.nothingOpen}</li>}
+        {lines.map((line) => (
+          <li key={line.code}>
+            <span>{withBoldCount(sentenceOf(line))}</span>
+            <UnitList warning={line} />
+          </li>
+        ))}
+      </ul>
+      {!isCertified && work.some(({ code }) => code === "unreported" || code === "under_review") && (
+        <Prospect totals={now} />
+      )}
+      {isCertified ? (
+        <p>
+          <b>{say.isCertified[now.official] ?? say.isCertified.certified}</b> {say.statement}
+        </p>
+      ) : (
+        <div class="row">
+          {(!isClosed || isOutdated) && begin("close", isClosed ? say.closeAgain : say.begin.close)}
+          {begin("certify", say.begin.certify)}
+        </div>
+      )}
+    </section>
+  );
+}
+
+function withBoldCount(sentence: string) {
+  const [, number, rest] = /^([\d,]+)( .*)/.exec(sentence) ?? [];
+  return number === undefined ? (
+    sentence
+  ) : (
+    <>
+      <b>{number}</b>
+      {rest}
+    </>
+  );
+}
+
+/** Whether the open precincts matter, as the nodes compute it from everything on record. */
+function Prospect({ totals }: { totals: Totals }) {
+  /** The names of the undecided contests. The only count of an election has an empty name. */
+  const [undecided, setUndecided] = useState<readonly string[] | null>(null);
+  const look = async (): Promise<void> => {
+    const found = await Promise.all(
+      partsOf(totals).map(async ({ contest = null, contest_name: name }) => {
+        const { contests } = await get<Outlook>(withContest("/v1/outlook?unreleased=true", contest));
+        const whole = contests.find(({ id }) => id === "state");
+        const isSafe = whole !== undefined && (whole.outcome_decided ?? whole.decided);
+        return isSafe ? [] : [name ?? ""];
+      }),
+    );
+    setUndecided(found.flat());
+  };
+  useRepeated(() => void look().catch(() => setUndecided(null)), 3 * REFRESH_MS);
+  if (undecided === null) return null;
+  if (undecided.length === 0) return <p class="soft">{say.decided}</p>;
+  return <Says what="again">{say.undecided(undecided.filter(Boolean))}</Says>;
+}

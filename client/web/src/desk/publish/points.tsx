@@ -1,0 +1,63 @@
+/** What stands between the figures and the button: the notes, and a box for each warning that needs one. */
+import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
+import type { Totals } from "../../shared/results/documents.ts";
+import type { Effect } from "../act-effect.ts";
+import { needsConfirming } from "../act-warnings/sentence.ts";
+import type { Kind } from "./act.ts";
+import { pointOf, warningIn } from "./effect.tsx";
+import { UnitList } from "./unit-list.tsx";
+import { say } from "./words.ts";
+
+interface Points {
+  /** Nothing until the figures are shown. */
+  points: ComponentChildren;
+  isConfirmed: boolean;
+}
+
+/** `text` is the text of the act: a tick counts for no other. With `isSigned` there is nothing to tick. */
+export function usePoints(
+  kind: Kind,
+  text: string | null,
+  effect: Effect | null,
+  figures: Totals | null,
+  isSigned = false,
+): Points {
+  const [ticked, setTicked] = useState<readonly string[]>([]);
+  if (effect === null || figures === null) return { points: null, isConfirmed: false };
+  // Nodes warn about paper only once a sheet is typed.
+  const lacksPaper = kind === "certify" && figures.paper == null;
+  const warnings = [...effect.warnings, ...(lacksPaper ? [pointOf("no_paper")] : [])];
+  // Counts change while reports arrive, so a tick is for the code.
+  const keyOf = ({ code }: { code: string }): string => `${code} ${text}`;
+  const toConfirm = isSigned ? [] : warnings.filter(needsConfirming);
+  const toggle = (key: string): void =>
+    setTicked(ticked.includes(key) ? ticked.filter((one) => one !== key) : [...ticked, key]);
+  const points = (
+    <>
+      {toConfirm.length > 0 && (
+        <fieldset class="signing-points">
+          <legend>{say.confirmEach}</legend>
+          {toConfirm.map((warning) => (
+            <div key={warning.code} class="again">
+              <label>
+                <input
+                  type="checkbox"
+                  checked={ticked.includes(keyOf(warning))}
+                  onChange={() => toggle(keyOf(warning))}
+                />
+                {warningIn(warning, effect)}
+              </label>
+              <UnitList warning={warning} />
+            </div>
+          ))}
+        </fieldset>
+      )}
+      {warnings.map(
+        (warning) => !toConfirm.includes(warning) && <p key={warning.code}>{warningIn(warning, effect)}</p>,
+      )}
+      {(kind === "close" || kind === "certify") && <p class="soft">{say.consequence[kind]}</p>}
+    </>
+  );
+  return { points, isConfirmed: toConfirm.every((warning) => ticked.includes(keyOf(warning))) };
+}
