@@ -7,6 +7,7 @@ import { chair } from "./chair-words.mjs";
 import { button, enter, gridIsReady, next, say } from "./desks.mjs";
 import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
+import { seeEffect } from "./reviews.mjs";
 import { en } from "./sheet.mjs";
 
 const { onPaper, paper } = await load(
@@ -122,15 +123,19 @@ async function review(rita, ruth) {
   await button(rita, "North").click();
   await rita.getByText(say.openDispute("East ward: Rejected 1; East ward: Oak, Votes 21")).waitFor();
   await rita.locator(".again li", { hasText: /^East ward: / }).waitFor();
+  assert.deepEqual(await rita.locator(".side-by-side .marked").allTextContents(), ["! 51 of 50"]);
   await picture(rita, "contests-review");
   await button(rita, say.correct).click();
   await rita.getByLabel("East ward: Rejected").fill("1");
+  await picture(rita, "contests-correction");
+  await seeEffect(rita);
   await rita.getByLabel(say.reason).fill("the sheet says so");
   await rita.getByText(say.leavesReview).waitFor();
   await button(rita, say.propose).click();
   await rita.getByText(say.waitsForReviewer).waitFor();
   await next(ruth, "review");
   await ruth.getByText(say.changed("East ward: Rejected", 2, 1)).waitFor();
+  await picture(ruth, "contests-second");
   await button(ruth, say.agree).click();
   await ruth.getByText(say.hasLeftReview("North")).waitFor();
 }
@@ -140,6 +145,7 @@ async function sendPhotograph() {
   night.tally("election sheets --unit P-2 --paper letter --out sheet.pdf");
   const page = await visit(`/report#${/PRIVATE\S+/.exec(night.text("night/chairs/P-1.key"))}`);
   const shot = photograph(printed(night.path("sheet.pdf")), { ...CAREFUL, side: 1000 });
+  await page.locator("details.photograph").evaluate((one) => one.setAttribute("open", ""));
   await page.getByLabel(en.report.gallery).setInputFiles(await jpegOf(page, shot));
   await button(page, chair.sendAnyway).click();
   await page.getByText(chair.sentOtherSheet).waitFor();

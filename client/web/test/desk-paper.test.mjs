@@ -6,11 +6,10 @@ import { DESK, hold, launch, open, picture } from "./browser.mjs";
 import { records, tally, voidReport } from "./cards.mjs";
 import { button, enter, es, next, say, signIn } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, test, unit, usePrecinct } from "./fixture.mjs";
-import { load } from "./load.mjs";
 import { affirm, codeOfSheet, figuresIn, openPaper, paper, paperInSpanish, scan, typeSheet } from "./paper.mjs";
-import { tick } from "./warnings.mjs";
+import { isRight } from "./reviews.mjs";
+import { begin, confirmPoints, openProposal, signFirst } from "./publishers.mjs";
 
-const publish = await load('export { en } from "./desk/publish/en.ts"; export { es } from "./desk/publish/es.ts";');
 const { operators, reviewers, publishers } = kept.headquarters;
 const SPANISH = { words: es, language: "es" };
 let browser;
@@ -58,7 +57,7 @@ async function decide([first, second], choice, reason) {
   if (!(await first.getByLabel(paper.find).isVisible())) await openPaper(first);
   await scan(first, await codeOfSheet(unit));
   await button(first, choice).waitFor();
-  await picture(first, `paper-review-${choice.split(" ")[0]}`);
+  await picture(first, `paper-review-${String(choice).match(/\w+/g).slice(0, 2).join("-")}`);
   await button(first, choice).click();
   if (reason !== undefined) await first.getByLabel(say.reason).fill(reason);
   await signDecision(first, say.propose);
@@ -171,12 +170,12 @@ isolatedTest("reviewers hold an unsigned sheet, overrule its paper, and take it 
   await hold(page, "paper-differs");
   await button(page, say.signAndSend).click();
   await shows(page, paper.differs(""));
-  await decide(both, say.accept, "a guest was counted");
+  await decide(both, isRight("submission"), "a guest was counted");
   const reader = await open(browser, new URL(`/#unit=${unit}`, kept.board).href, { size: DESK });
   await shows(reader, "A review has kept them: a guest was counted");
   await picture(reader, "paper-precinct");
 
-  await decide(both, say.take, "she was no guest");
+  await decide(both, isRight("attest paper"), "she was no guest");
   assert.equal((await records()).paper, "agrees");
   await scan(page, await codeOfSheet(unit));
   await shows(page, paper.ownReport);
@@ -196,12 +195,13 @@ isolatedTest("a withheld precinct is typed after the close, and publishers read 
   await asTwo("publisher", "close", "--reason", "after the paper");
   const canvass = await (await fetch(new URL("/v1/canvass?unreleased=true", kept.board))).json();
   const english = await signIn(browser, publishers[0], "desk");
-  await english.getByLabel(publish.en.kinds.certify).check();
+  await begin(english, "certify");
   for (const line of [canvass.summary, canvass.outlook]) await shows(english, line);
-  await tick(english).check();
+  await confirmPoints(english);
   await picture(english, "paper-certify");
-  await button(english, publish.en.sign).click();
+  await signFirst(english);
   const spanish = await signIn(browser, publishers[1], "mesa", SPANISH);
+  await openProposal(spanish);
   await shows(spanish, `coinciden con el papel: ${canvass.counts.agrees} de ${canvass.counts.units}.`);
   await picture(spanish, "paper-certify-spanish");
 });

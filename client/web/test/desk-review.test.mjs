@@ -1,7 +1,7 @@
 // Headquarters: reviews.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { hold, launch, open } from "./browser.mjs";
+import { hold, launch, open, picture } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
 import {
   button,
@@ -17,12 +17,12 @@ import {
   unitOf,
 } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
-import { load } from "./load.mjs";
 import { Person } from "./person.mjs";
-import { en, fill } from "./sheet.mjs";
-import { tick, warned, warning } from "./warnings.mjs";
+import { begin, confirmPoints, openProposal, publish, signFirst, signSecond, toOverview } from "./publishers.mjs";
+import { correctButton, isRight, review, seeEffect } from "./reviews.mjs";
+import { beginning, en, fill } from "./sheet.mjs";
+import { warned, warning } from "./warnings.mjs";
 
-const { publish } = await load('export { en as publish } from "./desk/publish/en.ts";');
 const desks = kept.headquarters;
 /** A precinct with an odd number of delegates, so that two equal groups tie. */
 const TIED = "c01-006";
@@ -93,8 +93,9 @@ async function propose(page) {
 }
 
 async function proposePeople(page, people) {
-  await button(page, say.correct).click();
+  await correctButton(page).click();
   await page.getByLabel(say.people, { exact: true }).fill(String(people));
+  await seeEffect(page);
   await propose(page);
 }
 
@@ -104,7 +105,7 @@ async function correctPeople([rita, ruth], unit, people) {
   await openSheet(ruth, unit);
   await tickAll(ruth);
   await button(ruth, say.agree).click();
-  await ruth.locator(".grid").waitFor({ state: "detached" });
+  await ruth.locator(".reviewing").waitFor({ state: "detached" });
   await cluster.settle();
 }
 
@@ -141,6 +142,25 @@ async function returnOvertaken(page) {
   await page.getByText(say.disagreed).waitFor();
 }
 
+/** Lets the nodes say that another precinct has the same counts. */
+async function showsTwin(page, unit) {
+  const { name } = (await unitSeen(TIED)).result;
+  const finding = { code: "E_duplicate_row", cells: [], state: "open", for_headquarters: `same votes as ${TIED}` };
+  const seen = await unitSeen(unit);
+  const routes = { [unit]: { ...seen, findings: [finding] }, [TIED]: seen };
+  for (const [id, json] of Object.entries(routes))
+    await page.route(`**/v1/units/${id}`, (route) => route.fulfill({ json }));
+  await page.reload();
+  await enter(page);
+  await page.getByRole("heading", { name: review.sameCounts(name) }).waitFor();
+  await page.getByRole("columnheader", { name }).waitFor();
+  assert.equal(await page.locator(".choices button:not(.second)").textContent(), say.ask);
+  await picture(page, "desk-same-counts");
+  await page.unrouteAll();
+  await page.reload();
+  await enter(page);
+}
+
 before(async () => {
   browser = await launch();
 });
@@ -155,14 +175,19 @@ test("an acceptance needs each finding confirmed, and the first reviewer reads w
   await next(rita, "review");
   const unit = await unitOf(rita);
   assert.equal((await unitSeen(unit)).result.name, first, "the next review is not the first of the list");
-  await rita.getByText(say.whyInReview).waitFor();
+  await rita.getByRole("list", { name: say.whyInReview }).getByText(/\d/).first().waitFor();
   assert.doesNotMatch(await rita.locator(".station").innerText(), /\b[EWI]_[a-z]/, "a finding is shown by its code");
   await rita.setViewportSize({ width: 1366, height: 768 });
   const { y, height } = await button(rita, say.accept).boundingBox();
   assert.ok(y + height <= 768, `the last decision ends at ${y + height} px, below a laptop's screen`);
   await hold(rita, "desk-review");
+  await showsTwin(rita, unit);
   await button(rita, say.accept).click();
   await confirmAll(rita, say.propose);
+  const [table, signs] = await Promise.all(
+    [".side-by-side table", "[data-signs]"].map((one) => rita.locator(one).boundingBox()),
+  );
+  assert.ok(table.y + table.height < signs.y, "a figure is not above the button");
   await button(rita, say.propose).click();
   await rita.getByText(say.reasonMissing).waitFor();
   await rita.getByLabel(say.reason).fill("the chair confirms it by telephone");
@@ -199,7 +224,7 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
   await button(rita, say.correct).click();
   await retype(won, 43);
   await rita.getByText(say.tooManyDelegates(elects)).waitFor();
-  assert.ok(await button(rita, say.propose).isDisabled());
+  assert.ok(await button(rita, review.seeEffect).isDisabled());
 
   await rita.keyboard.press("Control+z");
   await rita.getByText(say.correctHint).waitFor();
@@ -209,15 +234,15 @@ test("a correction is checked on both screens, and each reviewer confirms the ru
     lost,
     winner.delegates - Math.max(0, groups.reduce((sum, { delegates }) => sum + delegates, 0) - elects) || 1,
   );
+  assert.equal(await lost.getAttribute("aria-invalid"), "true");
+  await picture(rita, "desk-correct-typing");
+  await seeEffect(rita);
   await rita.getByLabel(say.reason).fill("the sheet says so");
   const isChecked = async (page, label) => {
     await page.getByLabel(`${loser.name}: This group has no people and was given a delegate.`).waitFor();
     await page.locator(".effect").getByText(`${winner.name}: `).first().waitFor();
-    await page.getByRole("columnheader", { name: say.byRules }).waitFor();
-    assert.equal(
-      await page.getByLabel(`${loser.name}, ${say.delegates}`, { exact: true }).getAttribute("aria-invalid"),
-      "true",
-    );
+    await page.getByRole("columnheader", { name: say.byRules }).last().waitFor();
+    assert.match(await page.locator(`[data-figure="delegates ${loser.group}"]`).last().textContent(), /^! /);
     await confirmAll(page, label);
   };
   await rita.waitForFunction(() => JSON.stringify(sessionStorage).includes("the sheet says so"));
@@ -248,28 +273,23 @@ test("a sheet that is not under review can be opened, and its correction names t
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
   await takeCall(ana, own);
   await button(ana, say.changesSome).waitFor();
-  await paula.getByLabel(publish.kinds.close).check();
-  await paula.getByLabel(publish.reason).fill("the night is over");
-  for (const [page, label] of [
-    [paula, publish.sign],
-    [pedro, publish.signToo],
+  for (const [kind, reason] of [
+    ["close", "the night is over"],
+    ["certify", null],
   ]) {
-    await warned(page, "photographs_open").waitFor();
-    await tick(page).check();
-    await button(page, label).click();
-  }
-  await paula.getByLabel(publish.kinds.certify).check();
-  for (const [page, label] of [
-    [paula, publish.sign],
-    [pedro, publish.signToo],
-  ]) {
-    await warned(page, "photographs_open").waitFor();
-    await tick(page).check();
-    await hold(page, "desk-certify");
-    await button(page, label).click();
+    await begin(paula, kind);
+    await warned(paula, "photographs_open").waitFor();
+    await warned(paula, "calls_open").waitFor();
+    if (kind === "certify") await hold(paula, "desk-certify");
+    await signFirst(paula, reason);
+    await openProposal(pedro);
+    await warned(pedro, "photographs_open").waitFor();
+    await confirmPoints(pedro);
+    if (kind === "certify") await hold(pedro, "desk-certify-second");
+    await signSecond(pedro);
   }
   await pedro.getByText(publish.isCertified.certified).first().waitFor();
-  await pedro.getByLabel(publish.kinds.hold, { exact: true }).check();
+  await begin(pedro, "hold");
   await pedro.getByText(publish.isCertified.withheld).waitFor();
   await ana.getByText(say.afterCertification).waitFor();
 
@@ -284,25 +304,27 @@ test("a sheet that is not under review can be opened, and its correction names t
   await button(rita, say.sheets.correct).click();
   await button(rita, say.correct).click();
   await people.fill(String(attendees + 1));
+  await seeEffect(rita);
   const winner = groups.find(({ delegates }) => delegates > 0);
   // This figure is in no total that ranks the candidates, but it was certified too.
   await rita.getByText(warning("changes_certified")).waitFor();
   await hold(rita, "desk-correct-certified");
+  await button(rita, review.back).click();
+  assert.equal(await people.inputValue(), String(attendees + 1));
   await button(rita, say.cancel).click();
   await button(rita, say.nothingToCorrect).click();
   await rita.getByText(say.closed).waitFor();
 
-  await paula.getByLabel(publish.kinds.hold, { exact: true }).check();
-  await paula.getByLabel(publish.reason).fill("a fault is checked");
-  await tick(paula).check();
-  await button(paula, publish.sign).click();
-  await tick(pedro.getByRole("article")).check();
-  await button(pedro, publish.signToo).click();
+  await begin(paula, "hold");
+  await signFirst(paula, "a fault is checked");
+  await openProposal(pedro);
+  await signSecond(pedro);
   const outcome = pedro.locator("p.done");
   await outcome.getByText(publish.isCertified.withheld).waitFor();
   await openSheet(rita, unit);
   await button(rita, say.correct).click();
   await rita.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment + 1));
+  await seeEffect(rita);
   await propose(rita);
   const ruth = await reviewer(1);
   await next(ruth, "review");
@@ -317,8 +339,9 @@ test("a sheet that is not under review can be opened, and its correction names t
   await hold(reader, "corrections-after-certification");
   await ruth.getByText(say.decisionRecorded).waitFor();
   await openSheet(ruth, unit);
-  await button(ruth, say.correct).click();
+  await correctButton(ruth).click();
   await ruth.getByLabel(`${winner.name}, ${say.first}`).fill(String(winner.first_alignment));
+  await seeEffect(ruth);
   await ruth.getByText(say.restoresCertified).waitFor();
   await hold(ruth, "desk-restore-certified");
 });
@@ -357,10 +380,10 @@ test("no decision is signed after a report that its first reviewer has not seen"
 
   // A rival changes no figure, but an acceptance would settle it.
   await openSheet(rita, own);
-  await button(rita, say.accept).click();
+  await button(rita, isRight("recanvass")).click();
   await propose(rita);
   await phone.goBack();
-  await phone.getByText(en.report.isThisYours).waitFor();
+  await beginning(phone).waitFor();
   await fill(phone);
   await button(phone, en.report.send).click();
   await phone.getByText(en.report.states.rival[0]).waitFor();
@@ -387,7 +410,7 @@ async function overtakeCall() {
   await emptyQueue(ana);
   const { attendees } = (await unitSeen(own)).result;
   const phone = await open(browser, kept.chair);
-  await phone.getByText(en.report.isThisYours).waitFor();
+  await beginning(phone).waitFor();
   await fill(phone);
   await callIn([ana, jo], own, attendees + 1, 0, /This changes the report/, async (page) => {
     if (page === ana) return;
@@ -405,11 +428,29 @@ test("operators and reviewers are told that a call has missed the chair's newer 
   await overtakeCall();
   const rita = await reviewer(0);
   await openSheet(rita, own);
-  await button(rita, say.take).click();
+  await rita
+    .getByRole("heading", { name: /^The (chair|phone report) and the (chair|phone report) differ in \d+ rows$/ })
+    .waitFor();
+  const { y, height } = await button(rita, isRight("submission phone")).boundingBox();
+  assert.ok(y + height <= 768, `the choice ends at ${y + height} px, below a laptop's screen`);
+  await picture(rita, "desk-records");
+  await button(rita, isRight("submission phone")).click();
   const undone = await rita.locator("label.tick", { hasText: say.undoesChanges("").split(":")[0] }).textContent();
   assert.ok(undone.includes(`${groups[0].name}, ${say.first}`) && !undone.includes(say.people), undone);
   await hold(rita, "desk-take-outdated");
   await confirmAll(rita, say.propose);
+
+  await leave(rita, say.laterPhoto);
+  await rita.getByText(say.left).waitFor();
+  const ana = await sitDown(browser, desks.operators[0], "desk 1");
+  await next(ana, "photos");
+  await button(rita.locator(".bar"), say.sheets.title).click();
+  await button(rita, say.sheets.close).click();
+  await openSheet(rita, await unitOf(ana));
+  await rita.locator(".reviewing .paper").waitFor();
+  await correctButton(rita).waitFor();
+  await picture(rita, "desk-review-photograph");
+  assert.ok((await rita.locator(".reviewing .pictures").boundingBox()).width >= 550, "the photograph is too narrow");
 });
 
 test(
@@ -421,7 +462,7 @@ test(
     const [fewer, more] = [(sheet.delegates - 1) / 2, (sheet.delegates + 1) / 2].map(String);
     usePrecinct(TIED);
     const phone = await open(browser, kept.chair);
-    await phone.getByText(en.report.isThisYours).waitFor();
+    await beginning(phone).waitFor();
     const toss = async () => {
       await phone.locator("fieldset select").first().selectOption({ index: 2 });
       for (const [first, second] of [
@@ -446,6 +487,7 @@ test(
     await openSheet(rita, TIED);
     await button(rita, say.correct).click();
     await rita.getByLabel(say.people, { exact: true }).filter({ visible: true }).fill("39");
+    await seeEffect(rita);
     await rita.getByLabel(`${en.againstChance} ${say.dropsChance}`).waitFor();
     await hold(rita, "desk-against-chance");
     await confirmAll(rita, say.propose);
@@ -464,7 +506,7 @@ test("a chair is told whether reviewers have decided about a call that does not 
   await phone.getByText(`${chair.othersCount} ${chair.reviewOpen}`).waitFor();
   const [rita, ruth] = await Promise.all([0, 1].map(reviewer));
   await openSheet(rita, own);
-  await button(rita, say.accept).click();
+  await button(rita, isRight("submission")).click();
   await propose(rita);
   await next(ruth, "review");
   await tickAll(ruth);
@@ -473,7 +515,7 @@ test("a chair is told whether reviewers have decided about a call that does not 
   await cluster.settle();
   await phone.reload();
   await phone.getByText(`${chair.othersCount} ${chair.noReviewOpen}`).waitFor();
-  await phone.getByText(chair.fromThisPhone).waitFor();
+  assert.equal(await phone.locator(".panel").count(), 1);
   await phone.getByText(en.report.writeCode, { exact: true }).waitFor();
   assert.equal(await phone.getByText(/Write this code/).count(), 1);
   await hold(phone, "report-call-set-aside");
@@ -566,7 +608,7 @@ test("a publisher is told of a correction that waits for its second signature", 
   await openSheet(rita, own);
   await proposePeople(rita, (await unitSeen(own)).result.attendees + 1);
   const paula = await sitDown(browser, desks.publishers[0], "desk 7");
-  await paula.getByLabel(publish.kinds.close).check();
+  await begin(paula, "close");
   await paula.getByText(warning("decisions_waiting", { count: 1 })).waitFor();
   await hold(paula, "desk-close-waiting");
 });
@@ -612,7 +654,7 @@ test("a review that waited for the chair's answer is counted, and keeps its plac
   await openSheet(rita, own);
   await askChair(rita, "How many came?");
   const paula = await sitDown(browser, desks.publishers[0], "desk 7");
-  await paula.getByLabel(publish.kinds.close).check();
+  await toOverview(paula);
   await answerQuestion(own, "How many came?", "one more", () =>
     paula.getByText(warning("under_review", { count: before + 1 })).waitFor(),
   );

@@ -6,10 +6,13 @@ import { load } from "./load.mjs";
 // The texts choose their language when they are loaded.
 Object.assign(globalThis, { location: new URL("http://localhost/"), document: { documentElement: {} } });
 globalThis.navigator ??= { language: "en-US" };
-const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn } = await load(
+const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn, ...desk } = await load(
   `export { naming } from "./desk/act-effect.ts"; export * from "./desk/act-warnings/sentence.ts";
-  export { recordsOf, newestRecordOf } from "./desk/review/records.tsx";
-  export { numberIn } from "./desk/figures.ts";`,
+  export { recordsOf, newestRecordOf } from "./desk/review/records.ts";
+  export { numberIn, sheetOf } from "./desk/figures.ts"; export { parseRules } from "./shared/caucus/rules.ts";
+  export { causesOf } from "./desk/review/causes.ts"; export { totalsOf } from "./desk/totals.tsx";
+  export { twinsIn } from "./desk/review/twins.ts"; export { sortComments } from "./desk/review/comments.tsx";
+  export { filtered, filterIn } from "./desk/sheets/filter.ts";`,
 );
 
 const entry = (index, type = "submission", unit = "P-1") => ({
@@ -57,12 +60,95 @@ test("naming replaces the first half of the id", () => {
 });
 
 test("sentenceOf shows the nodes' text for an unknown code, and an unknown weight is confirmed", () => {
-  const warning = { code: "calls_open", weight: "note", count: 1200, names: [], time: 0, text: "the nodes' words" };
-  assert.equal(sentenceOf(warning), "Open calls: 1,200.");
+  const warning = {
+    code: "photographs_open",
+    weight: "note",
+    count: 1200,
+    names: [],
+    time: 0,
+    text: "the nodes' words",
+  };
+  assert.equal(sentenceOf(warning), "1,200 photographs are not typed yet.");
+  const lead = { ...warning, code: "changes_leader", names: ["Renew the library levy?: No"] };
+  assert.equal(sentenceOf(lead), "This changes who leads. Afterwards: “Renew the library levy? No”.");
   assert.equal(sentenceOf({ ...warning, code: "of_a_later_release" }), "the nodes' words");
   assert.deepEqual([warning, { ...warning, weight: "later" }].map(needsConfirming), [false, true]);
 });
 
 test("numberIn keeps a reported figure that is too large to type", () => {
   assert.equal(numberIn({ ballots: "24694" }, "ballots"), 24694);
+});
+
+const CONTESTS = desk.parseRules(`room ballots Ballots cast
+each blank Blank
+column votes Votes
+result votes
+must votes + blank = ballots
+contest mayor Mayor
+group ash Ash
+contest levy Renew the levy?
+group yes Yes`);
+
+function causesWith(ballots, yes) {
+  const cells = {
+    "cell ballots -": ballots,
+    "cell votes mayor.ash": "400",
+    "cell votes levy.yes": yes,
+    "cell blank levy": "10",
+  };
+  const causes = desk.causesOf(CONTESTS, desk.sheetOf(CONTESTS, cells, { voters: 900 }));
+  assert.equal(causes.length, 1);
+  return { ...causes[0], marked: [...new Set(causes[0].marked)] };
+}
+
+test("causesOf marks the total of the one contest that does not add up, and gives its numbers once", () => {
+  const { sentence, marked, codes } = causesWith("400", "2280");
+  assert.deepEqual([marked, codes], [["total levy votes"], ["E_must", "E_above_roster"]]);
+  assert.match(sentence, /^Renew the levy\? .*2,290.*400/);
+});
+
+test("causesOf marks the shared figure if all contests agree with each other", () => {
+  assert.deepEqual(causesWith("40", "390").marked, ["cell ballots -"]);
+});
+
+test("causesOf gives one cause for a mistyped alignment", () => {
+  const rules = desk.parseRules("viability 2 15/100\ngroup ash Ash\ngroup elm Elm");
+  const rows = {
+    "votes 1 ash": "60",
+    "votes 2 ash": "60",
+    "delegates ash": "3",
+    "votes 1 elm": "40",
+    "delegates elm": "2",
+  };
+  const sheet = desk.sheetOf(rules, { attendees: "100", ...rows, "votes 2 elm": "400" }, { delegates: 5 });
+  assert.deepEqual(
+    desk.causesOf(rules, sheet).map(({ sentence }) => /\((.*)\)/.exec(sentence)[1]),
+    ["Final: 460 in all; People present: 100"],
+  );
+});
+
+test("totalsOf adds columns whose sum alone is known", () => {
+  const rules = desk.parseRules(
+    "room all All\ncolumn early Early\ncolumn late Late\nmust early + late = all\ngroup ash Ash",
+  );
+  const sheet = desk.sheetOf(rules, { "cell all -": "9", "cell early ash": "4", "cell late ash": "5" }, {});
+  assert.deepEqual(desk.totalsOf(rules, sheet), [{ columns: ["early", "late"], singles: [], sum: 9, expected: 9 }]);
+});
+
+test("twinsIn reads the other precincts from the nodes' finding", () => {
+  const text = "E_duplicate_row: same first and final alignment as P-2, as";
+  const findings = [{ code: "E_duplicate_row", state: "open", for_headquarters: text }];
+  assert.deepEqual(desk.twinsIn({ findings }), ["P-2", "as"]);
+});
+
+test("sortComments folds what a decision has dealt with, and keeps a request that was put off", () => {
+  const decided = (decision, time) => ({ type: "review", note: `decision ${decision}\n`, claimed_time: time });
+  const [old, request] = [{ at: 5_000 }, { at: 15_000 }];
+  const sorted = desk.sortComments([old, request], unitWith(decided("accept", 10), decided("hold", 20)), 30_000);
+  assert.deepEqual(sorted, { earlier: [old], recent: [request], requests: [request] });
+});
+
+test("filtered takes a number after a name as the precinct's own", () => {
+  const rows = [1, 2, 12].map((number) => ({ name: `Ashbrook ${number}`, unit: `c01-${number}`, county: "Ashbrook" }));
+  assert.deepEqual(desk.filtered(rows, desk.filterIn("?search=Ashbrook 1"), 0), [rows[0]]);
 });

@@ -1,6 +1,6 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../shared/api.ts";
-import { rowName } from "../shared/caucus/contests.ts";
+import { partGroup, partOfRow } from "../shared/caucus/contests.ts";
 import {
   type Cell,
   type Column,
@@ -10,10 +10,10 @@ import {
   type Rules,
   type Sheet,
   sheetFrom,
-  total,
 } from "../shared/caucus/rules.ts";
 import { countIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
+import { label } from "../shared/words/labels.ts";
 import { say } from "./words.ts";
 
 export type Cells = Record<string, string>;
@@ -29,15 +29,31 @@ export interface Figure {
 
 /** The name of a column. */
 export const titleOf = ({ id, name }: Column): string =>
-  name === "" ? say[id as "first" | "final" | "delegates"] : name;
+  name === "" ? say[id as "first" | "final" | "delegates"] : label(name);
+
+/** The name of a figure that the room or a contest has only once. */
+export const singleTitle = ({ name }: Column): string => (name === "" ? say.people : label(name));
+
+/** A text after the name of its subject. A name that is a question needs no colon. */
+export const titled = (name: string, text: string): string =>
+  name === "" ? text : `${name}${name.endsWith("?") ? "" : ":"} ${text}`;
+
+/** The name of a group after that of its contest, or the name of the contest whose row this is. */
+export function rowTitle(rules: Rules, row: string): string {
+  const part = partOfRow(rules, row) ?? rules;
+  const group = part.groups.find(({ id }) => id === partGroup(part, row));
+  const contest = part.contest?.name ?? "";
+  return group === undefined ? contest : titled(contest, label(group.name));
+}
 
 /** All figures of a sheet in the order of the paper. With contests, their labels begin with the contest's name. */
 export function figuresOn(rules: Rules): Figure[] {
   const { room, each, columns } = rules.form;
   const labelOf = ({ column: id, group }: Cell): string => {
     const column = [...room, ...each, ...columns].find((one) => one.id === id) ?? { id, name: id };
-    if (group === null) return column.name === "" ? say.people : column.name;
-    return `${rowName(rules, group)}${each.includes(column) ? ":" : ","} ${titleOf(column)}`;
+    if (group === null) return singleTitle(column);
+    const row = rowTitle(rules, group);
+    return each.includes(column) ? titled(row, titleOf(column)) : `${row}, ${titleOf(column)}`;
   };
   return cellsOf(rules).map((cell) => ({ name: nameInNote(rules, cell), label: labelOf(cell), cell }));
 }
@@ -72,20 +88,3 @@ export const changesOf = (rules: Rules, before: Cells, after: Cells): (Figure & 
   figuresOn(rules)
     .map((figure) => ({ ...figure, was: numberIn(before, figure.name), is: numberIn(after, figure.name) }))
     .filter(({ was, is }) => was !== is);
-
-/** The expected sum of a column, if the figures of the room or the roster determine it. */
-export function expectedOf(rules: Rules, sheet: Sheet, column: string): number | null {
-  const { form, award } = rules;
-  if (award !== null) {
-    const { reads } = award;
-    if (reads.delegates.includes(column)) return sheet.size;
-    if (reads.first.includes(column) || reads.final.includes(column)) return total(rules, sheet, reads.attendees);
-  }
-  if (rules.method.marks > 1 || rules.bracket > 0) return null;
-  const isRoom = (sum: readonly string[]): boolean => sum.every((id) => form.room.some((one) => one.id === id));
-  const check = form.checks.find(
-    ({ left, isAtMost, right }) =>
-      !isAtMost && [left, right].some((sum) => sum.length === 1 && sum[0] === column) && [left, right].some(isRoom),
-  );
-  return check === undefined ? null : total(rules, sheet, isRoom(check.left) ? check.left : check.right);
-}

@@ -7,9 +7,11 @@ import { hasContests, wholeGroup } from "../shared/caucus/contests.ts";
 import { type Group, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
 import { readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
-import { count } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
-import { type Cells, expectedOf, figuresOn, numberIn, titleOf, UNREAD } from "./figures.ts";
+import { type Cells, figuresOn, numberIn, singleTitle, titleOf, UNREAD } from "./figures.ts";
+import { departsFrom } from "./review/by-rules.ts";
+import { TotalCells, totalsOf, totalsTitle } from "./totals.tsx";
 import { say } from "./words.ts";
 
 /** If there are more groups, they are in two tables next to each other, so that all fit on a screen. */
@@ -22,7 +24,9 @@ interface Props {
   change: ((cells: Cells) => void) | null;
   /** The figures that can be typed, if not all. There are no sums then, because they would suggest a figure. */
   only?: readonly string[] | undefined;
-  /** The figures to look at again, and those that differ from the current report. */
+  /** The figure at which typing starts, if not the first empty one. */
+  first?: string | undefined;
+  /** The figures and totals to look at again, and those that differ from the current report. */
   marked: readonly string[];
   changed?: readonly string[];
   /** The sheet's figures, from which the expected sums are computed. */
@@ -48,11 +52,11 @@ export function selectOnPress(event: MouseEvent & { currentTarget: HTMLInputElem
 export const focusFigure = (name: string): void =>
   document.querySelector<HTMLInputElement>(`.grid [name="${name}"]`)?.focus();
 
-export function Grid({ rules, cells, change, only, marked, changed = [], sheet, byRules, see, done }: Props) {
+export function Grid({ rules, cells, change, only, first, marked, changed = [], sheet, byRules, see, done }: Props) {
   const place = useRef<HTMLDivElement>(null);
   const figures = figuresOn(rules);
   const order = only ?? figures.map(({ name }) => name);
-  const [at, setAt] = useState(order.find((name) => (cells[name] ?? "") === "") ?? order[0] ?? "");
+  const [at, setAt] = useState(first ?? order.find((name) => (cells[name] ?? "") === "") ?? order[0] ?? "");
   const fieldOf = (name: string | undefined): HTMLInputElement | null =>
     name === undefined ? null : (place.current?.querySelector(`[name="${name}"]`) ?? null);
   const isEditable = change !== null;
@@ -99,7 +103,7 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
       ),
     });
   };
-  const labels = new Map(figures.map(({ name, label }) => [name, label]));
+  const labels = new Map(figures.map((figure) => [figure.name, figure.label]));
   const field = (column: string, group: string | null) => {
     const name = nameInNote(rules, { column, group });
     const typed = cells[name] ?? "";
@@ -158,7 +162,7 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
   );
   const row = ({ id, name }: Group) => (
     <tr key={id} class={id === current ? "current" : ""}>
-      <th scope="row">{name}</th>
+      <th scope="row">{label(name)}</th>
       {columns.map((column) => (
         <td key={column.id}>{field(column.id, id)}</td>
       ))}
@@ -173,18 +177,21 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
       )}
     </tr>
   );
-  const sums = (part: Rules) => (
-    <tr class="sums">
-      <th scope="row">{say.sum}</th>
-      {columns.map(({ id }) => (
-        <Sum key={id} rules={part} cells={cells} sheet={partSheet(part, sheet)} column={id} />
-      ))}
-      {byRules !== undefined && <td />}
-    </tr>
-  );
+  const sums = (part: Rules) => {
+    const totals = totalsOf(part, partSheet(part, sheet));
+    return (
+      <tr class="sums">
+        <th scope="row">{totalsTitle(part, totals)}</th>
+        <TotalCells part={part} totals={totals} marked={marked} />
+        {byRules !== undefined && <td />}
+      </tr>
+    );
+  };
   /** The rows of a contest, as on the printed sheet. */
   const contest = (part: Rules) => {
     const { id = "", name = "" } = part.contest ?? {};
+    const hasSums = checks.length > 0 && only === undefined;
+    const hasSingles = totalsOf(part, partSheet(part, sheet)).some(({ singles }) => singles.length > 0);
     return (
       <tbody key={id}>
         <tr class="contest">
@@ -194,27 +201,28 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
           </th>
         </tr>
         {part.groups.map((group) => row({ ...group, id: wholeGroup(part, group.id) }))}
-        {checks.length > 0 && only === undefined && sums(part)}
+        {hasSums && !hasSingles && sums(part)}
         {each.map((column) => (
           <tr
             key={column.id}
             class={isEditable && at === nameInNote(rules, { column: column.id, group: id }) ? "current" : ""}
           >
             <th scope="row" colSpan={columns.length}>
-              {column.name}
+              {singleTitle(column)}
             </th>
             <td>{field(column.id, id)}</td>
           </tr>
         ))}
+        {hasSums && hasSingles && sums(part)}
       </tbody>
     );
   };
   return (
     <div ref={place} class={half < groups.length ? "grid halves" : "grid"}>
-      {room.map(({ id, name }) => (
-        <p key={id} class="whole-room">
-          {name === "" ? say.people : name}
-          {field(id, null)}
+      {room.map((column) => (
+        <p key={column.id} class="whole-room">
+          {singleTitle(column)}
+          {field(column.id, null)}
         </p>
       ))}
       <HowWon part={rules} />
@@ -241,29 +249,10 @@ export function Grid({ rules, cells, change, only, marked, changed = [], sheet, 
   );
 }
 
-function HowWon({ part }: { part: Rules }) {
+export function HowWon({ part }: { part: Rules }) {
   const sentences = methodInWords(part.method, part.bracket > 0);
   return sentences === "" ? null : <small class="soft"> {sentences}</small>;
 }
 
-const ByRules = ({ given, typed }: { given: string; typed: number }) =>
-  given.split(/\D+/).includes(String(typed)) || given === "" ? (
-    <td class="rules soft">{given}</td>
-  ) : (
-    <td class="rules differs">! {given}</td>
-  );
-
-/** The sum of a column beside the sum that it should have. `rules` and `sheet` are those of one contest. */
-function Sum({ rules, cells, sheet, column }: Pick<Props, "rules" | "cells" | "sheet"> & { column: string }) {
-  const names = rules.groups.map(({ id }) => nameInNote(rules, { column, group: wholeGroup(rules, id) }));
-  const sum = names.reduce((all, name) => all + numberIn(cells, name), 0);
-  const expected = expectedOf(rules, sheet, column);
-  if (expected === null || expected + sum === 0) return <td>{count(sum)}</td>;
-  if (sum === expected) return <td class="fits">✓ {count(sum)}</td>;
-  return (
-    <td class={sum > expected ? "differs" : "soft"}>
-      {sum > expected && "! "}
-      {say.sumOf(count(sum), count(expected))}
-    </td>
-  );
-}
+export const ByRules = ({ given, typed }: { given: string; typed: number }) =>
+  !departsFrom(given, typed) ? <td class="rules soft">{given}</td> : <td class="rules differs">! {given}</td>;

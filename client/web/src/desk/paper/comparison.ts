@@ -2,7 +2,7 @@
 import type { Unit } from "../../shared/api.ts";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { type Cells, changesOf, numberIn } from "../figures.ts";
-import { recordsOf, type SheetRecord } from "../review/records.tsx";
+import { recordsOf, type SheetRecord } from "../review/records.ts";
 
 export interface Typed {
   cells: Cells;

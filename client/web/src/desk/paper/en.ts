@@ -19,7 +19,7 @@ export const en = {
   unknownPrecinct: (id: string) =>
     `The election has no precinct ${id} now. Search for its name. If it was merged or closed, ask a supervisor.`,
 
-  sheetOf: (id: string) => `paper sheet of ${id}`,
+  paperSheet: "paper sheet",
   another: "Another sheet",
   discards: "Leave this sheet? What you have typed is discarded.",
   leavesSigned: "Leave this sheet? Your entry may not be recorded. Scan the sheet again later to find out.",
@@ -72,7 +72,6 @@ export const en = {
   leaveOut: "Close without counting anything",
   adoptHint:
     "This precinct has no report, only its paper sheet. Compare each figure with the paper. They count once two reviewers have signed.",
-  typedFigures: ["The figures typed from paper", "They do not count yet."] as [string, string],
   nothingCounts:
     "This precinct has no report and no typed paper, so nothing counts for it. Ask the chair for a report or a signed sheet.",
 

@@ -19,7 +19,7 @@ export const es: typeof en = {
   unknownPrecinct: (id) =>
     `La elección no tiene ahora el precinto ${id}. Búsquelo por su nombre. Si se fusionó o se cerró, pregunte a un supervisor.`,
 
-  sheetOf: (id) => `hoja de papel de ${id}`,
+  paperSheet: "hoja de papel",
   another: "Otra hoja",
   discards: "¿Dejar esta hoja? Se descarta lo que escribió.",
   leavesSigned: "¿Dejar esta hoja? Puede que sus cifras no se registren. Escanéela más tarde para comprobarlo.",
@@ -72,7 +72,6 @@ export const es: typeof en = {
   leaveOut: "Cerrar sin contar nada",
   adoptHint:
     "Este precinto no tiene reporte, solo su hoja de papel. Coteje cada cifra con el papel. Cuentan cuando firmen dos revisores.",
-  typedFigures: ["Las cifras transcritas del papel", "Aún no cuentan."],
   nothingCounts:
     "Este precinto no tiene reporte ni hoja transcrita, así que no suma nada. Pida al presidente un reporte o una hoja firmada.",
 

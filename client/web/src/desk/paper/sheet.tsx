@@ -7,7 +7,7 @@ import { useNext } from "../focus.ts";
 import { Grid } from "../grid.tsx";
 import { MOST_MISTYPED } from "../photo.tsx";
 import { Problem } from "../problem.tsx";
-import { recordsOf } from "../review/records.tsx";
+import { recordsOf } from "../review/records.ts";
 import { BeforeSigning, SignButton } from "../sign-button.tsx";
 import { Station } from "../station.tsx";
 import { SureButton } from "../sure.tsx";
@@ -66,7 +66,7 @@ export function PaperSheet(paper: OpenPaper) {
     <div class="item">
       <Station
         place={place}
-        about={say.sheetOf(place.unit)}
+        about={say.paperSheet}
         actions={actions}
         source={source}
         task={hasGrid ? task : say.notYet}

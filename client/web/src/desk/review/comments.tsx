@@ -1,10 +1,15 @@
 /** What headquarters knows about a precinct besides its records: comments, open calls and untyped photographs. */
+import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { Unit } from "../../shared/api.ts";
+import { valueIn } from "../../shared/lines.ts";
 import { useRepeated } from "../../shared/repeated.ts";
 import { time } from "../../shared/words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import { isOfOtherUnit } from "../notes.ts";
 import { read, type SheetNotes } from "../session.ts";
 import { say } from "../words.ts";
+import { say as ofReview } from "./words.ts";
 
 export function useSheetNotes(unit: string): SheetNotes | null {
   const [notes, setNotes] = useState<SheetNotes | null>(null);
@@ -13,15 +18,52 @@ export function useSheetNotes(unit: string): SheetNotes | null {
   return notes;
 }
 
-export function Comments({ notes }: { notes: SheetNotes }) {
-  const open = notes.items.filter(({ queue }) => queue !== "review").map(({ queue }) => say.cameAs[queue]);
+type Comment = SheetNotes["comments"][number];
+
+/**
+ * `earlier` are the comments from before the last decision. `requests` came during this review, or before a decision that
+ * only put it off. `came` is the start of this review.
+ */
+export function sortComments(
+  all: readonly Comment[],
+  { trail, result }: Unit,
+  came: number,
+): Record<"earlier" | "recent" | "requests", Comment[]> {
+  const decisions = trail.filter(
+    ({ type, note }) => ["review", "recanvass"].includes(type) && !isOfOtherUnit(note, result.unit),
+  );
+  const lastAt = (putsOff: boolean): number =>
+    1000 *
+    (decisions.filter(({ note }) => ["hold", "ask"].includes(valueIn(note, "decision") ?? "") === putsOff).at(-1)
+      ?.claimed_time ?? 0);
+  const since = Math.min(lastAt(false), came);
+  const recent = all.filter(({ at }) => at >= since);
+  return {
+    earlier: all.filter(({ at }) => at < since),
+    recent,
+    requests: recent.filter(({ at }) => at >= came || at < lastAt(true) + 1000),
+  };
+}
+
+const lineOf = ({ by, at, text }: Comment): JSX.Element => (
+  <p key={`${at} ${text}`} class="wait">
+    {by} {time(new Date(at))}: {text}
+  </p>
+);
+
+type Props = Pick<SheetNotes, "items"> & Record<"earlier" | "recent", Comment[]>;
+
+export function Comments({ items, earlier, recent }: Props): JSX.Element {
+  const open = items.filter(({ queue }) => queue !== "review").map(({ queue }) => say.cameAs[queue]);
   return (
     <>
-      {notes.comments.map(({ by, at, text }) => (
-        <p key={`${at} ${text}`} class="wait">
-          {by} {time(new Date(at))}: {text}
-        </p>
-      ))}
+      {earlier.length > 0 && (
+        <details>
+          <summary>{ofReview.earlierComments(earlier.length)}</summary>
+          {earlier.map(lineOf)}
+        </details>
+      )}
+      {recent.map(lineOf)}
       {open.length > 0 && <p class="soft">{say.alsoOpen(open.join(", "))}</p>}
     </>
   );

@@ -1,91 +1,33 @@
-/** The first screen of a review: a reviewer decides, and a supervisor can only pass it on. */
+/** The first reviewer's way from a choice, through any correction, to her signature. */
+import type { JSX } from "preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Unit } from "../../shared/api.ts";
 import { withFittingTies } from "../../shared/caucus/award.ts";
-import { openFindingsOf } from "../../shared/findings.ts";
 import { type Effect, leafToName, naming, useEffectOf } from "../act-effect.ts";
-import { ActButton } from "../button.tsx";
-import { hasSignature } from "../current-item.ts";
-import type { Cells } from "../figures.ts";
+import { type Cells, changesOf } from "../figures.ts";
 import { signed } from "../keys.ts";
-import { type Decision, evidence, plain, recanvassText, reviewText } from "../notes.ts";
-import { paperIn } from "../paper/comparison.ts";
-import { say as ofPaper } from "../paper/words.ts";
+import { evidence, plain, recanvassText, reviewText } from "../notes.ts";
 import { inTab } from "../remembered.ts";
-import type { Act } from "../session.ts";
-import { SureButton } from "../sure.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
+import { type Choice, Choices } from "./choices.tsx";
+import { Correction } from "./correction.tsx";
 import { passedOver } from "./list.tsx";
-import { differencesIn, newestRecordOf, Records, type SheetRecord, uncountedIn } from "./records.tsx";
-import { Referral } from "./referral.tsx";
-import { checked, headingOf, type Reviewed, sheetIn } from "./reviewed.ts";
-import { Signing } from "./signing.tsx";
+import { Overview } from "./overview.tsx";
+import { newestRecordOf, type SheetRecord } from "./records.ts";
+import { checked, type Reviewed, sheetIn, startOf } from "./reviewed.ts";
+import { Signing, SigningPage } from "./signing.tsx";
 import { TextField } from "./text-field.tsx";
-
-function Findings({ unit }: { unit: Unit }) {
-  const open = openFindingsOf(unit);
-  return open.length === 0 ? null : (
-    <div class="again">
-      <b>! {say.whyInReview}</b>
-      <ul>
-        {open.map((sentence) => (
-          <li key={sentence}>{sentence}</li>
-        ))}
-      </ul>
-    </div>
-  );
-}
-
-/** Ends a review that somebody has opened although the ledger asks for none. */
-function CloseReview({ current: { item, does, desk }, unit, requests }: Reviewed) {
-  const waits = unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {});
-  if (waits || hasSignature(item)) return null;
-  const act: Act = { end: { item: item.id, ending: "settled" } };
-  const label = unit.head === null ? ofPaper.leaveOut : say.nothingToCorrect;
-  return requests.length === 0 ? (
-    <ActButton does={does} act={act}>
-      {label}
-    </ActButton>
-  ) : (
-    <SureButton question={say.referral.drops(requests.join(" "))} work={() => does(act)}>
-      {label}
-    </SureButton>
-  );
-}
-
-export function Supervise({ reviewed }: { reviewed: Reviewed }) {
-  const { current, unit, place, rules, records, report, screen } = reviewed;
-  const panel = (
-    <>
-      <Findings unit={unit} />
-      <Records rules={rules} records={records} take={null} />
-      {hasSignature(current.item) && <p>{say.waitsForReviewer}</p>}
-      <Referral current={current} place={place} />
-      <div class="row">
-        <CloseReview {...reviewed} />
-      </div>
-    </>
-  );
-  return (
-    <>
-      {screen(
-        (unit.head === null ? (uncountedIn(unit, records) ?? paperIn(records)) : undefined) ?? report,
-        null,
-        panel,
-      )}
-    </>
-  );
-}
+import { say as ofReview } from "./words.ts";
 
 /** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */
 interface Draft {
   of: string;
   corrected: Cells;
   reason: string;
+  isTyping?: boolean;
 }
 
-export function Decide({ reviewed }: { reviewed: Reviewed }) {
+export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
   const {
     current: { item, own, does, desk, told },
     unit,
@@ -95,24 +37,21 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     report,
     settle,
     tell,
-    screen,
   } = reviewed;
   // Without a report there is nothing to take or to hold. A correction then adopts a late report, or the paper.
   const hasReport = unit.head !== null;
-  const [chosenLate, setChosenLate] = useState<SheetRecord | undefined>(undefined);
-  const [paper, late] = [paperIn(records), hasReport ? undefined : (chosenLate ?? uncountedIn(unit, records))];
-  // If the late records contradict each other, the reviewer must choose one.
-  const mustChoose = late !== undefined && differencesIn(rules, records).length > 0;
-  const start = hasReport ? report : (late ?? paper ?? report);
+  const [adopted, setAdopted] = useState<SheetRecord | undefined>(undefined);
+  const start = adopted ?? startOf(reviewed);
   const of = `${desk.me?.number} ${item.id} ${unit.figures_leaf}`;
   const kept = JSON.parse(inTab.read("review") ?? "null") as Draft | null;
   const draft = kept?.of === of ? kept : null;
-  const [decision, setDecision] = useState<Decision | "correct" | "decline" | null>(draft === null ? null : "correct");
+  const [decision, setDecision] = useState<Choice | null>(draft === null ? null : "correct");
+  const [isTyping, setTyping] = useState(draft !== null && draft.isTyping !== false);
   const [corrected, setCorrected] = useState<Cells>(draft?.corrected ?? report.figures);
   const [reason, setReason] = useState(draft?.reason ?? "");
   useEffect(
-    () => inTab.write("review", JSON.stringify(decision === "correct" ? { of, corrected, reason } : null)),
-    [decision, corrected, reason],
+    () => inTab.write("review", JSON.stringify(decision === "correct" ? { of, corrected, reason, isTyping } : null)),
+    [decision, corrected, reason, isTyping],
   );
   const remember = useUndo(setCorrected, decision);
   const correct = (cells: Cells): void => {
@@ -140,18 +79,25 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     return decision === null ? null : reviewText(unit, desk.genesis, decision, codes, why);
   };
   const preview = useMemo(() => textWith("preview"), [decision, corrected, newestRecordOf(unit)]);
-  const effect = useEffectOf(checks.refusal === null && decision !== "ask" ? preview : null, { isNew: true });
-  const choose = (chosen: typeof decision, why = ""): void => {
+  const isSigning = checks.refusal === null && decision !== "ask" && !isTyping;
+  const effect = useEffectOf(isSigning ? preview : null, { isNew: true });
+  const choose = (chosen: Choice | null, text = ""): void => {
     tell(null);
     setDecision(chosen);
-    setCorrected(start.figures);
-    setReason(chosen === "ask" ? (differencesIn(rules, records)[0] ?? "") : why);
+    setTyping(chosen === "correct");
+    setAdopted(undefined);
+    setCorrected(startOf(reviewed).figures);
+    setReason(text);
   };
-  const takeLate = (leaf: string): void => {
-    const record = records.find((one) => one.leaf === leaf);
+  const adopt = (record: SheetRecord): void => {
     choose("correct");
-    setChosenLate(record);
-    setCorrected((record ?? start).figures);
+    setTyping(false);
+    setAdopted(record);
+    setCorrected(record.figures);
+  };
+  const type = (): void => {
+    tell(null);
+    setTyping(true);
   };
   const sign = async (seen: Effect): Promise<void> => {
     const text = textWith(reason);
@@ -174,95 +120,50 @@ export function Decide({ reviewed }: { reviewed: Reviewed }) {
     told(say.chairAsked(""));
   };
 
-  const field = (
-    <TextField
-      id="reason"
-      label={decision === "ask" ? say.question : say.reason}
-      maxLength={200}
-      value={reason}
-      change={setReason}
-    />
-  );
-  const back = (
-    <button class="second" type="button" onClick={() => choose(null)}>
-      {say.cancel}
-    </button>
-  );
-  const open = openFindingsOf(unit);
-  const panel =
-    decision === null ? (
+  const cancel = (): void => choose(null);
+  if (decision === null) return <Choices reviewed={reviewed} choose={choose} adopt={adopt} />;
+  if (isTyping)
+    return (
+      <Correction reviewed={reviewed} shown={shown} change={correct} done={() => setTyping(false)} cancel={cancel} />
+    );
+  if (decision === "ask") {
+    const footer = (
       <>
-        <Findings unit={unit} />
-        {!hasReport && (
-          <p>{late !== undefined ? say.lateHint : paper === undefined ? ofPaper.nothingCounts : ofPaper.adoptHint}</p>
-        )}
-        <Records
-          rules={rules}
-          records={records}
-          take={hasReport ? (leaf) => choose({ take: leaf }) : mustChoose ? takeLate : null}
-        />
-        <div class="row">
-          {(hasReport || (start !== report && !mustChoose)) && (
-            <button type="button" data-next="" onClick={() => choose("correct")}>
-              {hasReport ? say.correct : headingOf(reviewed, "correct")}
-            </button>
-          )}
-          {late !== undefined && (
-            <button class="second" type="button" onClick={() => choose("decline")}>
-              {say.decisions.decline}
-            </button>
-          )}
-          {open.length > 0 && (
-            <button class="second" type="button" onClick={() => choose("accept")}>
-              {say.accept}
-            </button>
-          )}
-          <button class="second" type="button" onClick={() => choose("ask")}>
-            {say.ask}
-          </button>
-          {hasReport && (
-            <button
-              class="second"
-              type="button"
-              onClick={() => choose("hold", reviewed.isUnsigned ? ofPaper.unsignedComment : "")}
-            >
-              {reviewed.isUnsigned ? ofPaper.holdUnsigned : say.hold}
-            </button>
-          )}
-          <CloseReview {...reviewed} />
-        </div>
-      </>
-    ) : decision === "ask" ? (
-      <>
-        {field}
-        <div class="row">
-          <button type="button" onClick={() => void ask()}>
-            {say.ask}
-          </button>
-          {back}
-        </div>
-      </>
-    ) : (
-      <>
-        <h2>
-          {headingOf(reviewed, kind)} {taken !== undefined && say.records[taken.kind]}
-        </h2>
-        {preview === null && checks.refusal === null && <p>{say.correctHint}</p>}
-        <Records rules={rules} records={records} take={null} />
-        <Signing
-          key={newestRecordOf(unit)}
-          {...checks}
-          findings={preview === null ? [] : checks.findings}
-          hasAct={preview !== null}
-          effect={effect}
-          label={effect?.signers === 1 ? say.signAndRecord : say.propose}
-          sign={sign}
-          other={back}
-        >
-          {field}
-        </Signing>
+        <TextField id="reason" label={say.question} maxLength={200} value={reason} change={setReason} isNext />
+        <button type="button" onClick={() => void ask()}>
+          {say.ask}
+        </button>
+        <button class="second" type="button" onClick={cancel}>
+          {say.cancel}
+        </button>
       </>
     );
-  const staysEmpty = decision === "decline" || (decision === null && mustChoose);
-  return <>{screen(staysEmpty ? report : shown, decision === "correct" ? correct : null, panel)}</>;
+    return <Overview reviewed={reviewed} footer={footer} hasNext />;
+  }
+  const hasTyped = decision === "correct" && changesOf(rules, start.figures, corrected).length > 0;
+  const other = (
+    <>
+      {decision === "correct" && (
+        <button class="second" type="button" onClick={type}>
+          {say.changeFigure}
+        </button>
+      )}
+      {effect !== null && effect.signers > 1 && <small>{ofReview.untilSecond}</small>}
+    </>
+  );
+  return (
+    <SigningPage reviewed={reviewed} decision={kind} shown={shown} taken={taken} back={hasTyped ? type : cancel}>
+      <Signing
+        key={newestRecordOf(unit)}
+        {...checks}
+        rules={rules}
+        effect={effect}
+        label={effect?.signers === 1 ? say.signAndRecord : say.propose}
+        sign={sign}
+        other={other}
+      >
+        <TextField id="reason" label={say.reason} maxLength={200} value={reason} change={setReason} />
+      </Signing>
+    </SigningPage>
+  );
 }

@@ -1,6 +1,7 @@
-/** The review of a unit: its sheet in the usual grid, its photographs and other records, and one decision. */
+/** The review of a unit: its photographs beside the steps of one decision. */
+import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { get, type Unit } from "../../shared/api.ts";
+import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { useRepeated } from "../../shared/repeated.ts";
 import { words } from "../../shared/words/index.ts";
@@ -8,24 +9,22 @@ import { REFRESH_MS } from "../act-effect.ts";
 import { useAlbumOf } from "../album.ts";
 import { type CurrentItem, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
-import { changesOf, figuresOn } from "../figures.ts";
-import { Grid } from "../grid.tsx";
 import { paperIn } from "../paper/comparison.ts";
-import { say as ofPaper, saysUnsigned } from "../paper/words.ts";
+import { saysUnsigned } from "../paper/words.ts";
 import { Pictures } from "../pictures.tsx";
 import { Problem } from "../problem.tsx";
 import { endRecorded, useRecorder } from "../recorder.ts";
-import { rowOf } from "../rows.ts";
-import { Station } from "../station.tsx";
+import { type Row, rowOf } from "../rows.ts";
 import { say } from "../words.ts";
-import { brokenRules, byRules } from "./checks.ts";
-import { Comments, useSheetNotes } from "./comments.tsx";
-import { Decide, Supervise } from "./decide.tsx";
+import { Supervise } from "./choices.tsx";
+import { Comments, sortComments, useSheetNotes } from "./comments.tsx";
+import { Decide } from "./decide.tsx";
 import { OpenDisputes } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
-import { isDisputed, newestRecordOf, recordsOf } from "./records.tsx";
-import { type Reviewed, sheetIn } from "./reviewed.ts";
+import { differingIn, newestRecordOf, recordsOf } from "./records.ts";
+import type { Reviewed } from "./reviewed.ts";
 import { Second } from "./second.tsx";
+import { useTwins } from "./twins.ts";
 
 export function Review({ current }: { current: CurrentItem }) {
   const { item, does, desk, told } = current;
@@ -36,6 +35,7 @@ export function Review({ current }: { current: CurrentItem }) {
   const [at, see] = useState<string | null>(null);
   const album = useAlbumOf(current);
   const notes = useSheetNotes(item.unit ?? "");
+  const twins = useTwins(unit);
   const recorder = useRecorder(desk.genesis, tell);
   const look = async (): Promise<Unit | null> => {
     const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).catch(() => null);
@@ -48,19 +48,24 @@ export function Review({ current }: { current: CurrentItem }) {
   const first = useRef<string | null>(null);
   first.current ??= unit === null ? null : newestRecordOf(unit);
   useEffect(() => void passedOver.add(item.id), [item.id]);
-  const head = { place: place ?? say.queues.review, about: say.queues.review, actions: <Ends current={current} /> };
+  const hasPicture = album.images.length > 0;
+  const page = (step: JSX.Element, row: Row | null = null): JSX.Element => (
+    <div class={hasPicture ? "station reviewing with-picture" : "station reviewing"}>
+      {hasPicture && <Pictures album={album} row={row} />}
+      <section>
+        <div class="place">
+          <Place place={place} />
+          <Ends current={current} />
+        </div>
+        {step}
+      </section>
+    </div>
+  );
   if (unit === null || place === null)
-    return (
-      <Station
-        {...head}
-        task={say.tasks.review}
-        sheet={null}
-        source={
-          <p class="talk" role="status">
-            {problem ?? words.waitingForNode}
-          </p>
-        }
-      />
+    return page(
+      <p class="step" role="status">
+        {problem ?? words.waitingForNode}
+      </p>,
     );
 
   const [rules, records] = [parseRules(place.rules), recordsOf(unit)];
@@ -90,62 +95,20 @@ export function Review({ current }: { current: CurrentItem }) {
           : say.hasLeftReview(place.name);
     if ((await endRecorded(does, item.id, recorded.leaf)) !== null) told(`${say.decisionRecorded} ${state}`);
   };
-  const screen: Reviewed["screen"] = (shown, change, decision) => {
-    const sheet = sheetIn({ rules, place }, shown);
-    const changed = changesOf(rules, report.figures, shown.figures).map(({ name }) => name);
-    const disputed =
-      changed.length > 0
-        ? []
-        : figuresOn(rules)
-            .map(({ name }) => name)
-            .filter((name) => isDisputed(records, name));
-    const marked = [...brokenRules(rules, sheet).flatMap(({ cells }) => cells), ...disputed];
-    return (
-      <Station
-        {...head}
-        source={
-          <div class="review">
-            {album.images.length > 0 && <Pictures album={album} row={rowOf(rules, at)} />}
-            <div class="talk">
-              {first.current !== newestRecordOf(unit) && note === null && (
-                <Problem key={newestRecordOf(unit)} what="again" text={say.newFigures} />
-              )}
-              <Remarks item={item} />
-              {notes !== null && <Comments notes={notes} />}
-              <OpenDisputes unit={unit} rules={rules} />
-              {decision}
-              <Problem text={problem} />
-            </div>
-          </div>
-        }
-        task={
-          change !== null
-            ? say.tasks.correct
-            : unit.head === null && shown === paper
-              ? ofPaper.typedFigures
-              : changed.length > 0
-                ? say.tasks.proposed
-                : say.tasks.review
-        }
-        sheet={
-          <Grid
-            rules={rules}
-            cells={shown.figures}
-            change={change}
-            marked={marked}
-            changed={changed}
-            sheet={sheet}
-            byRules={byRules(rules, sheet)}
-            see={see}
-          />
-        }
-      />
-    );
-  };
-  const requests = (notes?.comments ?? []).filter((comment) => comment.at >= item.came).map(({ text }) => text);
+  const { requests, ...comments } = sortComments(notes?.comments ?? [], unit, item.came);
+  const notices = (
+    <>
+      {first.current !== newestRecordOf(unit) && note === null && (
+        <Problem key={newestRecordOf(unit)} what="again" text={say.newFigures} />
+      )}
+      <Remarks item={item} />
+      <Comments {...comments} items={notes?.items ?? []} />
+      <OpenDisputes unit={unit} rules={rules} />
+    </>
+  );
   const reviewed: Reviewed = {
     current,
-    requests,
+    requests: requests.map(({ text }) => text),
     isUnsigned: (notes?.comments ?? []).some(({ at, text }) => saysUnsigned(text) && at > (paper?.at.getTime() ?? 0)),
     unit,
     place,
@@ -155,12 +118,29 @@ export function Review({ current }: { current: CurrentItem }) {
     isCurrent,
     settle,
     tell,
-    screen,
+    problem,
+    notices,
+    twins,
+    hasPicture,
+    see,
   };
-  if (desk.me?.role === "supervisor") return <Supervise reviewed={reviewed} />;
-  return note === null ? (
-    <Decide key={unit.figures_leaf} reviewed={reviewed} />
-  ) : (
-    <Second key={unit.figures_leaf} reviewed={reviewed} note={note} />
+  const step =
+    desk.me?.role === "supervisor" ? (
+      <Supervise reviewed={reviewed} />
+    ) : note === null ? (
+      <Decide key={unit.figures_leaf} reviewed={reviewed} />
+    ) : (
+      <Second key={unit.figures_leaf} reviewed={reviewed} note={note} />
+    );
+  return page(step, rowOf(rules, at ?? differingIn(rules, records)[0]?.name ?? null));
+}
+
+function Place({ place }: { place: SheetOfUnit | null }): JSX.Element {
+  const about = [place?.county, place?.delegates != null && say.elects(place.delegates)].filter(Boolean);
+  return (
+    <h1 tabIndex={-1} data-unit={place?.unit}>
+      {place?.name ?? say.queues.review}
+      <span>{about.map((fact) => ` · ${fact}`).join("")}</span>
+    </h1>
   );
 }

@@ -6,13 +6,14 @@ import { type Rules, type Sheet, tiesIn } from "../../shared/caucus/rules.ts";
 import { openFindingsOf } from "../../shared/findings.ts";
 import { words } from "../../shared/words/index.ts";
 import type { CurrentItem } from "../current-item.ts";
-import { type Cells, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
+import { changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say } from "../words.ts";
-import { brokenRules } from "./checks.ts";
-import { type SheetRecord, uncountedIn } from "./records.tsx";
-import type { Signing } from "./signing.tsx";
+import { type Cause, causesOf } from "./causes.ts";
+import { type SheetRecord, uncountedIn } from "./records.ts";
+import { SAME_COUNTS, type Twin, twinsIn } from "./twins.ts";
+import { say as ofReview } from "./words.ts";
 
 /** The unit under review, and what both reviewers' screens do with it. */
 export interface Reviewed {
@@ -32,17 +33,53 @@ export interface Reviewed {
   /** Submits a note that has all its signatures. */
   settle: (note: string) => Promise<void>;
   tell: (problem: string | null) => void;
-  /** The screen with this sheet in the grid, and this decision beside the photograph. */
-  screen: (shown: Figures, change: ((cells: Cells) => void) | null, decision: ComponentChildren) => ComponentChildren;
+  /** What `tell` has received. */
+  problem: string | null;
+  /** Comments, disputes and news, which every step shows. */
+  notices: ComponentChildren;
+  twins: readonly Twin[];
+  hasPicture: boolean;
+  /** Shows a figure in the photograph. */
+  see: (name: string) => void;
 }
 
 /** The figures that would count after a decision, with the note whose games of chance they keep. */
-type Figures = Pick<SheetRecord, "figures" | "note"> & Partial<Pick<SheetRecord, "outdated" | "isDeclined">>;
+export type Figures = Pick<SheetRecord, "figures" | "note"> & Partial<Pick<SheetRecord, "outdated" | "isDeclined">>;
 
 export const sheetIn = ({ rules, place }: Pick<Reviewed, "rules" | "place">, { figures, note }: Figures): Sheet => ({
   ...sheetOf(rules, figures, place),
   ties: tiesIn(note),
 });
+
+/** The figures from which a decision starts. Without a report they are those of a late report, or of the paper. */
+export const startOf = ({ unit, records, report }: Reviewed): Figures =>
+  (unit.head === null ? (uncountedIn(unit, records) ?? paperIn(records)) : undefined) ?? report;
+
+/** The codes of the findings that reviewers have accepted. */
+export const settledIn = ({ findings }: Unit): string[] =>
+  findings.filter(({ state }) => state === "settled").map(({ code }) => code);
+
+export function openCausesOf(reviewed: Reviewed): Cause[] {
+  const start = startOf(reviewed);
+  return start.note === "" ? [] : causesOf(reviewed.rules, sheetIn(reviewed, start), settledIn(reviewed.unit));
+}
+
+/** Names the precincts that have the same counts. Null if there are none, or their names are not known yet. */
+export function sameCountsOf({ twins, unit }: Reviewed): string | null {
+  if (twins.length === 0) return null;
+  const names = twins.map(({ place }) => place.name).join(", ");
+  const others = twinsIn(unit).length - twins.length;
+  return ofReview.sameCounts(others > 0 ? ofReview.andOthers(names, others) : names);
+}
+
+/** The open findings that no cause explains, without those whose codes are in `said`. */
+export function otherFindingsOf(reviewed: Reviewed, said: readonly string[] = []): string[] {
+  const { unit } = reviewed;
+  const sameCounts = said.includes(SAME_COUNTS) ? null : sameCountsOf(reviewed);
+  const known = [...said, ...openCausesOf(reviewed).flatMap(({ codes }) => codes), sameCounts && SAME_COUNTS];
+  const others = openFindingsOf({ ...unit, findings: unit.findings.filter(({ code }) => !known.includes(code)) });
+  return sameCounts === null ? others : [`${sameCounts}.`, ...others];
+}
 
 /** A decision in words. Without a current report, a correction adopts a late report or the paper. */
 export function headingOf({ unit, records }: Pick<Reviewed, "unit" | "records">, decision: string): string {
@@ -69,18 +106,25 @@ function doubtsOf(reviewed: Reviewed, decision: string, shown: Figures): string[
   ].filter((doubt) => doubt !== false);
 }
 
-/** Checks a decision. Returns its changes, the findings that each reviewer must confirm, and any reason to refuse it. */
-export function checked(
-  reviewed: Reviewed,
-  decision: string,
-  shown: Figures,
-): Pick<Parameters<typeof Signing>[0], "changes" | "findings" | "refusal"> {
+export interface Checked {
+  changes: ReturnType<typeof changesOf>;
+  /** The sentences that each signer must confirm, one by one. */
+  findings: readonly string[];
+  /** Why this cannot be signed at all. */
+  refusal: string | null;
+}
+
+const inFull = ({ sentence, also }: Cause): string =>
+  also.length === 0 ? sentence : `${sentence} ${ofReview.also(also.join(" "))}`;
+
+export function checked(reviewed: Reviewed, decision: string, shown: Figures): Checked {
   const { rules, report, unit } = reviewed;
-  const broken = brokenRules(rules, sheetIn(reviewed, shown));
+  const causes = causesOf(rules, sheetIn(reviewed, shown));
   const changes = changesOf(rules, report.figures, shown.figures);
   if (decision === "decline") return { changes: [], findings: [], refusal: null };
   if (decision === "hold" || decision === "ask") return { changes, findings: [], refusal: null };
-  const ofRules = decision === "accept" ? openFindingsOf(unit) : broken.map(({ sentence }) => sentence);
+  const ofRules =
+    decision === "accept" ? [...openCausesOf(reviewed).map(inFull), ...otherFindingsOf(reviewed)] : causes.map(inFull);
   const findings = [
     ...new Set(reviewed.requests.map(say.referral.ends)),
     ...doubtsOf(reviewed, decision, shown),
@@ -91,7 +135,7 @@ export function checked(
   const refusal =
     open !== undefined
       ? say.typeFirst(open.label)
-      : broken.some(({ code }) => code === "E_over_awarded") && changes.length > 0
+      : causes.some(({ codes }) => codes.includes("E_over_awarded")) && changes.length > 0
         ? say.tooManyDelegates(unit.result.elects)
         : null;
   return { changes, findings, refusal };

@@ -7,10 +7,10 @@ import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { say } from "../words.ts";
-import { Records } from "./records.tsx";
-import { checked, headingOf, type Reviewed } from "./reviewed.ts";
-import { Signing } from "./signing.tsx";
+import { checked, type Reviewed } from "./reviewed.ts";
+import { Signing, SigningPage } from "./signing.tsx";
 import { TextField } from "./text-field.tsx";
+import { say as ofReview } from "./words.ts";
 
 export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
   const {
@@ -20,7 +20,6 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     report,
     settle,
     tell,
-    screen,
   } = reviewed;
   const [why, setWhy] = useState<string | null>(null);
   const lineOf = (name: string): string | undefined => new RegExp(`^${name} (.*)$`, "m").exec(note)?.[1];
@@ -34,16 +33,13 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     if ((await does({ disagree: { item: item.id, why } }, tell)) !== null) told(say.disagreed);
   };
   const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
-  const panel = (
+  const lede = (
     <>
-      <p class="soft">{say.countersign}</p>
-      <h2 tabIndex={-1} data-next="">
-        {headingOf(reviewed, decision)} {taken !== undefined && say.records[taken.kind]}
-      </h2>
-      <p>
-        <q>{lineOf("reason")}</q>
-      </p>
-      <Records rules={rules} records={records} take={null} />
+      {ofReview.reasonGiven} <q>{lineOf("reason")}</q>
+    </>
+  );
+  return (
+    <SigningPage reviewed={reviewed} decision={decision} shown={shown} taken={taken} lede={lede}>
       {item.read ? (
         <p>{say.waitsForReviewer}</p>
       ) : why === null && stop !== undefined ? (
@@ -56,7 +52,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}
-          hasAct
+          rules={rules}
           effect={effect}
           label={say.agree}
           sign={sign}
@@ -79,7 +75,6 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
           </div>
         </>
       )}
-    </>
+    </SigningPage>
   );
-  return <>{screen(shown, null, panel)}</>;
 }

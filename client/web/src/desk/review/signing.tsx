@@ -1,22 +1,57 @@
-/** What each of the two reviewers sees before she signs: the changes, the broken rules, and the effect on the totals. */
-import type { ComponentChildren } from "preact";
+/** The page of a reviewer's signature: the figures, the effect on the totals, each point to confirm, then the button. */
+import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { Rules } from "../../shared/caucus/rules.ts";
 import { Says } from "../../shared/frame.tsx";
 import { words } from "../../shared/words/index.ts";
+import { label as translated } from "../../shared/words/labels.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
 import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
-import type { changesOf } from "../figures.ts";
+import { changesOf, titled } from "../figures.ts";
 import { SignButton } from "../sign-button.tsx";
 import { say } from "../words.ts";
+import type { SheetRecord } from "./records.ts";
+import { type Checked, type Figures, headingOf, type Reviewed } from "./reviewed.ts";
+import { recordTitle, sheetsOf } from "./sheets.ts";
+import { SideBySide } from "./side-by-side.tsx";
+import { Step } from "./step.tsx";
+import { say as ofReview } from "./words.ts";
 
-interface Props {
-  changes: ReturnType<typeof changesOf>;
-  /** The sentences that the signer must confirm, one by one. */
-  findings: readonly string[];
-  /** Why this cannot be signed at all. */
-  refusal: string | null;
-  /** Whether there is an act to sign yet, and its effect once a node has answered. */
-  hasAct: boolean;
+interface PageProps {
+  reviewed: Reviewed;
+  decision: string;
+  /** The figures that would count, and the record that the decision takes. */
+  shown: Figures;
+  taken: SheetRecord | undefined;
+  lede?: ComponentChildren;
+  back?: () => void;
+  children: ComponentChildren;
+}
+
+export function SigningPage({ reviewed, decision, shown, taken, children, ...step }: PageProps): JSX.Element {
+  const { rules, report, unit } = reviewed;
+  const heading = headingOf(reviewed, decision);
+  const isChosen = !["hold", "ask", "decline"].includes(decision);
+  // Without a report every figure is new, and the table has them all.
+  const changes = isChosen && unit.head !== null ? changesOf(rules, report.figures, shown.figures) : [];
+  return (
+    <Step {...step} reviewed={reviewed} title={taken === undefined ? heading : `${heading} ${recordTitle(taken)}`}>
+      {changes.length > 0 && (
+        <ul class="changed-figures">
+          {changes.map(({ name, label, was, is }) => (
+            <li key={name}>{say.changed(label, was, is)}</li>
+          ))}
+        </ul>
+      )}
+      <SideBySide rules={rules} sheets={sheetsOf(reviewed, isChosen ? shown : undefined)} />
+      {children}
+    </Step>
+  );
+}
+
+interface Props extends Checked {
+  rules: Rules;
+  /** Null until a node has answered. */
   effect: Effect | null;
   label: string;
   sign: (effect: Effect) => unknown;
@@ -25,7 +60,7 @@ interface Props {
   other: ComponentChildren;
 }
 
-export function Signing({ changes, findings: own, refusal, hasAct, effect, label, sign, children, other }: Props) {
+export function Signing({ rules, changes, findings: own, refusal, effect, label, sign, children, other }: Props) {
   // The page has the broken rules in the reader's language, one by one.
   const warnings = (effect?.warnings ?? []).filter(({ code }) => code !== "breaks_rule" || own.length === 0);
   const findings = [...own, ...(effect?.refusal === "" ? warnings.filter(needsConfirming).map(sentenceOf) : [])];
@@ -41,20 +76,14 @@ export function Signing({ changes, findings: own, refusal, hasAct, effect, label
   const canSign = refusal === null && effect?.refusal === "" && stopIn(effect) === undefined;
   return (
     <>
-      {changes.length > 0 && (
-        <ul class="changed-figures">
-          {changes.map(({ name, label: figure, was, is }) => (
-            <li key={name}>{say.changed(figure, was, is)}</li>
-          ))}
-        </ul>
-      )}
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
-      {refusal === null && hasAct && <OnTotals effect={effect} hasNewFigures={changes.length > 0} />}
+      {refusal === null && <OnTotals rules={rules} effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
-        <fieldset id="accepted" class="again">
-          <legend>{say.confirmEach}</legend>
+        <fieldset>
+          <legend>{ofReview.confirmEach}</legend>
+          {own.length > 0 && <small>{ofReview.countAnyway}</small>}
           {findings.map((finding) => (
-            <label key={finding} class="tick">
+            <label key={finding} class="tick again">
               <input type="checkbox" checked={isConfirmed(finding)} onChange={() => toggle(finding)} />
               {finding}
             </label>
@@ -79,21 +108,35 @@ const shown = (total: string): string =>
     maximumFractionDigits: 2,
   });
 
-function OnTotals({ effect, hasNewFigures }: { effect: Effect | null; hasNewFigures: boolean }) {
+/** Nodes put a contest's name before those of its candidates. Returns it, and the names without it. */
+function apart({ parts }: Rules, names: readonly string[]): [contest: string, names: string] {
+  const contest = parts.map((part) => part.contest?.name ?? "").find((name) => names[0]?.startsWith(`${name}: `));
+  const own = names.map((name) => translated(contest === undefined ? name : name.replace(`${contest}: `, "")));
+  return [contest ?? "", own.join(" = ")];
+}
+
+function leadChange(rules: Rules, { area, before, after }: Effect["leads"][number]): string {
+  const [[contest, was], [same, is]] = [apart(rules, before), apart(rules, after)];
+  return titled(contest || same, say.leadChanges(area, was, is));
+}
+
+function OnTotals({ rules, effect, hasNewFigures }: Pick<Props, "rules" | "effect"> & { hasNewFigures: boolean }) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   const stop = stopIn(effect);
   if (stop !== undefined || effect.refusal !== "")
     return <Says what="wrong">{stop === undefined ? effect.refusal : sentenceOf(stop)}</Says>;
   const { totals, leads, units, after: night } = effect;
   const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
-  const entersReview = hasNewFigures ? say.entersReview : say.isPutInReview;
+  const entersReview = hasNewFigures ? ofReview.entersReview : say.isPutInReview;
   const wasHeld = units[0]?.standing_before === "held";
   return (
     <section class="effect">
       <h3>{say.onTotals}</h3>
       {totals.length === 0 && <p>{say.noTotalChanges}</p>}
       {totals.map(({ name, before, after }) => (
-        <p key={name}>{say.totalChanges(name, shown(before), shown(after), after.includes("."))}</p>
+        <p key={name}>
+          {say.totalChanges(titled(...apart(rules, [name])), shown(before), shown(after), after.includes("."))}
+        </p>
       ))}
       {totals
         .filter((one) => one.national_before !== one.national_after)
@@ -102,15 +145,15 @@ function OnTotals({ effect, hasNewFigures }: { effect: Effect | null; hasNewFigu
             {say.nationalChanges(name, before, after)}
           </Says>
         ))}
-      {leads.map(({ area, before, after }) => (
-        <Says key={area} what="again">
-          {say.leadChanges(area, before.join(" = "), after.join(" = "))}
+      {leads.map((lead) => (
+        <Says key={`${lead.area} ${lead.before} ${lead.after}`} what="again">
+          {leadChange(rules, lead)}
         </Says>
       ))}
       {night?.certification === "certified" && <Says what="again">{certified}</Says>}
       {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}
       {units[0]?.standing_after === "held" ? (
-        <p>{wasHeld ? say.staysInReview : entersReview}</p>
+        <p>{wasHeld ? ofReview.staysInReview : entersReview}</p>
       ) : (
         wasHeld && <p>{say.leavesReview}</p>
       )}

@@ -5,13 +5,20 @@ interface Field {
   maxLength?: number;
   value: string;
   change: (text: string) => void;
+  /** Whether it takes the focus. */
+  isNext?: boolean;
 }
 
-export function TextField({ label, change, ...input }: Field) {
+export function TextField({ label, change, isNext = false, ...input }: Field) {
   return (
     <p>
       <label for={input.id}>{label}</label>
-      <input {...input} autocomplete="off" onInput={({ currentTarget }) => change(currentTarget.value)} />
+      <input
+        {...input}
+        data-next={isNext ? "" : undefined}
+        autocomplete="off"
+        onInput={({ currentTarget }) => change(currentTarget.value)}
+      />
     </p>
   );
 }

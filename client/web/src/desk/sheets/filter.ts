@@ -48,7 +48,9 @@ export function filtered(rows: readonly SheetRow[], filter: Filter, now: number)
   const before = now / 1000 - Number(filter.age) * 60;
   return rows.filter((row) => {
     const named = `${row.name} ${row.unit} ${row.county}`.toLowerCase();
-    return words.every((word) => named.includes(word))
+    // After a name, a number is the precinct's own: Ashbrook 1 is neither Ashbrook 12 nor any id with a 1.
+    const numbers = (row.name.match(/\d+/g) ?? []).map(Number);
+    return words.every((word) => (words.length > 1 && /^\d+$/.test(word) ? numbers.includes(Number(word)) : named.includes(word)))
       && (filter.county === "" || row.county === filter.county)
       && (filter.state === "" || row.standing === filter.state)
       && (filter.age === "" || (row.since !== null && row.since <= before))

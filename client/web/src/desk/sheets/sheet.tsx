@@ -13,7 +13,7 @@ import { Grid } from "../grid.tsx";
 import { isOfOtherUnit } from "../notes.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as paper } from "../paper/words.ts";
-import { recordsOf } from "../review/records.tsx";
+import { recordsOf } from "../review/records.ts";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
 
@@ -37,7 +37,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
   const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? (key.split("/")[1] === unit.result.unit ? say.roomsCard : key.split("/").slice(1).join(" "));
   return (
     <section class="sheet" aria-label={unit.result.name}>
-      <h2>{unit.result.name} <small>{id}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>
+      <h2>{unit.result.name} <small>{place?.county}</small> <button class="plain" type="button" onClick={close}>{say.sheets.close}</button></h2>
       <p><strong>{!unit.result.released && unit.result.standing !== "silent" && `${words.state.unpublished} · `}{words.state[unit.result.standing]}</strong></p>
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}

@@ -1,9 +1,8 @@
-/** The records of a sheet, side by side where they differ. */
+/** The records of a sheet, and where they differ. */
 import type { Unit } from "../../shared/api.ts";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { linesOf, valueIn } from "../../shared/lines.ts";
-import { time, words } from "../../shared/words/index.ts";
-import { figuresOn } from "../figures.ts";
+import { type Figure, figuresOn } from "../figures.ts";
 import { type Figures, figuresOf, isOfOtherUnit, supersededBy } from "../notes.ts";
 import { say } from "../words.ts";
 
@@ -70,80 +69,22 @@ export function newestRecordOf({ trail, result }: Unit): string {
 export const uncountedIn = (unit: Unit, records: readonly SheetRecord[]): SheetRecord | undefined =>
   unit.head === null ? records.filter(({ kind }) => kind.startsWith("submission")).at(-1) : undefined;
 
-export const isDisputed = (records: readonly SheetRecord[], name: string): boolean =>
+export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], name: string): boolean =>
   new Set(records.map(({ figures }) => figures[name]).filter((figure) => figure !== undefined && figure !== "-")).size >
   1;
 
+/** Whether every figure of a record could be read. */
+export const isWhole = ({ figures }: SheetRecord): boolean => !Object.values(figures).includes("-");
+
+export const differingIn = (rules: Rules, records: readonly SheetRecord[]): Figure[] =>
+  figuresOn(rules).filter(({ name }) => isDisputed(records, name));
+
 /** For example: "Biden, final: the phone report says 60, the chair's own says 40." */
 export const differencesIn = (rules: Rules, records: readonly SheetRecord[]): string[] =>
-  figuresOn(rules)
-    .filter(({ name }) => isDisputed(records, name))
-    .map(
-      ({ name, label }) =>
-        `${label}: ${records
-          .filter(({ figures }) => (figures[name] ?? "-") !== "-")
-          .map(({ kind, figures }) => (say.recordSays[kind] ?? say.otherSays)(figures[name] ?? ""))
-          .join(", ")}.`,
-    );
-
-/** The figures in which the records differ. `take` chooses a record that does not count now; null if none may be chosen. */
-export function Records({
-  rules,
-  records,
-  take,
-}: {
-  rules: Rules;
-  records: readonly SheetRecord[];
-  take: ((leaf: string) => void) | null;
-}) {
-  const differing = figuresOn(rules).filter(({ name }) => isDisputed(records, name));
-  if (differing.length === 0) return null;
-  const isWhole = ({ figures }: SheetRecord): boolean => !Object.values(figures).includes("-");
-  return (
-    <div class="scroll" tabIndex={0} role="region" aria-label={words.sheet}>
-      <table class="fit">
-        <thead>
-          <tr>
-            <td />
-            {records.map(({ leaf, kind, at, isCurrent, isDeclined }) => (
-              <th key={leaf} scope="col">
-                {say.records[kind] ?? kind}
-                <br />
-                {time(at)}
-                {isCurrent && <div>{say.current}</div>}
-                {isDeclined && <div>{say.declined}</div>}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {differing.map(({ name, label }) => (
-            <tr key={name}>
-              <th scope="row">{label}</th>
-              {records.map(({ leaf, figures, outdated }) => (
-                <td key={leaf} class="differs">
-                  {figures[name] === "-" ? say.unread : figures[name]}
-                  {outdated.includes(name) && <small> ({say.asBefore})</small>}
-                </td>
-              ))}
-            </tr>
-          ))}
-          {take !== null && (
-            <tr>
-              <td />
-              {records.map((record) => (
-                <td key={record.leaf}>
-                  {!record.isCurrent && isWhole(record) && (
-                    <button class="second" type="button" onClick={() => take(record.leaf)}>
-                      {say.take}
-                    </button>
-                  )}
-                </td>
-              ))}
-            </tr>
-          )}
-        </tbody>
-      </table>
-    </div>
+  differingIn(rules, records).map(
+    ({ name, label }) =>
+      `${label}: ${records
+        .filter(({ figures }) => (figures[name] ?? "-") !== "-")
+        .map(({ kind, figures }) => (say.recordSays[kind] ?? say.otherSays)(figures[name] ?? ""))
+        .join(", ")}.`,
   );
-}

@@ -1,0 +1,96 @@
+/** The first screen of a review: a reviewer chooses a decision, and a supervisor can only pass it on. */
+import type { JSX } from "preact";
+import { ActButton } from "../button.tsx";
+import { hasSignature } from "../current-item.ts";
+import type { Decision } from "../notes.ts";
+import { say as ofPaper } from "../paper/words.ts";
+import type { Act } from "../session.ts";
+import { SureButton } from "../sure.tsx";
+import { say as atDesk } from "../words.ts";
+import { choiceLabel, Overview } from "./overview.tsx";
+import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
+import { Referral } from "./referral.tsx";
+import { headingOf, type Reviewed, startOf } from "./reviewed.ts";
+import { twinsIn } from "./twins.ts";
+import { say } from "./words.ts";
+
+export type Choice = Decision | "correct" | "decline";
+
+interface Props {
+  reviewed: Reviewed;
+  /** `text` is a reason or a question to start from. */
+  choose: (choice: Choice, text?: string) => void;
+  /** Counts a record of a precinct that has no report. */
+  adopt: (record: SheetRecord) => void;
+}
+
+export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
+  const { unit, rules, records, isUnsigned } = reviewed;
+  const hasReport = unit.head !== null;
+  const [difference] = differencesIn(rules, records);
+  const isLate = uncountedIn(unit, records) !== undefined;
+  const isOpen = unit.findings.some(({ state }) => state === "open");
+  const hasTwin = difference === undefined && twinsIn(unit).length > 0;
+  // If records contradict each other, the page favours none.
+  const mustChoose = difference !== undefined && (hasReport || isLate);
+  const adopted = hasReport || mustChoose ? undefined : records.find((record) => record === startOf(reviewed));
+  const choiceOf = (record: SheetRecord): JSX.Element | false => {
+    if (record.isCurrent) return isOpen && button(choiceLabel(records, record), () => choose("accept"));
+    if (!mustChoose || !isWhole(record)) return false;
+    return button(choiceLabel(records, record), () => (hasReport ? choose({ take: record.leaf }) : adopt(record)));
+  };
+  const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);
+  const footer = (
+    <>
+      {hasTwin && ask}
+      {hasReport && button(mustChoose ? say.neither : atDesk.correct, () => choose("correct"), !mustChoose && !hasTwin)}
+      {adopted !== undefined && button(headingOf(reviewed, "correct"), () => adopt(adopted), true)}
+      {isLate && button(atDesk.decisions.decline ?? "", () => choose("decline"))}
+      {isOpen && !mustChoose && button(atDesk.accept, () => choose("accept"))}
+      {!hasTwin && ask}
+      {hasReport &&
+        button(isUnsigned ? ofPaper.holdUnsigned : atDesk.hold, () =>
+          choose("hold", isUnsigned ? ofPaper.unsignedComment : ""),
+        )}
+      <CloseReview {...reviewed} />
+      {mustChoose && <small>{say.effectFirst}</small>}
+    </>
+  );
+  const hasNext = hasReport ? !mustChoose : adopted !== undefined;
+  return <Overview reviewed={reviewed} choiceOf={choiceOf} footer={footer} hasNext={hasNext} />;
+}
+
+export function Supervise({ reviewed }: { reviewed: Reviewed }): JSX.Element {
+  const { current, place } = reviewed;
+  const footer = (
+    <>
+      {hasSignature(current.item) && <p>{atDesk.waitsForReviewer}</p>}
+      <Referral current={current} place={place} />
+      <CloseReview {...reviewed} />
+    </>
+  );
+  return <Overview reviewed={reviewed} footer={footer} />;
+}
+
+const button = (name: string, press: () => void, isPrimary = false): JSX.Element => (
+  <button class={isPrimary ? "" : "second"} type="button" data-next={isPrimary ? "" : undefined} onClick={press}>
+    {name}
+  </button>
+);
+
+/** Ends a review that somebody has opened although the ledger asks for none. */
+function CloseReview({ current: { item, does, desk }, unit, requests }: Reviewed): JSX.Element | null {
+  const waits = unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {});
+  if (waits || hasSignature(item)) return null;
+  const act: Act = { end: { item: item.id, ending: "settled" } };
+  const label = unit.head === null ? ofPaper.leaveOut : atDesk.nothingToCorrect;
+  return requests.length === 0 ? (
+    <ActButton does={does} act={act}>
+      {label}
+    </ActButton>
+  ) : (
+    <SureButton question={atDesk.referral.drops(requests.join(" "))} work={() => does(act)}>
+      {label}
+    </SureButton>
+  );
+}

@@ -1,0 +1,81 @@
+/** The step in which a reviewer types other figures. Nothing is signed here. */
+import type { JSX } from "preact";
+import { useRef } from "preact/hooks";
+import { partOfRow } from "../../shared/caucus/contests.ts";
+import { Says } from "../../shared/frame.tsx";
+import { type Cells, type Figure, figuresOn } from "../figures.ts";
+import { Grid } from "../grid.tsx";
+import { totalName } from "../totals.tsx";
+import { say as atDesk } from "../words.ts";
+import { byRules } from "./by-rules.ts";
+import { causesOf } from "./causes.ts";
+import { Reasons } from "./overview.tsx";
+import { differencesIn, differingIn } from "./records.ts";
+import { checked, type Figures, type Reviewed, sheetIn } from "./reviewed.ts";
+import { Step } from "./step.tsx";
+import { say } from "./words.ts";
+
+interface Props {
+  reviewed: Reviewed;
+  shown: Figures;
+  change: (cells: Cells) => void;
+  done: () => void;
+  cancel: () => void;
+}
+
+export function Correction({ reviewed, shown, change, done, cancel }: Props): JSX.Element {
+  const { rules, records, unit, see } = reviewed;
+  const button = useRef<HTMLButtonElement>(null);
+  const sheet = sheetIn(reviewed, shown);
+  const causes = causesOf(rules, sheet);
+  const { changes, refusal } = checked(reviewed, "correct", shown);
+  const changed = unit.head === null ? [] : changes.map(({ name }) => name);
+  const isUnchanged = unit.head !== null && changes.length === 0;
+  const marked = [
+    ...causes.flatMap((cause) => cause.marked),
+    ...differingIn(rules, records)
+      .map(({ name }) => name)
+      .filter((name) => !changed.includes(name)),
+  ];
+  const isInMarkedTotal = ({ cell: { column, group } }: Figure): boolean =>
+    group !== null && marked.includes(totalName(partOfRow(rules, group) ?? rules, column));
+  const figures = figuresOn(rules);
+  const first = figures.find(({ name }) => marked.includes(name)) ?? figures.find(isInMarkedTotal);
+  const footer = (
+    <>
+      {refusal === null ? (
+        <Reasons sentences={causes.map(({ sentence }) => sentence)} />
+      ) : (
+        <Says what="wrong">{refusal}</Says>
+      )}
+      <button ref={button} type="button" disabled={refusal !== null || isUnchanged} onClick={done}>
+        {say.seeEffect}
+      </button>
+      <button class="second" type="button" onClick={cancel}>
+        {atDesk.cancel}
+      </button>
+      <small role="status">{isUnchanged && atDesk.correctHint}</small>
+    </>
+  );
+  return (
+    <Step reviewed={reviewed} title={atDesk.correct} lede={say.correctHint} footer={footer} hasNext>
+      <Grid
+        rules={rules}
+        cells={shown.figures}
+        change={change}
+        first={first?.name}
+        marked={marked}
+        changed={changed}
+        sheet={sheet}
+        byRules={byRules(rules, sheet)}
+        see={see}
+        done={() => button.current?.focus()}
+      />
+      <ul class="plainly soft">
+        {differencesIn(rules, records).map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+    </Step>
+  );
+}

@@ -1,0 +1,72 @@
+/** Chooses the sheets that a review shows side by side, and marks their figures. */
+import { ofGroup } from "../../shared/caucus/rules.ts";
+import { minute } from "../../shared/words/index.ts";
+import { changesOf, figuresOn } from "../figures.ts";
+import { say as atDesk } from "../words.ts";
+import { byRules, departsFrom } from "./by-rules.ts";
+import { causesOf } from "./causes.ts";
+import { differingIn, isDisputed, isWhole, type SheetRecord } from "./records.ts";
+import { type Figures, type Reviewed, settledIn, sheetIn, startOf } from "./reviewed.ts";
+import type { ShownSheet } from "./side-by-side.tsx";
+import { say } from "./words.ts";
+
+/**
+ * All records if they differ, and otherwise one; then the other precincts with the same counts. `chosen` are the figures
+ * that would count after a decision.
+ */
+export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
+  const { rules, records, twins, unit } = reviewed;
+  const start = startOf(reviewed);
+  const shown = differingIn(rules, records).length > 0 ? records : records.filter((record) => record === start);
+  const isChosen = (record: SheetRecord): boolean =>
+    chosen !== undefined && isWhole(record) && changesOf(rules, record.figures, chosen.figures).length === 0;
+  const same = shown.find((record) => record === chosen) ?? shown.find(isChosen);
+  const added = chosen === undefined || same !== undefined ? [] : [chosen];
+  const differing = figuresOn(rules)
+    .map(({ name }) => name)
+    .filter((name) => isDisputed([...shown, ...added], name));
+  const checked = (figures: Figures, settled: readonly string[]): Omit<ShownSheet, "key" | "title" | "notes"> => {
+    const sheet = sheetIn(reviewed, figures);
+    const given = byRules(rules, sheet);
+    const departs = ({ id }: { id: string }): boolean =>
+      departsFrom(given?.get(id) ?? "0", ofGroup(sheet, rules.form.result, id));
+    return {
+      figures: figures.figures,
+      sheet,
+      marked: [...differing, ...causesOf(rules, sheet, settled).flatMap(({ marked }) => marked)],
+      outdated: figures.outdated ?? [],
+      // Beside other sheets there is room for this column only where it says something.
+      byRules: shown.length + added.length + twins.length === 1 || rules.groups.some(departs) ? given : undefined,
+    };
+  };
+  return [
+    ...shown.map((record) => ({
+      ...checked(record, record.isCurrent ? settledIn(unit) : []),
+      key: record.leaf,
+      title: twins.length > 0 ? `${reviewed.place.name} · ${recordTitle(record)}` : recordTitle(record),
+      notes: [
+        minute(record.at),
+        record === same ? say.countsAfter : record.isCurrent && atDesk.current,
+        record.isDeclined && atDesk.declined,
+      ].filter((note) => note !== false),
+    })),
+    ...added.map((figures) => ({
+      ...checked(figures, []),
+      key: "new",
+      title: say.corrected,
+      notes: [say.countsAfter],
+    })),
+    ...twins.map(({ place, record }) => ({
+      key: place.unit,
+      title: place.name,
+      notes: [place.county, minute(record.at)].filter(Boolean),
+      figures: record.figures,
+      sheet: sheetIn({ rules, place }, record),
+      marked: [],
+      outdated: [],
+      byRules: undefined,
+    })),
+  ];
+}
+
+export const recordTitle = ({ kind }: SheetRecord): string => atDesk.records[kind] ?? kind;

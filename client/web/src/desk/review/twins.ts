@@ -1,0 +1,44 @@
+/** The other precincts that have reported the same counts. */
+import { useState } from "preact/hooks";
+import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { REFRESH_MS } from "../act-effect.ts";
+import { recordsOf, type SheetRecord } from "./records.ts";
+
+export interface Twin {
+  place: SheetOfUnit;
+  record: SheetRecord;
+}
+
+/** More sheets do not fit beside the precinct's own. */
+const MOST_TWINS = 2;
+
+export const SAME_COUNTS = "E_duplicate_row";
+
+/** Their ids. Only the finding's text has them: `E_duplicate_row: same votes as P-1, P-2`. */
+export function twinsIn({ findings }: Pick<Unit, "findings">): string[] {
+  const finding = findings.find(({ code, state }) => code === SAME_COUNTS && state === "open");
+  return /.* as (.+)$/.exec(finding?.for_headquarters ?? "")?.[1]?.split(", ") ?? [];
+}
+
+async function twinOf(id: string): Promise<Twin[]> {
+  const path = `/v1/units/${encodeURIComponent(id)}`;
+  const [unit, place] = await Promise.all([get<Unit>(path), get<SheetOfUnit>(`${path}/sheet`)]);
+  const record = recordsOf(unit).find(({ isCurrent }) => isCurrent);
+  return record === undefined ? [] : [{ place, record }];
+}
+
+/** Empty until a node has answered. */
+export function useTwins(unit: Unit | null): Twin[] {
+  const ids = unit === null ? [] : twinsIn(unit).slice(0, MOST_TWINS);
+  const [known, setKnown] = useState<readonly Twin[]>([]);
+  const look = (): void => {
+    if (ids.length === 0) return;
+    Promise.all(ids.map(twinOf)).then(
+      (all) => setKnown(all.flat()),
+      () => undefined,
+    );
+  };
+  useRepeated(look, REFRESH_MS, [ids.join()]);
+  return known.filter(({ place }) => ids.includes(place.unit));
+}
