@@ -64,12 +64,14 @@ async function reportWithMistake() {
   await answer(page, [[say.roomTitle, 50]]);
   await type(page, "Governor", [20, 25, 1]);
   await page.getByText("Votes + Blank or rejected 46, Ballots cast 50: they must be equal.").waitFor();
+  assert.equal(await page.locator(".sum[data-contest=Governor]").textContent(), "46 of 50");
   await hold(page, "contests-step");
   tally(`election amend --contest governor --add-candidate 'Zoë Box' --reason late ${night.both("authority")}`);
   await page.reload();
   await page.getByText(chair.addedSinceBegun("Governor: Zoë Box")).waitFor();
   assert.equal(await page.getByRole("textbox", { name: "Elm" }).inputValue(), "25");
   await page.getByRole("textbox", { name: "Zoë Box" }).fill("4");
+  await page.getByText("✓ 50 of 50").waitFor();
   await press(page, say.next);
   await answer(page, [
     [LEVY, 8, 40, 2],
@@ -81,6 +83,8 @@ async function reportWithMistake() {
   await press(page, say.send);
   await page.getByText(say.states.review[0]).waitFor();
   await page.getByText("House district 1: Votes + Blank or rejected 51").waitFor();
+  await page.getByText(chair.reviewOfOwn).waitFor();
+  assert.deepEqual(await page.locator("mark").allTextContents(), ["! 48"]);
   await picture(page, "contests-review");
   return page;
 }
@@ -121,7 +125,8 @@ async function reportAddedPrecinct() {
     ["House district 2", 2, 7, ""],
   ];
   await answer(page, questions, es.report);
-  await page.getByText(`${LEVY}: ${es.finding.W_no_votes}`).waitFor();
+  await page.getByText(`${LEVY} ${es.finding.W_no_votes}`).waitFor();
+  assert.match(await textOf(page), /Boletas emitidas: 9 .* Votos .* Sí 0 Total ! 0 En blanco o nulas: 9/);
   await picture(page, "contests-spanish");
   await press(page, es.report.send);
   await page.getByText(es.report.states.counts[1]).waitFor();
@@ -177,7 +182,7 @@ test("the practice page asks for an invented sheet with contests", async () => {
   const page = await visit("/report?practice=contests");
   await press(page, "Start practising");
   await answer(page, [[say.roomTitle, 48]]);
-  await page.getByText("Ash 20, Birch 15, Cedar 8, Elm 4, Blank 1").waitFor();
+  await page.getByText("Ash 20, Birch 15, Cedar 8, Elm 4, Blank or rejected 1").waitFor();
   await picture(page, "contests-practice");
   await answer(page, [
     ["Mayor", 20, 15, 8, 4, 1],

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
 import { withoutStorage } from "./blocked.mjs";
-import { NARROW, WORKER, hold, launch, open } from "./browser.mjs";
+import { NARROW, WORKER, hold, launch, open, picture } from "./browser.mjs";
 import { NIGHTLY, kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { old } from "./older.mjs";
-import { Thumb, byRules, cardOf, en, fill } from "./sheet.mjs";
+import { Thumb, beginning, byRules, cardOf, en, fill } from "./sheet.mjs";
 import { textOn, translated } from "./translator.mjs";
 import { hurry, until } from "./wait.mjs";
 
@@ -34,7 +34,7 @@ async function chairs({ prepare = () => undefined, ...options } = {}) {
 
 async function begin(page) {
   await page.goto(kept.chair);
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   return page;
 }
 
@@ -73,7 +73,7 @@ const MOST_TAPS = 12;
 test("a chair needs few taps from her card to the receipt", async () => {
   const page = await open(browser, kept.chair, { hasTouch: true });
   const thumb = new Thumb(page);
-  await thumb.tap(say.yes, "link");
+  await thumb.tap(say.typeAgain, "link");
   await thumb.type(["100"]);
   await thumb.tap(say.next);
   await thumb.type(["40", "30", "20", "10"]);
@@ -115,8 +115,9 @@ test("a chair without a camera types a short card, and is told at once what is w
   await page.getByText(say.cardRight).waitFor();
   await hold(page, "report-card-typed");
   await page.keyboard.press("Enter");
-  await page.getByRole("link", { name: say.yes }).waitFor();
-  await page.getByText(unit).first().waitFor();
+  await beginning(page).waitFor();
+  const { name } = await (await fetch(`${origin}/v1/units/${unit}/sheet`)).json();
+  await page.getByText(name, { exact: true }).waitFor();
   await page.context().close();
 });
 
@@ -129,6 +130,7 @@ test("a chair whose report is not sent reads whom to call", async () => {
   assert.equal(await page.getByRole("link", { name: "515-555-0100" }).first().getAttribute("href"), "tel:5155550100");
   assert.match(await page.locator("main").innerText(), /Or call headquarters at 515/, "the spaces are not drawn");
   await hold(page, "report-not-sent");
+  assert.equal(await page.getByText(say.offline).count(), 0, "the state says what was sent");
   await page.context().setOffline(false);
   await code(page);
   await page.context().close();
@@ -151,6 +153,12 @@ test("with text of 200 % on a small phone each name is seen above its field, and
     assert.deepEqual(seen, { isUnderSum: true, isAbove: true, isWhole: true }, `field ${field}`);
     if (field < fields - 1) await page.keyboard.press("Enter");
   }
+  // On the whole sheet each head has a line of its own, so that no word is divided.
+  await page.evaluate(() => { location.hash = "check"; });
+  await page.locator("thead").evaluate((head) => head.scrollIntoView());
+  const lefts = await page.locator("thead th").evaluateAll((all) => all.map((one) => one.getBoundingClientRect().left));
+  assert.equal(new Set(lefts).size, 1);
+  await picture(page, "report-check-enlarged", { fullPage: false });
   await page.context().close();
 });
 
@@ -229,7 +237,7 @@ for (const [kind, answers, options] of [["", [["48"], ["20", "15", "9", "4"], ["
 test("before the night the page leads to the practice, and sends only after a warning", async () => {
   const sheet = await (await fetch(`${origin}/v1/units/${unit}/sheet`)).json();
   const weeks = 3 * 7 * 86_400;
-  const early = { ...sheet, opens: Math.floor(Date.now() / 1000) + weeks, early_seconds: weeks };
+  const early = { ...sheet, head: null, opens: Math.floor(Date.now() / 1000) + weeks, early_seconds: weeks };
   const page = await open(browser, "about:blank");
   await page.route("**/v1/units/*/sheet", (route) => route.fulfill({ json: early }));
   await page.goto(kept.chair);
@@ -237,7 +245,7 @@ test("before the night the page leads to the practice, and sends only after a wa
   await warning.waitFor();
   assert.equal(await page.locator("a.button").first().textContent(), say.practise);
   await hold(page, "report-early");
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   await fill(page, { first: "34" });
   await warning.waitFor();
   await sign(page);
@@ -260,7 +268,7 @@ test("the page says when it is ready without a network", async () => {
   await page.getByText("Ready without a network").waitFor();
   await page.context().setOffline(true);
   await page.reload();
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   await page.context().close();
 });
 
@@ -350,7 +358,7 @@ test("two tabs of one card have one sheet, and the second report corrects the fi
   await one.evaluate(() => { location.hash = "column-first"; });
   await one.locator("input.count").first().fill("35");
   await other.evaluate(() => { location.hash = "check"; });
-  await other.getByRole("cell", { name: "35", exact: true }).first().waitFor();
+  await other.getByRole("cell", { name: "! 35", exact: true }).first().waitFor();
   assert.equal(await other.getByText("39", { exact: true }).count(), 1);
 
   await one.evaluate(() => { location.hash = "check"; });
@@ -365,15 +373,42 @@ test("two tabs of one card have one sheet, and the second report corrects the fi
   await one.context().close();
 });
 
-test("more people at the end than at first are not said to have left", async () => {
-  const page = await chairs();
+test("a wrong sum has one cause at its cell, and a tap selects the figure", async () => {
+  const page = await chairs({ hasTouch: true });
   await fill(page, { first: "30" });
   await page.evaluate(() => { location.hash = "column-final"; });
   await page.locator("input.count").first().fill("31");
   await page.evaluate(() => { location.hash = "check"; });
-  await page.getByText(en.finding["W_totals_differ more"]).waitFor();
+  await page.getByText(en.finding.E_final_gt_attendance).waitFor();
+  assert.equal(await page.locator("p.again").count(), 1);
+  assert.deepEqual(await page.locator("mark").allTextContents(), ["! 33"]);
   assert.equal(await page.getByText(/left between/).count(), 0);
+  const links = await page.getByRole("link", { name: say.change }).evaluateAll((all) => all.map((one) => one.ariaLabel));
+  assert.equal(new Set(links).size, 4);
+
+  await page.getByRole("link", { name: `${say.change}: ${say.finalTitle}` }).click();
+  await page.locator("input.count").nth(1).focus();
+  await page.locator("input.count").first().tap();
+  await page.keyboard.type("300");
+  assert.equal(await page.locator("input.marked").inputValue(), "300");
+  assert.equal(await page.locator("p.again").count(), 1);
+  await picture(page, "report-cause-step");
+  await page.getByRole("button", { name: say.next }).click();
+  await page.locator("h1 + .changes").getByText(/you send 300 instead of/).waitFor();
+  assert.deepEqual(await page.locator("mark").allTextContents(), ["! 300"]);
+  assert.equal(await page.locator("p.again").count(), 1);
+  await picture(page, "report-cause-check");
   await page.context().close();
+});
+
+test("a node's trouble is not called wrong, and the page tries again", async () => {
+  const page = await open(browser, "about:blank", { clock: new Date(), timezoneId: "Asia/Tokyo" });
+  await page.route("**/sheet", (route) => route.fulfill({ status: 503, body: "no leader" }));
+  await page.goto(kept.chair);
+  await page.getByText(en.noAnswer).waitFor();
+  assert.equal(await page.locator(".wrong").count(), 0);
+  await page.unroute("**/sheet");
+  await hurry(page, page.getByRole("heading", { name: /\sC[SD]T\)$/ }).waitFor());
 });
 
 test("a card of another election is refused when it is opened", async () => {
@@ -412,7 +447,7 @@ test("the whole sheet shows the game of chance that the chair signs", async () =
   const page = await open(browser, "about:blank");
   await page.route("**/sheet", async (route) => route.fulfill({ json: { ...(await (await route.fetch()).json()), delegates: 3 } }));
   await page.goto(kept.chair);
-  await page.getByText(en.report.isThisYours).waitFor();
+  await beginning(page).waitFor();
   let sentence;
   const toss = async () => {
     const choice = page.locator("fieldset select").first();

@@ -7,7 +7,7 @@ import { next, say as atDesk, signIn, unitOf } from "./desks.mjs";
 import { NIGHTLY, cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
 import { affirm, figuresIn, openPaper, paper, typeSheet } from "./paper.mjs";
 import { assertShowsNumbers, code } from "./receipt.mjs";
-import { Thumb, check, en } from "./sheet.mjs";
+import { Thumb, beginning, check, en } from "./sheet.mjs";
 
 const { states, ...say } = en.report;
 const CANDIDATES = ["Ann Ames", "Bo Best", "Cy Cole", "Dora Diaz", "Flo Ford", "Hal Hale", "Yara Young"];
@@ -28,7 +28,7 @@ async function answer(page, numbers) {
 
 test("a chair reports a count, and is told what does not add up", async () => {
   const page = await open(browser, kept.chair);
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   await page.getByText("Ballots cast").waitFor();
   await hold(page, "count-room");
   await answer(page, [BALLOTS]);
@@ -56,7 +56,7 @@ const MOST_TAPS = 8;
 test("a chair needs few taps for a count, and more ballots than voters are questioned", async () => {
   const page = await open(browser, kept.chair, { hasTouch: true });
   const thumb = new Thumb(page);
-  await thumb.tap(say.yes, "link");
+  await thumb.tap(say.typeAgain, "link");
   const { voters } = await (await fetch(new URL(`/v1/units/${unit}/sheet`, kept.chair))).json();
   await page.locator("input.count").fill(String(voters + 1));
   await page.getByText(say.overVoters((voters + 1).toLocaleString("en"), voters.toLocaleString("en"))).waitFor();
@@ -75,7 +75,7 @@ test("a chair needs few taps for a count, and more ballots than voters are quest
 
 test("the results are votes, and a precinct shows the columns of its sheet", async () => {
   const page = await open(browser, kept.chair, { size: DESK });
-  await page.getByRole("link", { name: say.yes }).click();
+  await beginning(page).click();
   for (const [title, numbers] of [["Ballots cast", [BALLOTS]], ["Early votes", [0, 1, 2, 3, 4, 5, 6]], ["Votes in the room", [0, 0, 0, 0, 0, 0, 7]]]) {
     await (numbers.length === 1 ? page.getByText(title) : page.getByRole("heading", { name: title })).waitFor();
     await answer(page, numbers);

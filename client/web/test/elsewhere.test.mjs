@@ -9,7 +9,7 @@ import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { WORKER, launch, open } from "./browser.mjs";
 import { kept, test } from "./fixture.mjs";
-import { fill } from "./sheet.mjs";
+import { beginning, fill } from "./sheet.mjs";
 import { until } from "./wait.mjs";
 
 const programs = process.env.TALLY_BIN ?? fileURLToPath(new URL("../../../target/debug", import.meta.url));
@@ -50,9 +50,9 @@ function assertOnlyFiles(page) {
 test("a chair reports on a page that no node has served", async () => {
   const card = new URL(kept.chair).hash;
   const page = await open(browser, `${site}/report${card}`, { ignoreHTTPSErrors: true, ...WORKER });
-  await page.getByText("Is this your precinct?").waitFor();
+  await beginning(page).waitFor();
   assert.ok(!page.url().includes("PRIVATE"), "the key is still in the address");
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page);
   await page.getByRole("button", { name: "Sign and send" }).click();
   await page.getByText(/^Received/).waitFor();

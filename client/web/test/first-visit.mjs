@@ -5,8 +5,7 @@ import puppeteer from "puppeteer-core";
 import decodeQR from "qr/decode.js";
 import { installed, options, PHONE } from "./browser.mjs";
 import { folder, NUMBERS, PAGES, startMachines, tally, untilHealthy, writeHosts } from "./machines.mjs";
-import { report, withText } from "./puppet.mjs";
-import { en } from "./sheet.mjs";
+import { report } from "./puppet.mjs";
 
 /** The card says to wait this long for its first address. */
 const WAIT_MS = 10_000;
@@ -34,7 +33,7 @@ function scanCard(unit, fingerprint) {
 async function followCard(browser, [first, second]) {
   const page = await browser.newPage();
   page.goto(first, { timeout: 0 }).catch(() => undefined);
-  const yes = withText(page, "a", en.report.yes).wait();
+  const yes = page.locator("a.begin").wait();
   const late = new Promise((resolve) => setTimeout(resolve, WAIT_MS, false));
   const hasOpened = await Promise.race([yes.catch(() => false).then((found) => found !== false), late]);
   // A camera opens each code in a new tab.

@@ -5,7 +5,7 @@ import { after, afterEach, before } from "node:test";
 import { hold, launch, open } from "./browser.mjs";
 import { NIGHTLY, cluster, kept, test, unit } from "./fixture.mjs";
 import { MockNode, SILENCE, reach, refusal } from "./mock-node.mjs";
-import { en, fill } from "./sheet.mjs";
+import { beginning, en, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
 
 const { states, ...say } = en.report;
@@ -23,7 +23,7 @@ async function chairs(options) {
   const page = await open(browser, "about:blank", { clock: new Date(), ...options });
   await reach(page, nodes, kept.apis);
   await page.goto(kept.chair.replace(new URL(kept.board).origin, nodes[0].address));
-  await page.getByRole("link", { name: say.yes, exact: true }).click();
+  await beginning(page).click();
   return page;
 }
 

@@ -14,7 +14,7 @@ async function answer(page, title, figures) {
 
 /** Goes from the first screen to the verified receipt. */
 export async function report(page) {
-  await withText(page, "a", en.report.yes).click();
+  await page.locator("a.begin").click();
   await page.evaluate(() => location.assign("#people"));
   await answer(page, en.report.peopleHere, ["32"]);
   await answer(page, en.report.firstTitle, ["30", "2"]);

@@ -1,11 +1,12 @@
 // People who begin at one address of their card and continue at the other, or whose address freezes.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { DESK, hold, launch, open, WORKER } from "./browser.mjs";
+import { DESK, hold, launch, open, picture, WORKER } from "./browser.mjs";
 import { records } from "./cards.mjs";
+import { chair as own } from "./chair-words.mjs";
 import { confirm, enter, next, say, signIn } from "./desks.mjs";
 import { cluster, isolatedTest, kept, test } from "./fixture.mjs";
-import { en, fill, send, shows } from "./sheet.mjs";
+import { beginning, en, fill, send, shows } from "./sheet.mjs";
 
 const at = (link, origin) => link.replace(new URL(link).origin, origin);
 let browser;
@@ -17,7 +18,7 @@ after(() => browser?.close());
 
 async function openCard(place, options = {}) {
   const page = await open(browser, at(kept.chair, kept.pages[place]), options);
-  await page.getByRole("link", { name: en.report.yes }).waitFor();
+  await beginning(page).waitFor();
   return page;
 }
 
@@ -33,13 +34,28 @@ test("a chair sees her report at the second address, and the same figures record
   assert.equal(await codeOn(second), code);
   await second.getByRole("cell", { name: "30", exact: true }).first().waitFor();
   await hold(second, "chair-recorded");
-  await second.getByRole("link", { name: en.report.yes }).click();
+  await beginning(second).click();
   await fill(second);
   await second.getByText(/are the same as these/).waitFor();
   await second.getByRole("button", { name: en.report.send }).click();
   await second.getByRole("heading", { name: en.report.yourNumbers }).waitFor();
   assert.equal(await codeOn(second), code);
   assert.equal((await records()).trail.length, trail.length);
+});
+
+test("a chair who gives up her call and sends from the page reads one state", async () => {
+  const page = await open(browser, "about:blank");
+  const change = { signatures: 1, waits: true, word: "pizza" };
+  await page.route("**/call", async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), ...change } }),
+  );
+  await page.goto(kept.chair);
+  await page.getByText(own.callUnfinished).waitFor();
+  await send(page, { first: "47" });
+  await page.getByText(own.sentSinceCall).waitFor();
+  assert.match(await page.locator(".panel h1").textContent(), /Received/);
+  assert.equal(await page.getByText(/not recorded/).count(), 0);
+  await picture(page, "chair-after-call");
 });
 
 test("a report that was stuck at the first address brings no review when it arrives later", async () => {
@@ -67,7 +83,7 @@ isolatedTest("stored pages start while their node is frozen, and use another nod
   await enter(desk);
   await desk.locator(".grid input.count").first().waitFor();
   await chair.reload();
-  await chair.getByRole("link", { name: en.report.yes }).click();
+  await beginning(chair).click();
   await send(chair, {});
   await codeOn(chair);
 });

@@ -7,7 +7,7 @@ import { chair as shared } from "./chair-words.mjs";
 import { button } from "./desks.mjs";
 import { cluster, kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
-import { cardOf, check, en, es, fill, send, shows } from "./sheet.mjs";
+import { beginning, cardOf, check, en, es, fill, send, shows } from "./sheet.mjs";
 
 const { en: own, es: spanish } = await load('export { en, es } from "./report/secretary-words.ts";');
 const say = en.report;
@@ -20,7 +20,7 @@ after(() => browser?.close());
 
 async function scan(slot, options = {}) {
   const page = await open(browser, linkOf(slot), { clock: new Date(), ...options });
-  await page.getByText(unit).waitFor();
+  await beginning(page).waitFor();
   return page;
 }
 
@@ -33,13 +33,18 @@ test("a secretary is first, mistypes and corrects, and her page follows the chai
   await fill(secretary, { first: "71" });
   await secretary.getByText(own.effect).waitFor();
   await picture(secretary, "secretary-check");
+  await secretary.route("**/head", (route) => route.abort());
   await button(secretary, say.send).click();
+  await shows(secretary, own.states.unknown);
+  await secretary.unroute("**/head");
   await shows(secretary, own.states.none);
   await picture(secretary, "secretary-first");
 
   const chair = await scan("a");
   await send(chair, { first: "77" });
   await shows(chair, say.states.review);
+  await chair.getByText(shared.reviewFor.E_attest_differs).waitFor();
+  assert.equal(await chair.getByText(shared.reviewOfOwn).count(), 0);
   await shows(secretary, own.states.rival);
   await hold(secretary, "secretary-differs");
 
@@ -50,6 +55,12 @@ test("a secretary is first, mistypes and corrects, and her page follows the chai
   await picture(secretary, "secretary-verified");
   await shows(chair, say.states.verified);
   assert.equal((await records()).result.standing, "verified");
+  const other = await scan("a");
+  await other.getByRole("heading", { name: shared.recorded.verified }).waitFor();
+  assert.equal(await other.locator(".code").textContent(), await chair.locator(".code").textContent());
+  for (const text of [say.isThisYours, say.photograph, unit])
+    assert.equal(await other.getByText(text).count(), 0, text);
+  await picture(other, "chair-other-phone");
   const ofUnit = asked.filter((path) => /units|headquarters/.test(path)).map((path) => path.split("/").at(-1));
   assert.deepEqual([...new Set(ofUnit)].sort(), ["head", "sheet"], "only these answers have no figures");
 

@@ -5,6 +5,9 @@ import { hurry } from "./wait.mjs";
 
 export const { en, es, check } = await load('export { en } from "./shared/words/en.ts"; export { es } from "./shared/words/es.ts"; export { en as check } from "./check/en.ts";');
 
+/** The link to the first question: "Yes", or in a precinct that has reported the one for typing it all again. */
+export const beginning = (page) => page.locator("a.begin");
+
 /** Fills in a sheet with one viable group and one that is not viable. `look` is called at each question. */
 export async function fill(page, { first = "30", second = "2", say = en.report, look = () => undefined } = {}) {
   const next = async (title) => {
@@ -14,7 +17,7 @@ export async function fill(page, { first = "30", second = "2", say = en.report, 
   const at = (title) => page.getByRole("heading", { name: title }).waitFor();
   // A correction begins with the whole sheet, so this returns to the first question.
   await page.evaluate(() => { location.hash = "people"; });
-  await page.getByLabel(say.peopleHere).fill(String(Number(first) + Number(second)));
+  await page.getByRole("textbox", { name: say.peopleHere }).fill(String(Number(first) + Number(second)));
   await next("people");
   await at(say.firstTitle);
   const fields = page.locator("input.count");

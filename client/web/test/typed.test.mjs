@@ -3,10 +3,15 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { load } from "./load.mjs";
 
-const { readCount, readTyped, readScanned, unitOf, isCardKey, codeOf, fingerprintOf, sha256, wordsOf, bestFirst, readGiven, slipIn } = await load(`
+const { mostIn, readCount, readTyped, readScanned, unitOf, isCardKey, codeOf, fingerprintOf, sha256, wordsOf, bestFirst, byName, readGiven, slipIn } = await load(`
   export * from "./desk/unit-search.ts"; export * from "./check/given.ts";
   export * from "./shared/report/count.ts"; export * from "./shared/report/card.ts";
   export { codeOf, fingerprintOf } from "../../verifier/src/code.ts"; export { sha256 } from "../../verifier/src/bytes.ts";`);
+
+test("a count takes larger figures than a caucus", () => {
+  const read = (award) => readCount("25,000", mostIn({ award }));
+  assert.deepEqual([read(null), read({})], [{ count: 25_000 }, { wrong: "large" }]);
+});
 
 test("a number of people is read as people write it, and nothing else is", () => {
   const cases = {
@@ -25,6 +30,9 @@ test("a precinct is found as people say it, and the one that is meant stands fir
     assert.equal(bestFirst(rows, wordsOf(said))[0].name, "Polk 4", said);
     assert.equal(bestFirst(rows, wordsOf(said)).length, rows.length, said);
   }
+  // The nodes also search the ids.
+  assert.deepEqual(byName(rows, wordsOf("Polk 1")), [rows[0]]);
+  assert.deepEqual(byName(rows, wordsOf("c01")), rows);
   assert.deepEqual(wordsOf("Polk county"), ["polk"]);
   assert.deepEqual(wordsOf("County"), ["county"]);
 });

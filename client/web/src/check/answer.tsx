@@ -7,6 +7,7 @@ import type { Unit } from "../shared/api.ts";
 import { partGroup, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Column, Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
+import { label } from "../shared/words/labels.ts";
 import { count, day, time } from "../shared/words/language.ts";
 import { words } from "../shared/words/report/index.ts";
 import { Certified } from "./certification.tsx";
@@ -119,7 +120,7 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
   const numbers = new Map(figures.cells.map(({ column, group, count: number }) => [`${column} ${group}`, Number(number)]));
   const of = (column: string, group: string): number => numbers.get(`${column} ${group}`) ?? 0;
   const rows = [...new Set(figures.cells.map(({ group }) => group))].filter((group) => group !== "-");
-  const lines = (columns: Column[], row: string) => columns.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : name}</span> <strong>{count(of(id, row))}</strong></p>);
+  const lines = (columns: Column[], row: string) => columns.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : label(name)}</span> <strong>{count(of(id, row))}</strong></p>);
   return (
     <>
       {lines(rules.form.room, "-")}
@@ -137,7 +138,7 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
 /** The groups of one contest, or all if there are no contests. `listed` are those in the signed text. */
 function Groups({ part, listed, of, children }: { part: Rules; listed: string[]; of: (column: string, group: string) => number; children: ComponentChildren }) {
   const { columns } = part.form;
-  const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : name);
+  const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : label(name));
   // A stored election may lack a candidate who was added later. That row has its id as its name.
   const unnamed = listed.filter((group) => !part.groups.some(({ id }) => id === group));
   const groups = [...part.groups, ...unnamed.map((id) => ({ id, name: id }))];
@@ -147,7 +148,7 @@ function Groups({ part, listed, of, children }: { part: Rules; listed: string[];
     <>
       <table class={`numbers ${columns.length > 3 ? "many" : ""}`}>
         <thead><tr><th scope="col">{part.contest === null ? say.group : words.choice}</th>{columns.map((column) => <th key={column.id} scope="col">{nameOf(column)}</th>)}</tr></thead>
-        <tbody>{rows.map(({ id, name }) => <tr key={id}><th scope="row" translate={false}>{name}</th>{columns.map((column) => <td key={column.id} data-column={nameOf(column)}>{count(of(column.id, id))}</td>)}</tr>)}</tbody>
+        <tbody>{rows.map(({ id, name }) => <tr key={id}><th scope="row" translate={false}>{label(name)}</th>{columns.map((column) => <td key={column.id} data-column={nameOf(column)}>{count(of(column.id, id))}</td>)}</tr>)}</tbody>
       </table>
       {children}
       {rows.length < groups.length && <p class="soft">{say.othersZero}</p>}

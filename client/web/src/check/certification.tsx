@@ -5,6 +5,7 @@ import type { components } from "../schema.d.ts";
 import { askAnyNode } from "../shared/anywhere.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
+import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type Certification, fourDecimals, type GroupTotals, grouped, rowsOf, totalsIn } from "./certified.ts";
 import { ByContest } from "./contests.tsx";
@@ -70,7 +71,7 @@ function VerifiedTotals({ judgement, index }: { judgement: Judgement; index: big
 function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }): JSX.Element {
   const { form, award, groups } = rules;
   const [only, second] = form.columns.filter(({ id }) => form.result.includes(id));
-  const name = only === undefined || second !== undefined ? say.certification.result : only.name;
+  const name = only === undefined || second !== undefined ? say.certification.result : label(only.name);
   return (
     <table class="numbers">
       <thead>
@@ -83,7 +84,7 @@ function Table({ rows, rules }: { rows: readonly GroupTotals[]; rules: Rules }):
         {rows.map((row) => (
           <tr key={row.group}>
             <th scope="row" translate={false}>
-              {groups.find(({ id }) => id === row.group)?.name ?? row.group}
+              {label(groups.find(({ id }) => id === row.group)?.name ?? row.group)}
             </th>
             <td>{award === null ? grouped(row.above) : fourDecimals(row)}</td>
           </tr>

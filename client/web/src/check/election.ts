@@ -9,6 +9,7 @@ import { askAnyNode } from "../shared/anywhere.ts";
 import { edited } from "../shared/caucus/edits.ts";
 import { type Rules, parseRules } from "../shared/caucus/rules.ts";
 import { type Embargo, embargoIn } from "../shared/embargo.ts";
+import { label } from "../shared/words/labels.ts";
 
 /** `rules` contain the names of groups and columns, `names` those of precincts. `signed` are the rules without amendments. */
 export interface Opened { election: Election; rules: Rules; signed: Rules; names: ReadonlyMap<string, string>; place: { rehearsal: boolean; title: string } }
@@ -82,6 +83,6 @@ async function open(): Promise<Opened> {
     rules,
     signed,
     names: new Map([...roster.values()].map(({ id, name }) => [id, name])),
-    place: { rehearsal: manifest.kind === "rehearsal", title: rules.title },
+    place: { rehearsal: manifest.kind === "rehearsal", title: label(rules.title) },
   };
 }

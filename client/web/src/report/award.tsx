@@ -5,7 +5,10 @@ import { worked } from "../shared/caucus/worked.ts";
 import { Says } from "../shared/frame.tsx";
 import { count, words } from "../shared/words/report/index.ts";
 import { aloud, listed } from "../shared/words/worked.ts";
-import { Count, Counted, Found, Name, type Room, Sum, isOfColumn, saysOf, sheetOf, typedIn } from "./steps.tsx";
+import { isOfColumn } from "./causes.ts";
+import { Name } from "./figures.tsx";
+import { rowTitle } from "./names.ts";
+import { Count, Counted, Found, type Room, Sum, saysOf, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;
 
@@ -38,7 +41,7 @@ export function Delegates({ room, rules }: Props) {
   const open = openAward(rules, sheet);
   const sum = [...sheet.rows.values()].reduce((all, row) => all + row.delegates, 0);
   const says = sum === 0 ? [] : saysOf(room, column);
-  const name = (group: string): string => groups.find(({ id }) => id === group)?.name ?? group;
+  const name = (group: string): string => rowTitle(room.rules, group);
   const standing = groups.filter(({ id }) => (sheet.rows.get(id)?.final ?? 0) > 0 || typedIn(draft, cellOf(column, id)) !== "");
   return (
     <>
@@ -52,7 +55,7 @@ export function Delegates({ room, rules }: Props) {
       <ul class="groups counted">
         {standing.map(({ id }) => (
           <li key={id}>
-            <Count room={room} cell={cellOf(column, id)} label={<Name>{name(id)}</Name>} hint={given.kind === "settled" && <small>{say.byRulesGets(count(by.get(id) ?? 0))}</small>}
+            <Count room={room} cell={{ column, group: id }} label={<Name>{name(id)}</Name>} hint={given.kind === "settled" && <small>{say.byRulesGets(count(by.get(id) ?? 0))}</small>}
               says={says.filter(({ cells }) => cells.some(({ group }) => group === id))} />
           </li>
         ))}

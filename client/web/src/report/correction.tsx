@@ -2,13 +2,13 @@
  * A correction beside the figures that count. These may come from a call, a review or another phone, so the sheet on
  * this phone can be empty or older.
  */
-import { rowName } from "../shared/caucus/contests.ts";
-import { type Cell, cellsOf, nameOf, type Rules } from "../shared/caucus/rules.ts";
+import { cellsOf, nameOf } from "../shared/caucus/rules.ts";
 import type { Reported } from "../shared/report/reported.ts";
-import { count, words } from "../shared/words/report/index.ts";
+import { count, time, words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
 import { say } from "./headquarters-words.ts";
-import { type Room, sheetOf, titleOf } from "./steps.tsx";
+import { cellTitle } from "./names.ts";
+import { type Room, sheetOf } from "./steps.tsx";
 
 /** Lists each figure that sending would change, and lets the chair keep the recorded one. */
 export function Changes({ reported, room }: { reported: Reported | null; room: Room }) {
@@ -17,14 +17,15 @@ export function Changes({ reported, room }: { reported: Reported | null; room: R
   const changes = cellsOf(room.rules).flatMap((cell) => {
     const name = nameOf(cell);
     const [was = 0, is = 0] = [reported.sheet.numbers.get(name), typed.numbers.get(name)];
-    return was === is ? [] : [{ name, label: labelOf(room.rules, cell), was, is }];
+    return was === is ? [] : [{ name, label: cellTitle(room.rules, cell), was, is }];
   });
-  if (changes.length === 0) return <p>{say.changesNothing(reported.at)}</p>;
+  const at = time(new Date(reported.signedMs));
+  if (changes.length === 0) return <p>{say.changesNothing(at)}</p>;
   const keep = (name: string, was: number): void =>
     room.change((draft) => ({ ...draft, cells: { ...draft.cells, [name]: String(was) } }));
   return (
-    <section class="next">
-      <h2>{say.changes(reported.at)}</h2>
+    <section class="next changes">
+      <h2>{say.changes(at)}</h2>
       {changes.map(({ name, label, was, is }) => (
         <p key={name} class="row">
           <span>{say.changed(label, count(was), count(is))}</span>
@@ -35,14 +36,6 @@ export function Changes({ reported, room }: { reported: Reported | null; room: R
       ))}
     </section>
   );
-}
-
-function labelOf(rules: Rules, { column, group }: Cell): string {
-  const { form } = rules;
-  const ofRows = [...form.columns, ...form.each].find(({ id }) => id === column);
-  if (group === null || ofRows === undefined)
-    return form.room.find(({ id }) => id === column)?.name || words.report.peopleHere;
-  return `${rowName(rules, group) ?? group}, ${titleOf(ofRows)}`;
 }
 
 /** Opens the whole sheet, with the recorded figures in the cells that the chair has not typed. */
@@ -60,7 +53,7 @@ export function StartCorrection({ reported, room }: { reported: Reported | null;
   return (
     <p>
       <button class="second" type="button" onClick={start}>
-        {say.startCorrection}
+        {words.report.corrected}
       </button>
     </p>
   );

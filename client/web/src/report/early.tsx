@@ -1,7 +1,7 @@
 /** Warnings for a live election that has not opened. A report that is sent then counts like any other. */
 import type { SheetOfUnit } from "../shared/api.ts";
 import { Says } from "../shared/frame.tsx";
-import { language, words } from "../shared/words/report/index.ts";
+import { date, time, words } from "../shared/words/report/index.ts";
 import { say } from "./headquarters-words.ts";
 
 interface Props {
@@ -11,7 +11,8 @@ interface Props {
 }
 
 function opening({ opens = 0 }: SheetOfUnit): string {
-  return new Intl.DateTimeFormat(`${language}-US`, { dateStyle: "full", timeStyle: "short" }).format(opens * 1000);
+  const at = new Date(opens * 1000);
+  return `${date(at)}, ${time(at)}`;
 }
 
 /** Leads to the practice, before the first question. */

@@ -6,19 +6,19 @@ import type { Call } from "./call.ts";
 import { DoNotShare, useCheckAddress } from "./embargo.tsx";
 import { say } from "./headquarters-words.ts";
 
-/** Its code, and whether it counts. It is hidden while operators enter a newer one. */
-export function Entered({ call, unit }: { call: Call | null; unit: string }) {
-  if (call?.entered == null || call.signatures > 0) return null;
+/** Its code, and whether it counts. */
+export function Entered({ call, unit }: { call: Call; unit: string }) {
+  if (call.entered == null) return null;
   const [code, { counts }] = [codeOfHex(call.entered.leaf_hash), call.entered];
   return (
-    <div class={`panel ${counts ? "done" : "again"}`} role="status">
+    <>
       {!counts && <NotCounting call={call} unit={unit} />}
       <p>{counts ? say.entered : say.recordedAs}</p>
       <span class="code" translate={false}>
         {code}
       </span>
       <CheckLink code={code} />
-    </div>
+    </>
   );
 }
 

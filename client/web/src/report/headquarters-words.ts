@@ -1,4 +1,5 @@
 /** The chair's page: texts about headquarters, loaded once a card is open. */
+import { table } from "../shared/words/forms.ts";
 import { language } from "../shared/words/report/index.ts";
 
 export const en = {
@@ -10,6 +11,12 @@ export const en = {
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
   secondCall: "The first operator has your figures. They are not recorded yet: a second person takes them again.",
   callUnfinished: "The figures that you gave by telephone are not recorded yet. Wait for another call.",
+  callNotRecorded: "Your call is not finished",
+  waitForCode: "Both operators have taken your figures. Keep this page open until it shows their code.",
+  callOrPage:
+    "The figures that you gave by telephone are not recorded yet. Wait until headquarters finishes the call, or send them from this page.",
+  sentSinceCall: "If headquarters calls to take your figures again, say that you have sent them from this page.",
+  otherCounts: "Other figures count",
   beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
   entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
   othersCount: "The report from your call or photograph is not the one that counts.",
@@ -21,7 +28,6 @@ export const en = {
   stillSending:
     "Numbers that were signed on this phone have no receipt yet. Keep this page open: it keeps sending them.",
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
-  fromThisPhone: "Your report from this phone",
   needsReviewers:
     "Your precinct's report is confirmed, or the results are certified. What you send now replaces it only if reviewers agree.",
   afterCertification:
@@ -32,9 +38,30 @@ export const en = {
   addedSinceSigned: (names: string) =>
     `New on the list of candidates: ${names}. Your report lacks their numbers. Send a correction, even if they are 0.`,
   certified: "Results have been certified before. A change may need a new certification, so tell headquarters too.",
-  yourReport: (time: string) => `Your report of ${time}`,
-  hasReceipt: "It is recorded, and you need not send it again. Its code:",
-  startCorrection: "Change some of the recorded figures",
+  /** The headings for a report that did not come from this phone. */
+  recorded: {
+    unknown: "Your precinct has reported",
+    counts: "Your precinct has reported. The report counts.",
+    verified: "Your precinct has reported. Confirmed.",
+    review: "Your precinct has reported. Under review.",
+  },
+  recordedNext:
+    "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
+  recordedUnread: "You need not send it again. Its numbers appear here once this page has read them.",
+  figuresThatCount: (time: string) => `The numbers that count (${time})`,
+  reviewOfOwn: "The numbers of the report do not fit together.",
+  /** The reasons for a review that her own numbers do not show, by the codes of their findings. */
+  reviewFor: table({
+    E_attest_differs: "Your secretary or somebody else read other numbers on the paper sheet.",
+    E_rival_differs: "Another report of your precinct has other numbers.",
+    E_duplicate_row: "Another precinct reported exactly the same numbers.",
+    E_missing_group: "The report lacks a candidate who was added later.",
+    E_asked: "Headquarters has a question for you.",
+  }),
+  reviewOfPrecinct: "Headquarters is checking your precinct's report.",
+  photographIfRight: "If the paper says the same, photograph it",
+  morePhotographs: "Send a photograph of the sheet",
+  keepReceipt: "Print or save the receipt",
   changes: (time: string) => `Differences from the figures recorded at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
   keepFigure: (figure: string) => `Keep ${figure}`,
@@ -86,6 +113,12 @@ export const es: typeof en = {
     "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
   secondCall: "El primer operador tiene sus cifras. Aún no están registradas: una segunda persona las toma otra vez.",
   callUnfinished: "Las cifras que dio por teléfono aún no están registradas. Espere otra llamada.",
+  callNotRecorded: "Su llamada no ha terminado",
+  waitForCode: "Los dos operadores tomaron sus cifras. No cierre esta página hasta que muestre su código.",
+  callOrPage:
+    "Las cifras que dio por teléfono aún no están registradas. Espere a que la sede termine la llamada, o envíelas desde esta página.",
+  sentSinceCall: "Si la sede llama para tomar sus cifras otra vez, diga que ya las envió desde esta página.",
+  otherCounts: "Cuentan otras cifras",
   beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
   entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
   othersCount: "El reporte de su llamada o su foto no es el que cuenta.",
@@ -98,7 +131,6 @@ export const es: typeof en = {
     "Hay números firmados en este teléfono que aún no tienen recibo. No cierre esta página: sigue enviándolos.",
   secretaryWaits:
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
-  fromThisPhone: "Su reporte desde este teléfono",
   needsReviewers:
     "El reporte de su precinto está confirmado, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   afterCertification:
@@ -110,9 +142,28 @@ export const es: typeof en = {
     `Se añadió a la lista de candidatos: ${names}. Faltan sus números en el reporte. Envíe una corrección, aunque sean 0.`,
   certified:
     "Ya se certificaron resultados antes. Un cambio puede requerir otra certificación, así que avise también a la sede.",
-  yourReport: (time) => `Su reporte (${time})`,
-  hasReceipt: "Está registrado y no hace falta enviarlo de nuevo. Su código:",
-  startCorrection: "Cambiar algunas de las cifras registradas",
+  recorded: {
+    unknown: "Su precinto ya reportó",
+    counts: "Su precinto ya reportó. El reporte cuenta.",
+    verified: "Su precinto ya reportó. Confirmado.",
+    review: "Su precinto ya reportó. En revisión.",
+  },
+  recordedNext:
+    "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",
+  recordedUnread: "No hace falta enviarlo de nuevo. Sus números aparecen aquí cuando esta página los haya leído.",
+  figuresThatCount: (time) => `Los números que cuentan (${time})`,
+  reviewOfOwn: "Los números del reporte no cuadran.",
+  reviewFor: {
+    E_attest_differs: "Su secretario u otra persona leyó otros números en la hoja de papel.",
+    E_rival_differs: "Otro reporte de su precinto tiene otros números.",
+    E_duplicate_row: "Otro precinto reportó exactamente los mismos números.",
+    E_missing_group: "En el reporte falta un candidato que se añadió después.",
+    E_asked: "La sede tiene una pregunta para usted.",
+  },
+  reviewOfPrecinct: "La sede está revisando el reporte de su precinto.",
+  photographIfRight: "Si el papel dice lo mismo, tómele una foto",
+  morePhotographs: "Enviar una foto de la hoja",
+  keepReceipt: "Imprimir o guardar el recibo",
   changes: (time) => `Diferencias con las cifras registradas (${time})`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,
   keepFigure: (figure) => `Dejar ${figure}`,

@@ -44,8 +44,9 @@ export function Telephone({ line: { held, place, call, refresh } }: { line: Line
       }
       if (wanted.current === what) wanted.current = null;
     } catch (error) {
-      if (error instanceof Refused && error.status < 500 && error.status !== 429) wanted.current = null;
-      setProblem(error instanceof Refused ? error.message : say.callNotAsked);
+      const isRefused = error instanceof Refused && error.status < 500 && error.status !== 429;
+      if (isRefused) wanted.current = null;
+      setProblem(isRefused ? error.message : say.callNotAsked);
     }
     await refresh();
   };
@@ -80,7 +81,7 @@ export function Telephone({ line: { held, place, call, refresh } }: { line: Line
         <p>{say.pageIsFaster}</p>
         <p><label for="phone">{say.phone}</label><input id="phone" type="tel" required autocomplete="tel" value={phone} onInput={({ currentTarget }) => setPhone(currentTarget.value)} /></p>
         <p><label for="caller">{say.callerName}</label><input id="caller" required autocomplete="name" value={caller} onInput={({ currentTarget }) => setCaller(currentTarget.value)} /></p>
-        {problem !== null && <Says what="again">{problem}</Says>}
+        {problem !== null && <Says what={problem === say.callNotAsked ? "wait" : "again"}>{problem}</Says>}
         <button type="submit">{say.callMe}</button>
         {isSending && <p role="status">{own.sending}</p>}
       </form>

@@ -34,14 +34,19 @@ export function Headquarters({ line, label, telephone }: { line: Line; label: st
 }
 
 /** Messages and questions from headquarters for this chair. */
-export function FromHeadquarters({ line: { held, place, call }, corrected }: { line: Line; corrected?: string | undefined }) {
-  const hasMessages = call?.entered != null || (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
+export function FromHeadquarters({ line: { held, place, call } }: { line: Line }) {
+  const hasMessages = (call?.messages ?? []).length > 0 || (call?.asked ?? []).length > 0 || kept(readMessages(place)) !== null;
   const parts = useLoaded(hasMessages ? () => import("./messages.tsx") : null);
   return (
     <>
-      {parts !== null && <>{call?.entered?.leaf_hash !== corrected && <parts.Entered call={call} unit={place.unit} />}<parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
+      {parts !== null && <><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
-      {call !== null && (call.questions.length > 0 || (call.waits && call.asked?.length === 0)) && <CallWord word={call.word} />}
+      {call !== null && call.questions.length > 0 && <CallWord word={call.word} />}
     </>
   );
+}
+
+/** The word of a call that she waits for. A question from headquarters has the word beside it. */
+export function ExpectedCall({ line: { call } }: { line: Line }) {
+  return call?.waits === true && call.questions.length === 0 && call.asked?.length === 0 ? <CallWord word={call.word} /> : null;
 }

@@ -15,7 +15,7 @@ export interface Line {
 }
 
 /** The time between two requests for messages and questions from headquarters. */
-const ASKS_MS = 30_000;
+export const ASKS_MS = 30_000;
 
 /** Follows the state. It is also read at once when one of `on` changes. */
 export function useLine(held: Held, place: Place, on: readonly unknown[]): Line {

@@ -12,6 +12,7 @@ import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
 import { secret } from "../shared/secret.ts";
 import { learnNodes, members } from "../shared/submission/nodes.ts";
+import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
 import { useLoaded } from "./loaded.ts";
@@ -92,7 +93,10 @@ function App() {
         if (isUnprotected(found)) void keys.clear();
         setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
-      (error: unknown) => { if (error instanceof Refused) setProblem(error.status === 404 ? say.noSuchUnit : error.message); },
+      (error: unknown) => {
+        if (error instanceof Refused && error.status < 500 && error.status !== 429) setProblem(error.status === 404 ? say.noSuchUnit : error.message);
+        else if (!isAnswered) setProblem(words.noAnswer);
+      },
     );
     ask();
     addEventListener("online", ask);
@@ -109,16 +113,17 @@ function App() {
 
   const night = useLoaded(held === null ? null : () => import("./night.tsx"));
 
-  const place = unit === null ? null : { rehearsal: unit.rehearsal, title: /^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election };
+  const place = unit === null ? null : { rehearsal: unit.rehearsal, title: label(/^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election) };
   if (isUnprotected(place)) return <Unprotected place={place} />;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      {/* With a stored form she needs no answer until she sends. */}
+      {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} opensAt={opensAt} leave={leave} />
-          : problem === null ? <p role="status">{words.waitingForNode}</p>
+          : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>
   );
@@ -164,6 +169,10 @@ function TypeCard({ take }: { take: (card: Card) => Promise<void> }) {
       setProblem(words.noAnswer);
     }
   };
+  useEffect(() => {
+    const trying = problem === words.noAnswer ? setInterval(() => void open(), AGAIN_MS) : undefined;
+    return () => clearInterval(trying);
+  }, [problem]);
   const shown = problem ?? (isUnfinished ? null : wrongWith(typed));
   return (
     <form onSubmit={(event) => { event.preventDefault(); void open(); }}>

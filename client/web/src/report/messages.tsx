@@ -65,5 +65,3 @@ const Text = ({ message }: { message: Message }) => (
 export const Asked = ({ asked }: { asked: Call["asked"] }) => (
   <>{(asked ?? []).map((question) => <p key={question} role="status"><strong>{say.youAsk}</strong> <span dir="auto">{question}</span> <span class="soft">{say.answerComes}</span></p>)}</>
 );
-
-export { Entered } from "./entered.tsx";

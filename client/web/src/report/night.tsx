@@ -2,7 +2,7 @@
  * A chair's own report: her precinct, the questions, and the outcome of sending. This part is loaded once a card is
  * known.
  */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
@@ -12,40 +12,35 @@ import { sign } from "../shared/report/note.ts";
 import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
-import { addressOf, go, useAddress } from "./address.ts";
-import { Changes, StartCorrection } from "./correction.tsx";
-import { PractiseFirst, SendEarly } from "./early.tsx";
+import { addressOf, useAddress } from "./address.ts";
+import { Changes } from "./correction.tsx";
+import { SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
+import { Entered } from "./entered.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { FromHeadquarters, Headquarters } from "./help.tsx";
+import { ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
-import {
-  AnotherCard,
-  IsThisYours,
-  type OpenedCard,
-  OtherElection,
-  PlaceLine,
-  practiceOf,
-  useReadiness,
-  WeakerKey,
-} from "./opened-card.tsx";
+import { type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
 import { headFor } from "./order.ts";
-import { Outcome, Photograph, stateOf } from "./outcome.tsx";
+import { receiptOf, stateOf } from "./outcome.tsx";
+import { Elsewhere, isCallOpen, Own, Start, useIsCallLater } from "./overview.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
-import { Recorded, sameReport } from "./recorded.tsx";
+import { sameReport } from "./recorded.tsx";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
+import { useElectionZone } from "./zone.ts";
 
 const say = words.report;
 
 export { StillSending } from "./opened-card.tsx";
 
 /** Both pages are loaded together, so that a shared phone changes cards without a network. */
-export const Night = (card: OpenedCard) => (
-  <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>
-);
+export function Night(card: OpenedCard) {
+  useElectionZone();
+  return <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>;
+}
 
 /** Whether a report would wait for reviewers. A second entry or a certification may come while the page is open. */
 function useSettled(unit: SheetOfUnit, moments: readonly unknown[]): boolean {
@@ -107,20 +102,17 @@ function Chair(card: OpenedCard) {
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
-  const isFirstScreen = step === null && newest === undefined;
-  const reported = useReported(
-    isFirstScreen || (step?.asks === "check" && isReplacing) ? unit : null,
-    isFirstScreen ? line.call?.entered?.leaf_hash : undefined,
-  );
-  const isCallOpen = (line.call?.signatures ?? 0) > 0;
-  const header = (
+  const reported = useReported(step?.asks === "check" && isReplacing ? unit : null);
+  const isCallLater = useIsCallLater(line, newest);
+  const entered = isCallOpen(line) || line.call?.entered?.leaf_hash === corrected ? null : line.call?.entered;
+  // Above a question, only a report that operators have recorded meanwhile is news.
+  const seen = useRef<string | undefined>(undefined);
+  if (step === null) seen.current = entered?.leaf_hash;
+  const placeLine = <PlaceLine name={unit.name} isKept={isKept && areKept} isOffline={!isOnline && step !== null} />;
+  const notices = (
     <>
-      <PlaceLine name={unit.name} isKept={isKept && areKept} isOnline={isOnline} />
       {isPartnerWaiting && <Says what="again">{own.secretaryWaits}</Says>}
-      {step !== null && <AddedSinceBegun place={held.name} room={room} />}
-      {step === null && newest !== undefined && <AddedSinceSigned report={newest} rules={rules} />}
-      {isCallOpen && <Says what="again">{own.callUnfinished}</Says>}
-      <FromHeadquarters line={line} corrected={corrected} />
+      <FromHeadquarters line={line} />
     </>
   );
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
@@ -132,6 +124,20 @@ function Chair(card: OpenedCard) {
       ) : (
         isEarly && <SendEarly unit={unit} />
       );
+    const header = (
+      <>
+        {placeLine}
+        <AddedSinceBegun place={held.name} room={room} />
+        {isCallOpen(line) && <p>{own.callOrPage}</p>}
+        {line.call !== null && entered != null && entered.leaf_hash !== seen.current && (
+          <div class={`panel ${entered.counts ? "done" : "again"}`} role="status">
+            <Entered call={line.call} unit={unit.unit} />
+          </div>
+        )}
+        {notices}
+        <ExpectedCall line={line} />
+      </>
+    );
     return (
       <>
         <Questions
@@ -140,12 +146,12 @@ function Chair(card: OpenedCard) {
           step={step}
           awarding={awarding}
           header={header}
-          isCorrection={isReplacing && !isSettled}
+          changes={isReplacing && <Changes reported={reported} room={room} />}
           isSigning={isSigning}
           isOvertaken={isOvertaken}
           warning={
             <>
-              {isReplacing && <Changes reported={reported} room={room} />}
+              {isReplacing && !isSettled && <p>{say.correction}</p>}
               {warning}
             </>
           }
@@ -158,49 +164,36 @@ function Chair(card: OpenedCard) {
       </>
     );
   }
-  if (newest !== undefined) {
-    return (
-      <>
-        {header}
-        {(isCallOpen || line.call?.entered != null) && (
-          <p>
-            <b>{own.fromThisPhone}</b>
-          </p>
-        )}
-        <Outcome
-          report={newest}
-          isKept={areKept}
-          isCallOpen={isCallOpen}
-          instead={isVoided && isSettled ? own.reviewersDecide : null}
-          held={held}
-          place={unit}
-          room={room}
-          correct={() => go(addressOf("check"))}
-        />
-        <AnotherCard card={card} />
-        {telephone}
-      </>
-    );
-  }
-  const practice = practiceOf(room);
+  // A report that operators have entered is newer than every report with a receipt on this phone.
+  const isOwnNewest = newest !== undefined && (receiptOf(newest) === null || entered?.counts !== true);
+  const common = { card, room, line, isSettled };
+  const withoutOwn = head !== null || line.call?.entered != null ? <Elsewhere {...common} /> : <Start {...common} />;
   return (
     <>
-      <FromHeadquarters line={line} />
-      <IsThisYours card={card} room={room} early={isEarly && <PractiseFirst unit={unit} practice={practice} />} />
-      <Recorded reported={reported} card={card} room={room} />
-      <p>{say.lede}</p>
-      {(head !== null || isSettled) && <Says what="again">{isSettled ? needsReviewers : say.correction}</Says>}
-      <StartCorrection reported={reported} room={room} />
-      {(head !== null || line.call?.entered != null) && <Photograph held={held} place={place} />}
-      {!isEarly && (
-        <p>
-          <a href={practice}>{say.practise}</a>
-        </p>
+      {notices}
+      {isOwnNewest ? (
+        <>
+          {placeLine}
+          <AddedSinceSigned report={newest} rules={rules} />
+          <Own
+            {...common}
+            report={newest}
+            isKept={areKept}
+            isCallLater={isCallLater}
+            hasEntered={entered != null && receiptOf(newest) !== null}
+          />
+        </>
+      ) : (
+        withoutOwn
       )}
       {telephone}
-      {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
-      <p class="soft">{own.told}</p>
-      <WeakerKey held={held} />
+      {newest === undefined && (
+        <>
+          {isStored && isKept && <p class="soft">{own.readyOffline}</p>}
+          <p class="soft">{own.told}</p>
+          <WeakerKey held={held} />
+        </>
+      )}
     </>
   );
 }

@@ -72,26 +72,16 @@ export function IsThisYours({
   room: Room;
   early: ComponentChildren;
 }) {
-  const first = firstOf(room);
   return (
     <>
       <p>{say.isThisYours}</p>
       <h1 translate={false}>{unit.name}</h1>
-      <p translate={false}>
-        {unit.county} {unit.unit}
-      </p>
+      {!unit.name.includes(unit.county) && <p translate={false}>{unit.county}</p>}
       {early}
       <div class="row">
-        <a
-          class={early === false ? "button" : "button second"}
-          href={first}
-          onClick={(event) => {
-            event.preventDefault();
-            go(first);
-          }}
-        >
+        <Begin room={room} look={early === false ? "button" : "button second"}>
           {say.yes}
-        </a>
+        </Begin>
         <button class="second" type="button" onClick={leave}>
           {say.no}
         </button>
@@ -100,12 +90,26 @@ export function IsThisYours({
   );
 }
 
-/** The line above each later screen. */
-export const PlaceLine = ({ name, isKept, isOnline }: { name: string; isKept: boolean; isOnline: boolean }) => (
+/** The link to the first question. */
+export function Begin({ room, look = "", children }: { room: Room; look?: string; children: string }) {
+  const first = firstOf(room);
+  const begin = (event: MouseEvent): void => {
+    event.preventDefault();
+    go(first);
+  };
+  return (
+    <a class={`begin ${look}`} href={first} onClick={begin}>
+      {children}
+    </a>
+  );
+}
+
+/** The line above each later screen. Only questions mention the network: elsewhere the state says what was sent. */
+export const PlaceLine = ({ name, isKept, isOffline }: { name: string; isKept: boolean; isOffline: boolean }) => (
   <p class="row place">
     <strong translate={false}>{name}</strong>
     <small>{isKept ? say.saved : say.noStorage}</small>
-    {!isOnline && <small role="status">! {say.offline}</small>}
+    {isOffline && <small role="status">{say.offline}</small>}
   </p>
 );
 

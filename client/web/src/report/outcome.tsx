@@ -1,58 +1,125 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { findings, isError } from "../shared/caucus/findings.ts";
 import { Says } from "../shared/frame.tsx";
+import { kept } from "../shared/kept.ts";
+import { sheetIn } from "../shared/report/note.ts";
+import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent } from "../shared/report/storage.ts";
 import { time, words } from "../shared/words/report/index.ts";
 import type { Place } from "./call.ts";
 import { DoNotShare } from "./embargo.tsx";
+import { SentFigures } from "./figures.tsx";
+import { say as own } from "./headquarters-words.ts";
 import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
-import { sheetIn } from "../shared/report/note.ts";
-import { Figures, Found, type Room } from "./steps.tsx";
-import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent } from "../shared/report/storage.ts";
-import { kept } from "../shared/kept.ts";
+import { useReview } from "./review.tsx";
+import type { Room } from "./steps.tsx";
 
 const say = words.report;
 
 /** The panel's colour and symbol for each heading in `words.report.states`. */
 export const LOOK = {
-  sending: ["again", "…"], waiting: ["wrong", "✕"], unconfirmed: ["again", "!"], refused: ["wrong", "✕"], unknown: ["done", "✓"], counts: ["done", "✓"],
-  verified: ["done", "✓✓"], same: ["done", "✓"], replaced: ["done", "✓"], review: ["again", "✓"], rival: ["again", "✓"], declined: ["again", "!"], none: ["again", "!"],
+  sending: ["again", "…"],
+  waiting: ["wrong", "✕"],
+  unconfirmed: ["again", "!"],
+  refused: ["wrong", "✕"],
+  unknown: ["done", "✓"],
+  counts: ["done", "✓"],
+  verified: ["done", "✓✓"],
+  same: ["done", "✓"],
+  replaced: ["done", "✓"],
+  review: ["again", "✓"],
+  rival: ["again", "✓"],
+  declined: ["again", "!"],
+  none: ["again", "!"],
 } as const;
 
 /** The report's state, as far as a majority of the nodes has confirmed it. */
 export function stateOf({ sent }: Report): keyof typeof LOOK {
-  if (sent.state === "waiting") return sent.isUntried === true && !navigator.onLine ? "waiting" : sent.isLate === true ? "unconfirmed" : "sending";
+  if (sent.state === "waiting")
+    return sent.isUntried === true && !navigator.onLine ? "waiting" : sent.isLate === true ? "unconfirmed" : "sending";
   return sent.state === "refused" ? "refused" : (sent.standing ?? "unknown");
 }
 
-export const receiptOf = ({ sent }: Report): Received | null => (sent.state === "received" || sent.state === "verified" ? sent : null);
+export const receiptOf = ({ sent }: Report): Received | null =>
+  sent.state === "received" || sent.state === "verified" ? sent : null;
 
-interface Props { report: Report; isKept: boolean; isCallOpen: boolean; /** Replaces the next step of the state. */ instead: string | null; held: Held; place: { election: string; genesis: string }; room: Room; correct: () => void }
+/** The one state of a page, in large words. */
+export function Panel({
+  look: [colour, shape],
+  title,
+  code,
+  children,
+}: {
+  look: readonly [string, string];
+  title: string | undefined;
+  code?: string | undefined;
+  children?: ComponentChildren;
+}) {
+  return (
+    <div class={`panel ${colour}`} role="status">
+      <h1>
+        {shape} {title}
+      </h1>
+      {code !== undefined && (
+        <span class="code" translate={false}>
+          {code}
+        </span>
+      )}
+      {children}
+    </div>
+  );
+}
 
-export function Outcome({ report, isKept, isCallOpen, instead, held, place, room: { rules, size }, correct }: Props) {
+interface Props {
+  report: Report;
+  isKept: boolean;
+  held: Held;
+  place: { election: string; genesis: string };
+  room: Room;
+  correct: () => void;
+  /** Replaces the next step of the state. */
+  instead: string | null;
+  /** Stands below the next step. */
+  children: ComponentChildren;
+}
+
+export function Outcome({ report, isKept, instead, held, place, room: { rules, size }, correct, children }: Props) {
   const { sent, unit, note } = report;
   const state = stateOf(report);
   const [title, next = ""] = say.states[state];
-  const [look, shape] = LOOK[state];
-  // She is not done while the figures of her call wait. The warning about a replaced report still applies.
-  const isPremature = isCallOpen && look === "done" && state !== "replaced";
   const receipt = receiptOf(report);
-  const sheet = sheetIn(note, rules, size);
-  const odd = state === "review" ? findings(rules, sheet).filter(isError) : [];
+  const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
+  const isHers = review.isOwn || state === "refused";
+  const correction = (
+    <p>
+      <button class={isHers ? "" : "second"} type="button" onClick={correct}>
+        {say.corrected}
+      </button>
+    </p>
+  );
+  const asksPhotograph =
+    receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
   return (
     <>
-      <div class={`panel ${look}`} role="status">
-        <h1>{shape} {title}</h1>
-        {receipt !== null && <><span class="code" translate={false}>{receipt.code}</span>{state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}</>}
-      </div>
-      {!isPremature && <p><Calling text={instead ?? next} telephone={rules.telephone} /></p>}
-      {odd.length > 0 && <><p>{say.mayCall}</p><Found rules={rules} says={odd} hasNames /></>}
+      <Panel look={LOOK[state]} title={title} code={receipt?.code}>
+        {receipt !== null && state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}
+      </Panel>
+      {review.why}
+      <p>
+        <Calling text={instead ?? next} telephone={rules.telephone} />
+      </p>
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
-      {receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true) && <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />}
-      <OwnFigures report={report} room={{ rules, size }}>
-        <p><button class="second" type="button" onClick={correct}>{say.corrected}</button></p>
+      {isHers && correction}
+      {children}
+      {asksPhotograph && (
+        <section class={`next quiet ${isHers ? "later" : ""}`}>
+          <h2>{isHers ? own.photographIfRight : say.photograph}</h2>
+          <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />
+        </section>
+      )}
+      <OwnFigures report={report} room={{ rules, size }} marks={review.marks}>
+        {!isHers && correction}
       </OwnFigures>
     </>
   );
@@ -64,36 +131,57 @@ export function Unrecorded({ sent, isKept, telephone }: { sent: Sent; isKept: bo
   return (
     <>
       {sent.state === "waiting" && <p>{isKept ? say.closing : say.losing}</p>}
-      {sent.state === "waiting" && refusal !== null && <Says what="again"><Calling text={say.refusedByFew} telephone={telephone} /></Says>}
+      {sent.state === "waiting" && refusal !== null && (
+        <Says what="again">
+          <Calling text={say.refusedByFew} telephone={telephone} />
+        </Says>
+      )}
       {refusal !== null && <p>{refusal}</p>}
     </>
   );
 }
 
 /** The signed figures and their receipt. `children` stand between them. */
-export function OwnFigures({ report, room: { rules, size }, children }: { report: Report; room: Pick<Room, "rules" | "size">; children: ComponentChildren }) {
+export function OwnFigures({
+  report,
+  room: { rules, size },
+  marks = [],
+  children,
+}: {
+  report: Report;
+  room: Pick<Room, "rules" | "size">;
+  marks?: readonly string[];
+  children: ComponentChildren;
+}) {
   const receipt = receiptOf(report);
   return (
     <>
       <h2>{say.yourNumbers}</h2>
       <p class="soft">{say.signedAt(time(new Date(report.at)))}</p>
-      <Figures rules={rules} sheet={sheetIn(report.note, rules, size)} />
+      <SentFigures rules={rules} sheet={sheetIn(report.note, rules, size)} marks={marks} />
       {children}
-      {receipt !== null && <p class="soft">{say.proof(receipt.nodes)}</p>}
-      {receipt !== null && <Keep receipt={receipt.receipt} name={`${report.unit}${report.entry === undefined ? "" : "-secretary"}.tlog-proof`} code={receipt.code} />}
+      {receipt !== null && (
+        <>
+          <DoNotShare />
+          <details class="receipt">
+            <summary>{own.keepReceipt}</summary>
+            <p class="soft">{say.proof(receipt.nodes)}</p>
+            <Keep
+              receipt={receipt.receipt}
+              name={`${report.unit}${report.entry === undefined ? "" : "-secretary"}.tlog-proof`}
+              code={receipt.code}
+            />
+          </details>
+        </>
+      )}
     </>
   );
 }
 
-/** Asks for a photograph of the sheet, which is the next step after a receipt. */
+/** The form for a photograph of the sheet. */
 export function Photograph({ held, place }: { held: Held; place: Place }) {
   const parts = useLoaded(() => import("./headquarters.tsx"));
-  return (
-    <section class="next quiet">
-      <h2>{say.photograph}</h2>
-      {parts === null ? <p role="status">…</p> : <parts.Photograph held={held} place={place} />}
-    </section>
-  );
+  return parts === null ? <p role="status">…</p> : <parts.Photograph held={held} place={place} />;
 }
 
 function Keep({ receipt, name, code }: { receipt: string; name: string; code: string }) {
@@ -114,11 +202,16 @@ function Keep({ receipt, name, code }: { receipt: string; name: string; code: st
   };
   return (
     <>
-      <DoNotShare />
-      <div class="row quiet">
-        <button class="plain" type="button" onClick={() => print()}>{say.print}</button>
-        <button class="plain" type="button" onClick={save}>{say.save}</button>
-        <button class="plain" type="button" onClick={() => void draw()}>{say.showCode}</button>
+      <div class="row">
+        <button class="plain" type="button" onClick={() => print()}>
+          {say.print}
+        </button>
+        <button class="plain" type="button" onClick={save}>
+          {say.save}
+        </button>
+        <button class="plain" type="button" onClick={() => void draw()}>
+          {say.showCode}
+        </button>
       </div>
       {drawn !== null && <img src={drawn} alt={code} width="264" height="264" />}
     </>

@@ -15,7 +15,9 @@ import { isSecretary } from "../shared/report/card.ts";
 import { en, es } from "./practice-words.ts";
 import { tellProgress } from "./progress.ts";
 import { Questions, firstOf, stepAt, useAwarding } from "./questions.tsx";
-import { Figures, type Room, type Step, cellsAsked, sheetOf } from "./steps.tsx";
+import { label } from "../shared/words/labels.ts";
+import { Figures } from "./figures.tsx";
+import { type Room, type Step, cellsAsked, sheetOf } from "./steps.tsx";
 import { type Draft, keys } from "../shared/report/storage.ts";
 import { kept } from "../shared/kept.ts";
 
@@ -37,13 +39,13 @@ const SHEETS: Record<"award" | "count" | "contests", Practised> = {
     },
   },
   count: {
-    rules: parseRules(`room ballots Ballots\ncolumn votes Votes\nresult votes\nmust votes = ballots\n${GROUPS}`),
+    rules: parseRules(`room ballots Ballots cast\ncolumn votes Votes\nresult votes\nmust votes = ballots\n${GROUPS}`),
     size: 300,
     paper: { ballots: 48, "ash votes": 20, "birch votes": 15, "cedar votes": 9, "elm votes": 4 },
   },
   contests: {
-    rules: parseRules(`room ballots Ballots\neach blank Blank\ncolumn votes Votes\nresult votes\nmust votes + blank = ballots
-contest mayor Mayor\n${GROUPS}contest library A new library\ngroup no No\ngroup yes Yes\n`),
+    rules: parseRules(`room ballots Ballots cast\neach blank Blank or rejected\ncolumn votes Votes\nresult votes\nmust votes + blank = ballots
+contest mayor ${say.mayor}\n${GROUPS}contest library ${say.library}\ngroup no No\ngroup yes Yes\n`),
     size: 300,
     paper: {
       ballots: 48, "mayor.ash votes": 20, "mayor.birch votes": 15, "mayor.cedar votes": 8, "mayor.elm votes": 4, "mayor blank": 1,
@@ -106,7 +108,7 @@ function Paper({ rules, sheet, step }: { rules: Rules; sheet: Sheet; step: Step 
   const part = step?.asks === "contest" ? step.part : rules;
   const numbers = (step === null ? [] : cellsAsked(rules, step)).map((cell) => {
     const row = part.groups.find(({ id }) => id === partCell(part, cell)?.group) ?? rules.form.each.find(({ id }) => id === cell.column);
-    return `${row === undefined ? "" : `${row.name} `}${count(sheet.numbers.get(nameOf(cell)) ?? 0)}`;
+    return `${row === undefined ? "" : `${label(row.name)} `}${count(sheet.numbers.get(nameOf(cell)) ?? 0)}`;
   });
   if (step?.asks === "check") return <details><summary>{say.paper}</summary><Figures rules={rules} sheet={sheet} /></details>;
   return <span>{say.onPaper} <span translate={false}>{numbers.join(", ")}</span></span>;

@@ -29,11 +29,13 @@ interface Props {
   footer?: string;
   /** Shown before the button that sends. */
   warning?: ComponentChildren;
-  isCorrection?: boolean; isSigning?: boolean; isOvertaken?: boolean;
+  /** What a correction would change, shown first on the whole sheet. */
+  changes?: ComponentChildren;
+  isSigning?: boolean; isOvertaken?: boolean;
   send: () => void;
 }
 
-export function Questions({ room, address, step, awarding, header, footer = say.unsent, warning, isCorrection = false, isSigning = false, isOvertaken = false, send }: Props) {
+export function Questions({ room, address, step, awarding, header, footer = say.unsent, warning, changes, isSigning = false, isOvertaken = false, send }: Props) {
   const form = useRef<HTMLFormElement>(null);
   // Focuses the first field. A question without fields is read aloud from its heading on.
   useLayoutEffect(() => {
@@ -54,7 +56,7 @@ export function Questions({ room, address, step, awarding, header, footer = say.
       else if (!isSigning) send();
     }}>
       {header}
-      <Question key={step.name} step={step} room={room} awarding={awarding} isCorrection={isCorrection} />
+      <Question key={step.name} step={step} room={room} awarding={awarding} changes={changes} />
       {isOvertaken && <Says what="again">{say.overtaken}</Says>}
       {isLast && warning}
       <div class="row">
@@ -66,10 +68,10 @@ export function Questions({ room, address, step, awarding, header, footer = say.
   );
 }
 
-function Question({ step, room, awarding, isCorrection }: { step: Step; room: Room; awarding: Awarding | null; isCorrection: boolean }) {
+function Question({ step, room, awarding, changes }: { step: Step; room: Room; awarding: Awarding | null; changes: ComponentChildren }) {
   if (step.asks === "room") return <People room={room} />;
   if (step.asks === "contest") return <Contest room={room} step={step} />;
-  if (step.asks !== "column") return <Check room={room} isCorrection={isCorrection} />;
+  if (step.asks !== "column") return <Check room={room} changes={changes} />;
   const { award } = room.rules;
   const { column } = step;
   if (award !== null && awarding !== null) {
@@ -86,5 +88,4 @@ function onToNextField(event: KeyboardEvent & { currentTarget: HTMLFormElement }
   if (event.key !== "Enter" || !fields.includes(event.target as HTMLInputElement) || next === undefined) return;
   event.preventDefault();
   next.focus();
-  next.select();
 }

@@ -1,15 +1,29 @@
-/** The report that counts, for a chair who sent it from another phone or at her card's other address. */
-import { useEffect, useState } from "preact/hooks";
+/** The report that counts, if it came from another phone, from her card's other address, or through operators. */
+import type { ComponentChildren, JSX } from "preact";
+import { useRef, useState } from "preact/hooks";
 import { fromBase64, hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
 import { ask } from "../shared/api.ts";
+import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
+import { useRepeated } from "../shared/repeated.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
 import type { Reported } from "../shared/report/reported.ts";
-import type { Held, Report } from "../shared/report/storage.ts";
+import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
+import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
+import type { Standing } from "../shared/submission/standing.ts";
+import { time, words } from "../shared/words/report/index.ts";
+import { StartCorrection } from "./correction.tsx";
+import { DoNotShare } from "./embargo.tsx";
+import { SentFigures } from "./figures.tsx";
 import { say } from "./headquarters-words.ts";
-import type { OpenedCard } from "./opened-card.tsx";
-import { Figures, type Room } from "./steps.tsx";
+import { Calling } from "./help.tsx";
+import { ASKS_MS } from "./line.ts";
+import { Begin, type OpenedCard } from "./opened-card.tsx";
+import { indexIn } from "./order.ts";
+import { LOOK, Panel, Photograph } from "./outcome.tsx";
+import { useReview } from "./review.tsx";
+import type { Room } from "./steps.tsx";
 
 const leafOf = (note: string): string => hex(leafHash(utf8(note)));
 
@@ -34,41 +48,93 @@ export function sameReport(reported: Reported | null, content: Content, held: He
   return { leaf: leafOf(note), unit, genesis, note, at, sent: { state: "waiting" } };
 }
 
-/** The code of a note's receipt, once this page has verified the receipt. */
-async function provenCode(note: string, { held, unit }: OpenedCard): Promise<string> {
-  const [{ prove }, answer] = await Promise.all([
+/** The code of a note's receipt, once this page has verified it, and a way to ask a majority about the note. */
+async function proofOf(note: string, { held, unit }: OpenedCard) {
+  const leaf = leafOf(note);
+  const [{ prove }, { standingOf }, answer] = await Promise.all([
     import("../shared/report/prove.ts"),
-    ask(`/v1/receipts/${leafOf(note)}`, { headers: { accept: "text/plain" } }),
+    import("../shared/submission/standing.ts"),
+    ask(`/v1/receipts/${leaf}`, { headers: { accept: "text/plain" } }),
+    members().length === 0 && learnNodes(),
   ]);
-  const { origin } = new URL(answer.url);
+  const [{ origin }, receipt] = [new URL(answer.url), await answer.text()];
   const signed = { note, genesis: unit.genesis, printed: held.election };
-  return (await prove(origin === location.origin ? "" : origin, await answer.text(), signed)).code;
+  const proven = await prove(origin === location.origin ? "" : origin, receipt, signed);
+  const recorded = { unit: unit.unit, leaf, index: indexIn(receipt), isEntry: false };
+  return { note, code: proven.code, look: () => standingOf(recorded, neededOf(proven)) };
 }
 
-/** Shows nothing unless this card has signed the report. */
-export function Recorded({ reported, card, room }: { reported: Reported | null; card: OpenedCard; room: Room }) {
-  const note = reported !== null && isSignedBy(card.held, reported.note) ? reported.note : null;
-  const [proven, setProven] = useState({ note: "", code: "" });
-  useEffect(() => {
-    if (note === null) return;
-    provenCode(note, card).then(
-      (code) => setProven({ note, code }),
-      () => undefined,
-    );
-  }, [note]);
-  if (reported === null || note === null) return null;
+interface Props {
+  reported: Reported | null;
+  card: OpenedCard;
+  room: Room;
+  /** Called when other figures count, with the hash of the current report, or with null if none counts. */
+  moved: (head: string | null) => void;
+  /** Replaces the state, if a call has something more urgent to say. */
+  instead: JSX.Element | null;
+  /** Replaces the code, if operators have entered the report. */
+  entered: JSX.Element | null;
+  /** Stands below the next step. */
+  children: ComponentChildren;
+}
+
+function useProof(note: string | undefined, card: OpenedCard, moved: Props["moved"]) {
+  const proof = useRef<Awaited<ReturnType<typeof proofOf>> | null>(null);
+  const [known, setKnown] = useState<{ note: string; code: string; standing?: Standing } | null>(null);
+  const read = async (): Promise<void> => {
+    if (note === undefined || (document.hidden && proof.current?.note === note)) return;
+    if (proof.current?.note !== note) {
+      proof.current = await proofOf(note, card);
+      setKnown(proof.current);
+    }
+    const { code, look } = proof.current;
+    const said = await look();
+    if (said === null) return;
+    setKnown({ note, code, standing: said.standing });
+    if (!(said.standing in say.recorded)) moved(said.head?.leaf_hash ?? null);
+  };
+  useRepeated(() => void read().catch(() => undefined), ASKS_MS, [note]);
+  return known?.note === note ? known : null;
+}
+
+export function Recorded({ reported, card, room, moved, instead, entered, children }: Props): JSX.Element {
+  const { held, unit } = card;
+  const proof = useProof(reported?.note, card, moved);
+  const state = (["counts", "verified", "review"] as const).find((one) => one === proof?.standing) ?? "unknown";
+  const sheet = reported === null ? null : { ...reported.sheet, size: room.size };
+  const review = useReview(state === "review" && instead === null ? unit.unit : null, room, sheet);
+  const needsPaper = reported?.needsPaper === true && instead === null;
+  const [isSending] = useState(kept<boolean>(PHOTOGRAPHS) === true);
+  const next = state === "review" ? words.report.states.review[1] : say.recordedNext;
   return (
-    <section>
-      <h2>{say.yourReport(reported.at)}</h2>
-      {proven.note === note && (
-        <p class="done">
-          <b>✓</b> {say.hasReceipt}{" "}
-          <span class="code" translate={false}>
-            {proven.code}
-          </span>
-        </p>
+    <>
+      {instead ?? (
+        <>
+          <Panel look={LOOK[state]} title={say.recorded[state]} code={entered === null ? proof?.code : undefined}>
+            {entered}
+          </Panel>
+          {review.why}
+          <p>
+            <Calling text={reported === null ? say.recordedUnread : (next ?? "")} telephone={room.rules.telephone} />
+          </p>
+        </>
       )}
-      <Figures rules={room.rules} sheet={{ ...reported.sheet, size: room.size }} />
-    </section>
+      {children}
+      {reported !== null && sheet !== null && (
+        <>
+          <h2>{say.figuresThatCount(time(new Date(reported.signedMs)))}</h2>
+          <SentFigures rules={room.rules} sheet={sheet} marks={review.marks} />
+          {entered === null && instead === null && <DoNotShare />}
+        </>
+      )}
+      <StartCorrection reported={reported} room={room} />
+      <details class="quiet photograph" open={needsPaper || isSending}>
+        <summary>{needsPaper ? words.report.photograph : say.morePhotographs}</summary>
+        <Photograph held={held} place={{ election: unit.election, genesis: unit.genesis, unit: unit.unit }} />
+      </details>
+      <p class="quiet">
+        <Begin room={room}>{words.report.typeAgain}</Begin>
+      </p>
+    </>
   );
 }

@@ -19,6 +19,10 @@ export const en = {
       "Headquarters does not have your numbers. Find a place with a signal and open this page there: it sends them by itself.",
     ],
     refused: ["Not accepted", "Correct your entry, or call headquarters ☎."],
+    unknown: [
+      "Received. Not compared yet.",
+      "Keep this page open until it says whether your numbers agree with the chair's. If that takes more than a minute, call headquarters ☎.",
+    ],
     none: [
       "Received. Waiting for the chair's report.",
       "No report counts for your precinct now, and your entry does not take its place. When the chair reports, this page says whether you agree.",
@@ -64,6 +68,10 @@ export const es: typeof en = {
       "La sede no tiene sus números. Busque un lugar con señal y abra allí esta página: los envía sola.",
     ],
     refused: ["No aceptado", "Corrija su registro o llame a la sede ☎."],
+    unknown: [
+      "Recibido. Aún sin comparar.",
+      "No cierre esta página hasta que diga si sus números coinciden con los del presidente. Si tarda más de un minuto, llame a la sede ☎.",
+    ],
     none: [
       "Recibido. Falta el reporte del presidente.",
       "Ahora no cuenta ningún reporte de su precinto, y su registro no lo sustituye. Cuando el presidente reporte, esta página dirá si coinciden.",

@@ -26,7 +26,7 @@ import {
   WeakerKey,
 } from "./opened-card.tsx";
 import { nextEntry } from "./order.ts";
-import { LOOK, OwnFigures, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
+import { LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
@@ -60,7 +60,7 @@ export function Secretary(card: OpenedCard) {
 
   if (isOther) return <OtherElection card={card} />;
   const [newest] = reports;
-  const place = <PlaceLine name={unit.name} isKept={isKept && areKept} isOnline={isOnline} />;
+  const place = <PlaceLine name={unit.name} isKept={isKept && areKept} isOffline={!isOnline && step !== null} />;
   const warning = (
     <>
       <p>{reports.some(({ sent }) => sent.state !== "refused") ? say.replaces : say.effect}</p>
@@ -124,31 +124,20 @@ function Start({ card, room, isReadyOffline }: { card: OpenedCard; room: Room; i
   );
 }
 
-/** An entry that waits for the chair's report is in order. One that differs from it is not. */
-const ENTRY_LOOK = { ...LOOK, none: LOOK.unknown, rival: LOOK.declined };
+/** An entry that waits for the chair's report is in order. One that differs, or may differ, is not. */
+const ENTRY_LOOK = { ...LOOK, unknown: LOOK.sending, none: LOOK.unknown, rival: LOOK.declined };
 
 function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean; room: Room }) {
   const [state, receipt] = [stateOf(entry), receiptOf(entry)];
   // The nodes' advice for a revoked card is to open the spare, which is the chair's.
   const isRevoked = entry.sent.state === "refused" && entry.sent.code === "revoked_key";
   const [title, next = ""] = isRevoked ? say.revoked : { ...words.report.states, ...say.states }[state];
-  const [look, shape] = ENTRY_LOOK[state];
   const { telephone } = room.rules;
   return (
     <>
-      <div class={`panel ${look}`} role="status">
-        <h1>
-          {shape} {title}
-        </h1>
-        {receipt !== null && (
-          <>
-            <span class="code" translate={false}>
-              {receipt.code}
-            </span>
-            <p>{say.code}</p>
-          </>
-        )}
-      </div>
+      <Panel look={ENTRY_LOOK[state]} title={title} code={receipt?.code}>
+        {receipt !== null && <p>{say.code}</p>}
+      </Panel>
       <p>
         <Calling text={next} telephone={telephone} />
       </p>

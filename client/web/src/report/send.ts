@@ -59,6 +59,11 @@ class Looks {
     this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, LAST_LOOK_MS) });
     return true;
   }
+
+  /** Makes every report due. */
+  restart(): void {
+    this.due.clear();
+  }
 }
 
 async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
@@ -125,7 +130,12 @@ export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean
       if (!isOver) timer = window.setTimeout(go, PAUSE_MS * (1 + Math.random()));
     });
   };
-  const seen = (): void => { if (document.visibilityState === "visible") go(); };
+  const seen = (): void => {
+    if (document.visibilityState !== "visible") return;
+    // She has taken the phone out of her pocket, and must not read a state that is a minute old.
+    looks.restart();
+    go();
+  };
   addEventListener("online", go);
   document.addEventListener("visibilitychange", seen);
   void learnNodes().catch(() => undefined);

@@ -1,6 +1,7 @@
 /** The findings of a unit as sentences, with the names of their groups. */
 import type { Unit } from "./api.ts";
 import { findings as meanings } from "./words/findings.ts";
+import { label } from "./words/labels.ts";
 
 interface Sentence {
   state: string;
@@ -22,7 +23,7 @@ export function sentencesOf(unit: Unit): Sentence[] {
 function groupsOf(cells: readonly string[], { result, contests = [] }: Unit): string {
   const rows = [...result.groups.map(({ group, name }) => ({ id: group, name })), ...contests];
   const named = rows.filter(({ id }) => cells.some((cell) => cell.startsWith(`${id} `)));
-  return [...new Set(named.map(({ name }) => name))].join(", ");
+  return [...new Set(named.map(({ name }) => label(name)))].join(", ");
 }
 
 /** The findings that keep the unit under review. */

@@ -1,8 +1,13 @@
+import type { Rules } from "../caucus/rules.ts";
+
 /** A typed number of people, in the digits of any script, with or without separators for thousands. */
 export type Typed = { count: number } | { wrong: "letters" | "negative" | "part" | "large" };
 
 /** More people than any caucus had. A larger number probably has one digit too many. */
 export const MOST = 20_000;
+
+/** The largest figure that can be typed. A count may have a whole city as one precinct. */
+export const mostIn = ({ award }: Pick<Rules, "award">): number => (award === null ? 99_999_999 : MOST);
 
 /** Reads a number. An empty field means 0. */
 export function readCount(text: string, most = MOST): Typed {

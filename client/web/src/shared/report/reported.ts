@@ -14,6 +14,8 @@ export interface Reported {
   /** The signed text that has the figures, and the time in it. */
   note: string;
   signedMs: number;
+  /** Whether headquarters still lacks the paper sheet and a second entry, according to one node. */
+  needsPaper: boolean;
 }
 
 /** The current report of a precinct. Null if there is none, or until a node has sent it. It is read again when `head` changes. */
@@ -26,7 +28,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
     let isWanted = true;
     const ask = (): void =>
       void get<Unit>(`/v1/units/${encodeURIComponent(unit.unit)}`)
-        .then(({ trail, figures_leaf: figures }) => {
+        .then(({ trail, figures_leaf: figures, paper, result }) => {
           // After a review, the figures may come from another record.
           const leaf = trail.find(({ leaf_index: index }) => index === figures);
           if (isWanted && leaf !== undefined)
@@ -35,6 +37,7 @@ export function useReported(unit: SheetOfUnit | null, head = unit?.head?.leaf_ha
               sheet: sheetIn(leaf.note, parseRules(unit.rules), null),
               note: leaf.note,
               signedMs: Number(leaf.claimed_time) * 1000,
+              needsPaper: ["missing", ""].includes(paper ?? "") && result.standing !== "verified",
             });
         })
         .catch(() => {

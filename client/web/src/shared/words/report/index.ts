@@ -1,6 +1,7 @@
 /** The texts of the chair's page and of the head of every page, in the reader's language. */
 import type { Finding } from "../../caucus/findings.ts";
 import type { Rules } from "../../caucus/rules.ts";
+import { label } from "../labels.ts";
 import { count, language } from "../language.ts";
 import { ballotsInWords, misfitInWords, togetherInWords } from "../method.ts";
 import { en } from "./en.ts";
@@ -21,7 +22,7 @@ export function sentenceOf(code: string, columns: readonly string[]): string | u
 /** The text for a finding of this page. A failed check of the form includes its two numbers. */
 export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): string | undefined {
   if (broken === undefined) return sentenceOf(code, cells.map(({ column }) => column));
-  const nameOf = (sum: readonly string[]): string => sum.map((id) => [...form.room, ...form.each, ...form.columns].find((column) => column.id === id)?.name ?? id).join(" + ");
+  const nameOf = (sum: readonly string[]): string => sum.map((id) => label([...form.room, ...form.each, ...form.columns].find((column) => column.id === id)?.name ?? id)).join(" + ");
   const [left, right] = broken.found;
   const figure = (at: number, own: number, other: number): string => (broken.areBallots?.[at] ? ballotsInWords(count(own), own > other) : count(own));
   const [first, second] = [`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`];
