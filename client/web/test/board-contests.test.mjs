@@ -27,7 +27,7 @@ const card = (page, name) => page.locator(".contests > li", { hasText: name });
 
 async function overviewFollowsReports(page) {
   await heading(page, "No precinct has reported yet");
-  await card(page, "House district 1").getByText("0 of 1 precinct").waitFor();
+  await card(page, "House district 1").getByText("0 of 1 precinct is in").waitFor();
   night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
   await heading(page, "Precincts are reporting. No results are published yet");
   assert.equal(await page.locator(".candidate").count(), 0);
@@ -44,18 +44,28 @@ async function overviewFollowsReports(page) {
   await page.reload();
   await page.getByText("House district 2", { exact: true }).waitFor();
   await page.getByText("Southside: Ash, Votes: 2, not 1. Southside, Blank or rejected: 0, not 1.").waitFor();
+  await heading(page, "Governor Elm leads Ash by 19 votes");
   await hold(page, "overview");
+  await page.setViewportSize({ width: 360, height: 640 });
+  const { y, height } = await card(page, "Governor").boundingBox();
+  assert.ok(y + height <= 640, `the first contest ends at ${y + height}`);
+  await page.setViewportSize(DESK);
 }
 
 async function linksKeepTheContest(page) {
   await follow(page, "Southside");
   await heading(page, "Yew leads Ash by 36 votes");
-  await page.getByText("1 of 1 precinct", { exact: true }).waitFor();
+  await page.getByText("1 of 1 precinct is in", { exact: true }).waitFor();
   await page.getByText("Ash, Votes: 2, not 1. Blank or rejected: 0, not 1.").waitFor();
+  const [bars, counties] = await Promise.all([".bars", ".counties"].map((part) => page.locator(part).boundingBox()));
+  assert.ok(
+    bars.x + bars.width <= counties.x && counties.y < bars.y + bars.height,
+    "no map, and no table in its place",
+  );
   await picture(page, "contest");
   await follow(page, "Alder");
   await page.getByText("Yew leads Ash by 36 votes.").waitFor();
-  await page.locator(".places").getByText("South").waitFor();
+  assert.match(await page.locator(".places li", { hasText: "South" }).innerText(), /Yew\s+38 of 40 votes/);
   assert.equal(await page.getByText("North").count(), 0);
   await follow(page, "South");
   await heading(page, "Everything on record");
@@ -103,7 +113,7 @@ async function archiveHasEveryContest(t, page) {
   const link = page.getByRole("link", { name: "Download CSV" }).first();
   assert.match(await (await fetch(await link.evaluate(({ href }) => href))).text(), /Yes, Votes/);
   await follow(page, "← All contests");
-  await heading(page, "Who leads in 4 contests");
+  await heading(page, "Governor Elm leads Ash by 19 votes");
 }
 
 test("the results page has an overview, and a page for each contest", async (t) => {

@@ -10,8 +10,11 @@ globalThis.location ??= new URL("http://127.0.0.1/");
 globalThis.document ??= { documentElement: {}, querySelector: () => null };
 const SOURCES = `
   export * from "./shared/results/headline.ts"; export * from "./shared/results/ranking.ts"; export * from "./board/search.ts"; export { ageOf } from "./shared/results/documents.ts";
-  export { share } from "./shared/results/numbers.ts"; export * from "./shared/words/index.ts";`;
-const { headline, waitingHeadline, status, rankingOf, share, searchFor, ageOf, sentenceOf } = await load(SOURCES);
+  export { share } from "./shared/results/numbers.ts"; export * from "./shared/words/index.ts";
+  export * from "./board/looks.ts"; export * from "./board/precinct-state.ts"; export { precinctsShown } from "./shared/results/progress.tsx";`;
+const inEnglish = await load(SOURCES);
+const { headline, waitingHeadline, status, rankingOf, share, searchFor, ageOf, sentenceOf } = inEnglish;
+const { lookOf, TEXTURES, stateInWords, precinctsShown } = inEnglish;
 location.search = "?lang=es";
 const inSpanish = await load(SOURCES);
 
@@ -69,7 +72,9 @@ test("headline translates every sentence of the nodes, with its whole names in t
       assert.notEqual(sentence, text);
       assert.doesNotMatch(sentence, /undefined/);
       const named = groups.map((id) => one.groups.find((group) => group.id === id));
-      const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} \\(se retiró\\)` : name));
+      const names = named.map(({ name, withdrawn }) =>
+        withdrawn ? `${name} \\(se retiró\\)` : name === "Yes" ? "Sí" : name,
+      );
       assert.match(sentence, new RegExp(names.join(".+")));
       assert.equal(/\d[\d,.]*/.exec(sentence)?.[0] ?? "", number, sentence);
     }
@@ -95,6 +100,39 @@ test("rankingOf follows the node, and names no leader while a precinct is being 
   assert.deepEqual(names(whole), ["Bo Best, Ann Ames, Write-ins", "Bo Best"]);
   assert.deepEqual(names({ ...whole, being_checked: [{ id: "P-1" }] }), ["Bo Best, Ann Ames, Write-ins", ""]);
   assert.deepEqual(names({ values: whole.values }), ["Ann Ames, Bo Best, Write-ins", ""], "an earlier release");
+});
+
+test("rankingOf and setsOf translate the labels that Tally wrote", () => {
+  const { groups, whole } = night([1, 2, 9]);
+  assert.equal(inSpanish.rankingOf(groups, whole, 0).rows[2].name, "Candidatos no registrados");
+  assert.equal(inSpanish.setsOf({ sets: [{ id: "result", name: "Votes", decimals: 0 }] })[0].name, "Votos");
+});
+
+test("lookOf gives no candidate a county in which write-ins are ahead", () => {
+  const { groups, whole } = night([1, 2, 9]);
+  const look = (area) => lookOf(area, rankingOf(groups, area, 0));
+  assert.deepEqual(look(whole), { fill: "others", shade: 1 });
+  assert.deepEqual(look({ ...whole, headline: [{ kind: "write_ins_ahead" }] }), { fill: "written" });
+  assert.deepEqual(look({ ...whole, rankings: [{ order: [0, 1, 2], leaders: 2, margin: 0 }] }), { fill: "tie" });
+});
+
+test("precinctsShown has a verb, and does not deny reports that are not published", () => {
+  assert.deepEqual(
+    [precinctsShown(0, 106, false), precinctsShown(1, 8, false), precinctsShown(0, 8, true)],
+    ["0 of 106 precincts are in", "1 of 8 precincts is in", "0 of 8 precincts are published"],
+  );
+});
+
+test("stateInWords does not call the reviewers' figures reported once", () => {
+  const notes = [
+    { leaf: 1, kind: "submission" },
+    { leaf: 2, kind: "recanvass" },
+  ];
+  const said = (state, leaf) =>
+    stateInWords(state, { marks: ["corrected", "recanvassed", "late"], notes, figures_leaf: leaf }).terms.join(" · ");
+  assert.equal(said("received", 2), "Figures entered by two reviewers · late");
+  assert.match(said("received", 1), /^Reported once · corrected/);
+  assert.match(said("held", 2), /^Under review · corrected/);
 });
 
 test("waitingHeadline tells a hold from results that were never published", () => {
@@ -219,25 +257,61 @@ function seen(colour, eye) {
 }
 const brightness = (colour) => times([[0.2126, 0.7152, 0.0722]], light(colour))[0];
 
-test("the colours are told apart by every reader, by day and by night", () => {
-  const style = readFileSync(new URL("../src/shared/tokens.css", import.meta.url), "utf8");
-  const [day, night] = style.split("prefers-color-scheme: dark");
-  for (const [name, rules] of Object.entries({ day, night })) {
-    const colourOf = (variable) => new RegExp(`--${variable}: (#[0-9a-f]{6})`).exec(rules)[1];
-    const colours = ["g0", "g1", "g2", "g3", "g4", "g5", "g6", "g7", "others"].map(colourOf);
-    const paper = colourOf("paper");
-    for (const [at, one] of colours.entries()) {
-      const [dark, bright] = [brightness(one), brightness(paper)].sort((a, b) => a - b);
-      assert.ok((bright + 0.05) / (dark + 0.05) >= 3, `${name}: ${one} has too little contrast`);
-      for (const other of colours.slice(0, at)) {
-        for (const eye of Object.keys(EYES)) {
-          const apart = Math.hypot(...seen(one, eye).map((part, axis) => part - seen(other, eye)[axis]));
-          assert.ok(apart > 0.07, `${name}, ${eye}: ${one} and ${other} are ${apart.toFixed(3)} apart`);
-        }
-      }
-    }
+/** The colour that results if `colour` is drawn on `paper` with this opacity. */
+function blended(colour, paper, opacity) {
+  const part = (one, at) => parseInt(one.slice(at, at + 2), 16);
+  const parts = [1, 3, 5].map((at) => Math.round(opacity * part(colour, at) + (1 - opacity) * part(paper, at)));
+  return `#${parts.map((one) => one.toString(16).padStart(2, "0")).join("")}`;
+}
+
+/** The distance of two colours for the eye that sees them most alike. People notice about 0.02. */
+const distance = (one, other) =>
+  Math.min(
+    ...Object.keys(EYES).map((eye) => Math.hypot(...seen(one, eye).map((part, axis) => part - seen(other, eye)[axis]))),
+  );
+
+const pairsOf = (list) => list.flatMap((one, at) => list.slice(0, at).map((other) => [one, other]));
+
+const STYLE = readFileSync(new URL("../src/shared/tokens.css", import.meta.url), "utf8");
+const LEADERS = ["g0", "g1", "g2", "g3", "g4", "g5", "g6", "g7", "others"];
+const [DAY, NIGHT] = STYLE.split("prefers-color-scheme: dark");
+
+for (const [name, rules] of Object.entries({ day: DAY, night: NIGHT })) {
+  const colourOf = (variable) => new RegExp(`--${variable}: (#[0-9a-f]{6})`).exec(rules)[1];
+  const paper = colourOf("paper");
+
+  /** Each pair has two `[name, colour]`. */
+  function assertApart(t, pairs, least) {
+    const measured = pairs.map(([[one, a], [other, b]]) => ({ names: `${one} and ${other}`, apart: distance(a, b) }));
+    const [{ names, apart }] = measured.sort((one, other) => one.apart - other.apart);
+    const said = `${names} are ${apart.toFixed(3)} apart`;
+    t.diagnostic(said);
+    assert.ok(apart > least, said);
   }
-});
+
+  test(`every reader tells each pair of leaders' colours apart, by ${name}`, (t) => {
+    for (const one of LEADERS) {
+      const [dark, bright] = [brightness(colourOf(one)), brightness(paper)].sort((a, b) => a - b);
+      assert.ok((bright + 0.05) / (dark + 0.05) >= 3, `${one} has too little contrast`);
+    }
+    assertApart(t, pairsOf(LEADERS.map((one) => [one, colourOf(one)])), 0.09);
+  });
+
+  test(`every reader tells each pair of the map's fills apart by texture or colour, by ${name}`, (t) => {
+    const opacities = [0, 1].map((shade) => Number(new RegExp(`--shade${shade}: ([.\\d]+)`).exec(STYLE)[1]));
+    const shades = LEADERS.flatMap((one) =>
+      [...opacities, 1].map((opacity) => [one, blended(colourOf(one), paper, opacity)]),
+    );
+    const fills = [...shades, ["tie", paper], ["written", paper], ["uncalled", paper], ["nobody", colourOf("line")]];
+    // A county without a leader has a dashed border, which one without results lacks.
+    const isDashed = ([[one], [other]]) => one === "nobody" && other === "uncalled";
+    const alike = pairsOf(fills).filter(([[one], [other]]) => one !== other && TEXTURES[one] === TEXTURES[other]);
+    // A leader's texture has the colour of the paper, and that of a tie is grey on paper.
+    const textures = [...shades, ["stripes", colourOf("soft")]].map((fill) => [fill, ["paper", paper]]);
+    assertApart(t, [...alike.filter((pair) => !isDashed(pair)), ...textures], 0.08);
+    assert.ok(TEXTURES.tie !== undefined && LEADERS.every((one) => TEXTURES[one] !== TEXTURES.tie));
+  });
+}
 
 test("people left only where fewer were counted at the end", () => {
   assert.match(sentenceOf("W_totals_differ", ["final"]), /left/);

@@ -151,6 +151,7 @@ isolatedTest("a hold removes figures and scans from the cache, and the page outl
   assert.notEqual((await precinct()).sheet, null, "the cache has no copy from before the hold");
   await page.goto(`${cache.address}/#unit=${unit}`);
   await page.getByText("A part of this page cannot be loaded now.").waitFor();
+  await page.getByRole("heading", { name: "Not available right now" }).waitFor();
   assert.equal(await page.getByRole("table").count(), 0);
   await page.route("**/v1/page/totals", (route) => route.abort());
   await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());

@@ -3,6 +3,7 @@ import type { Alignments } from "../shared/caucus/award.ts";
 import type { AwardRules, Group } from "../shared/caucus/rules.ts";
 import { type Mixed, worked } from "../shared/caucus/worked.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { aloud } from "../shared/words/worked.ts";
 
 /** Two decimals, cut off, so that 4.499 does not read as a half. */
@@ -31,7 +32,7 @@ export function Award({ rules, groups, sheet }: { rules: AwardRules; groups: rea
       reduced: (name, _part, _below, to) => words.givesOneUp(name, to),
       raised: (name, _part, _below, to) => words.getsOneMore(name, to),
     },
-    (group) => groups.find(({ id }) => id === group)?.name ?? group,
+    (group) => label(groups.find(({ id }) => id === group)?.name ?? group),
   );
   return (
     <details class="award">

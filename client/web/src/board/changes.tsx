@@ -14,7 +14,9 @@ import { count } from "../shared/results/numbers.ts";
 import { disputeWords } from "../shared/words/disputes.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
 import { day, minute, words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { AllEdits, Edits } from "./edits.tsx";
+import { Loading } from "./loading.tsx";
 
 /** How many corrections the front page shows, and how many cells each names there. */
 const [NEWEST, CELLS] = [3, 3];
@@ -46,11 +48,7 @@ export function AllChanges({ totals }: { totals: Totals }) {
       {totals.official === "corrected" && totals.certified !== null && (
         <p>{words.correctedSince(momentOf(totals.certified.time))}</p>
       )}
-      {found === null ? (
-        <p role="status">{words.waitingForNode}</p>
-      ) : (
-        <List totals={totals} changes={found.changes} cells={Number.POSITIVE_INFINITY} />
-      )}
+      {found === null ? <Loading /> : <List totals={totals} changes={found.changes} cells={Number.POSITIVE_INFINITY} />}
       {totals.embargoed ? <p>{embargoWords.corrections}</p> : found?.changes.length === 0 && <p>{words.noChanges}</p>}
       <AllEdits totals={totals} />
     </>
@@ -58,7 +56,9 @@ export function AllChanges({ totals }: { totals: Totals }) {
 }
 
 function List({ totals, changes, cells: most }: { totals: Totals; changes: readonly Change[]; cells: number }) {
-  const columnOf = (id: string): string => totals.columns[id] ?? words.column[id] ?? id;
+  const columnOf = (id: string): string => label(totals.columns[id] ?? words.column[id] ?? id);
+  // In the list of a whole election, the name of the contest comes before the candidate's.
+  const groupOf = (name: string | null | undefined): string => (name ?? "").split(": ").map(label).join(": ");
   return (
     <ul class="changes">
       {changes.map(({ leaf, time, unit, name, county, kind, recount, settled, reason, cells }) => {
@@ -67,7 +67,11 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
         const figures = cells
           .slice(0, most)
           .map(({ column, group, before, after }) =>
-            words.changedCell([group, columnOf(column)].filter(Boolean).join(", "), count(after), count(before)),
+            words.changedCell(
+              [groupOf(group), columnOf(column)].filter(Boolean).join(", "),
+              count(after),
+              count(before),
+            ),
           );
         return (
           <li key={`${leaf} ${unit}`}>
@@ -80,9 +84,17 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
             {words.change[what] ?? what}. {figures.join(" ")}
             {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason && <q>{reason}</q>}
             {settled && ` ${words.reviewEnded}`}
+            {kind === "withheld" &&
+              leaf < totals.tree_size &&
+              !mayBeWithheld(totals, unit, county) &&
+              ` ${words.holdEnded}`}
           </li>
         );
       })}
     </ul>
   );
 }
+
+/** Whether a hold in force covers this precinct. A change names the county, but not its id. */
+const mayBeWithheld = ({ withheld }: Totals, unit: string, county: string): boolean =>
+  withheld.some(({ scope, name }) => ["all", `unit ${unit}`].includes(scope) || name === county);

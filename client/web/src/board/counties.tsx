@@ -7,6 +7,7 @@ import { count, margin, share } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/ranking.ts";
 import { words } from "../shared/words/index.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
+import { areWriteInsAhead } from "./looks.ts";
 import { CountyNote, sumForShares } from "./outcome.tsx";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
@@ -14,14 +15,19 @@ import { SearchHeading } from "./search-heading.tsx";
 /** The number of counties that are shown at first, of candidates with a column, and of precincts that a search shows. */
 const [FIRST, COLUMNS, FOUND] = [7, 4, 50];
 
+/** The number of candidates with a column if the table has half of the page. */
+const NARROW_COLUMNS = 2;
+
 export function CountyTable({
   totals,
   counties: { counties, pools },
   set,
+  isNarrow,
 }: {
   totals: Totals;
   counties: Counties;
   set: DataSet;
+  isNarrow: boolean;
 }) {
   const [typed, setTyped] = useState("");
   const [isWhole, setWhole] = useState(false);
@@ -32,7 +38,7 @@ export function CountyTable({
   const units = useFoundUnits(typed, totals, nameOf);
   const leaders = rankingOf(totals.groups, totals.whole, set.at)
     .rows.filter(({ value, can_lead: canLead }) => value > 0 && (canLead || totals.whole.outcome == null))
-    .slice(0, COLUMNS);
+    .slice(0, isNarrow ? NARROW_COLUMNS : COLUMNS);
   const isCut = !isWhole && !isSearch && all.length > FIRST + 1;
   return (
     <section>
@@ -59,6 +65,9 @@ export function CountyTable({
             ))}
           </tbody>
         </table>
+      )}
+      {isCut && counties.length > FIRST && (
+        <p class="notes on-wall">{words.largestCounties(FIRST, count(counties.length))}</p>
       )}
       <CountyNote {...totals} />
       {isCut && (
@@ -89,7 +98,10 @@ function County({
   columns: readonly Row[];
   isFurther: boolean;
 }) {
-  const { rows, leaders, margin: lead } = rankingOf(totals.groups, area, set.at);
+  const { rows, leaders: first, margin: lead } = rankingOf(totals.groups, area, set.at);
+  const isWrittenIn = areWriteInsAhead(area);
+  const leaders = isWrittenIn ? [] : first;
+  const isOpposed = !area.headline?.some(({ kind }) => kind === "unopposed");
   const sum = sumForShares(totals, rows);
   const [leader] = leaders;
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
@@ -102,14 +114,16 @@ function County({
         </a>
       </th>
       <td class="left">
-        {leader === undefined ? (
+        {isWrittenIn ? (
+          words.writeInsAhead
+        ) : leader === undefined ? (
           <span class="soft">{nothing}</span>
         ) : leaders.length > 1 ? (
           `${words.tied}: ${leaders.map(({ name }) => name).join(", ")}`
         ) : (
           <>
             <i class={`dot ${colourOf(leader)}`} />
-            {leader.name} <b>+{margin((100 * lead) / sum)}</b>
+            {leader.name} {isOpposed && <b>+{margin((100 * lead) / sum)}</b>}
           </>
         )}
         {impossible > 0 && "†"}

@@ -7,7 +7,9 @@ import { ProgressBar } from "../shared/results/progress.tsx";
 import { contestWords } from "../shared/words/contests.ts";
 import { withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
-import { byName, UnitList } from "./lists.tsx";
+import { CountyPrecincts } from "./county-precincts.tsx";
+import { byName } from "./lists.tsx";
+import { Loading } from "./loading.tsx";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
@@ -51,7 +53,7 @@ export function CountyPage({ totals, area, choice }: { totals: Totals; area: Are
         )}
         <section>
           <h2 class="beside-tabs">{words.precincts}</h2>
-          {precincts === null ? <p role="status">{words.waitingForNode}</p> : <UnitList units={units} />}
+          {precincts === null ? <Loading /> : <CountyPrecincts totals={totals} units={units} />}
         </section>
       </div>
     </>

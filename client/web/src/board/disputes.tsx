@@ -15,6 +15,7 @@ import { disputeWords } from "../shared/words/disputes.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
 import { day, minute, words } from "../shared/words/index.ts";
 import { byName, UnitList } from "./lists.tsx";
+import { Loading } from "./loading.tsx";
 import { searchFor } from "./search.ts";
 
 type Dispute = Disputes["disputes"][number];
@@ -39,11 +40,7 @@ export function DisputesPage({ totals, areas }: { totals: Totals; areas: readonl
         value={typed}
         onInput={({ currentTarget }) => setTyped(currentTarget.value)}
       />
-      {found === null ? (
-        <p role="status">{words.waitingForNode}</p>
-      ) : (
-        <Lists found={found} typed={typed} totals={totals} />
-      )}
+      {found === null ? <Loading /> : <Lists found={found} typed={typed} totals={totals} />}
       <UnderReview totals={totals} areas={areas} typed={typed} />
     </div>
   );

@@ -1,24 +1,33 @@
-/** The front page: the headline, the candidates beside the map, and the counties beside the corrections. */
+/** The front page: the headline, the candidates, the map, the counties and the corrections. */
 import type { Outlook } from "../shared/api.ts";
 import { CONTEST, withContest } from "../shared/results/addresses.ts";
 import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "../shared/results/documents.ts";
 import { headline, status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
+import { isAward } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
 import { AllEdits } from "./edits.tsx";
 import { byName } from "./lists.tsx";
+import { Loading } from "./loading.tsx";
 import { MapOfCounties } from "./map.tsx";
+import { useOutlines } from "./outlines.ts";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
   const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? withContest("/v1/outlook", CONTEST) : null, totals);
   const [lead = words.board, ...remarks] = headline(totals);
+  const map = useOutlines(counties?.counties ?? []);
+  const table = counties !== null && (
+    <CountyTable totals={totals} counties={counties} set={choice.set} isNarrow={map === null} />
+  );
+  // The table stands where the map would. The lower part waits for the counties, because they decide its layout.
   return (
     <>
       <h1 class="lead">{lead}</h1>
@@ -27,14 +36,16 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
       <Holds holds={totals.withheld} />
       <div class="upper">
         <Race totals={totals} area={totals.whole} choice={choice} />
-        {counties !== null && <MapOfCounties totals={totals} areas={counties.counties} set={choice.set} />}
-      </div>
-      <div class="lower">
-        {counties === null ? (
-          <p role="status">{words.waitingForNode}</p>
+        {counties === null || map === "loading" ? (
+          <Loading />
+        ) : map === null ? (
+          table
         ) : (
-          <CountyTable totals={totals} counties={counties} set={choice.set} />
+          <MapOfCounties totals={totals} map={map} areas={counties.counties} set={choice.set} />
         )}
+      </div>
+      <div class={counties === null ? "lower pending" : "lower"}>
+        {map !== null && table}
         <NewestChanges totals={totals} />
       </div>
     </>
@@ -51,14 +62,14 @@ export function Waiting({ totals }: { totals: Totals }) {
       {ARCHIVED_AT === null && <p class="status">{words.updatesItself}</p>}
       <Holds holds={totals.withheld} />
       <div class="box">
-        <ProgressBar progress={totals.whole.progress} isEmbargoed={totals.embargoed} />
+        <ProgressBar progress={totals.whole.progress} hasCount={!totals.embargoed} />
         {totals.national > 0 && <p class="notes">{words.atStake(count(totals.national))}</p>}
       </div>
       <h2>{totals.question ? contestWords.answers : words.candidates}</h2>
       <ul class="places">
         {candidates.sort(byName).map(({ id, name, withdrawn }) => (
           <li key={id}>
-            <span translate={false}>{name}</span>
+            <span translate={false}>{label(name)}</span>
             {withdrawn && <small class="tag">{words.withdrawn}</small>}
           </li>
         ))}
@@ -72,7 +83,7 @@ export function Waiting({ totals }: { totals: Totals }) {
 export const Method = ({ totals }: { totals: Totals }) => (
   <>
     <h1>{words.howCounted}</h1>
-    {[...(totals.sets[0]?.id === "result" ? [] : words.awardMethod), ...words.method].map(([term, meaning]) => (
+    {[...(isAward(totals) ? words.awardMethod : []), ...words.method].map(([term, meaning]) => (
       <p key={term}>
         <b>{term}.</b> {meaning}
       </p>

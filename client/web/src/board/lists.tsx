@@ -12,6 +12,7 @@ import {
 import { count } from "../shared/results/numbers.ts";
 import { embargoWords } from "../shared/words/embargo.ts";
 import { language, words } from "../shared/words/index.ts";
+import { Loading } from "./loading.tsx";
 import { searchFor } from "./search.ts";
 
 const alphabet = new Intl.Collator(language, { numeric: true });
@@ -22,21 +23,25 @@ export const byName = (one: { name: string }, other: { name: string }): number =
 export function UnitList({ units, nameOf }: { units: readonly ListedUnit[]; nameOf?: (area: string) => string }) {
   return (
     <ul class="places">
-      {units.map(({ id, name, area, state, impossible }) => (
-        <li key={id}>
+      {units.map((unit) => (
+        <li key={unit.id}>
           <span translate={false}>
-            <a href={addressOfUnit(id)}>{name}</a> <small>{nameOf?.(area)}</small>
+            <a href={addressOfUnit(unit.id)}>{unit.name}</a> <small>{nameOf?.(unit.area)}</small>
           </span>
-          <small>
-            <i class={`dot ${state}`} />
-            {words.state[state]}
-            {impossible && "†"}
-          </small>
+          <UnitState unit={unit} />
         </li>
       ))}
     </ul>
   );
 }
+
+export const UnitState = ({ unit: { state, impossible } }: { unit: ListedUnit }) => (
+  <small>
+    <i class={`dot ${state}`} />
+    {words.state[state]}
+    {impossible && "†"}
+  </small>
+);
 
 /** The precincts that fit the typed words. Null if there are no words, and until the list has arrived. */
 export function useFoundUnits(typed: string, totals: Totals, nameOf: (area: string) => string): ListedUnit[] | null {
@@ -53,7 +58,7 @@ const MOST_MISSING = 100;
 
 export function OpenUnits({ totals, areas }: { totals: Totals; areas: readonly Area[] }) {
   const precincts = useKnown<Precincts>(pathOf("precincts"), totals);
-  if (precincts === null) return <p role="status">{words.waitingForNode}</p>;
+  if (precincts === null) return <Loading />;
   const units = [...precincts.units].sort(byName);
   const nameOf = (area: string): string => areas.find(({ id }) => id === area)?.name ?? "";
   const [impossible, review, missing] = [

@@ -25,6 +25,7 @@ import { CountyPage } from "./county.tsx";
 import { DisputesPage } from "./disputes.tsx";
 import { Front, Method, Waiting } from "./front.tsx";
 import { OpenUnits } from "./lists.tsx";
+import { IsMissing, Loading } from "./loading.tsx";
 import { Overview } from "./overview.tsx";
 import { PrecinctPage } from "./precinct.tsx";
 import { State } from "./state.tsx";
@@ -73,11 +74,13 @@ function ResultsPage() {
       ) : totals === null ? (
         <>
           <h1>{words.board}</h1>
-          <p role="status">{words.waitingForNode}</p>
+          <p role="status">{live.isUnreachable === true ? words.unreachable : words.waitingForNode}</p>
         </>
       ) : (
         <Lags.Provider value={tell}>
-          <Part totals={totals} state={<State totals={totals} live={live} lags={Object.values(lags)} />} />
+          <IsMissing.Provider value={Object.values(lags).includes("missing")}>
+            <Part totals={totals} state={<State totals={totals} live={live} lags={Object.values(lags)} />} />
+          </IsMissing.Provider>
         </Lags.Provider>
       )}
     </Frame>
@@ -117,7 +120,7 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
   );
   if (unit !== null) return inner("column", <PrecinctPage id={unit} totals={totals} />);
   if (area !== undefined) return inner("", <CountyPage totals={totals} area={area} choice={{ set, choose }} />);
-  if (place.has("county") && counties === null) return inner("", <h1>{words.waitingForNode}</h1>);
+  if (place.has("county") && counties === null) return inner("", <Loading isHeading />);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
   if (place.has("corrections")) return inner("column", <AllChanges totals={totals} />);
   if (place.has("disputes")) return inner("column", <DisputesPage totals={totals} areas={areas} />);

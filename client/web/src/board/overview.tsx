@@ -5,11 +5,12 @@ import { addressOfArea, addressOfContest, OPEN } from "../shared/results/address
 import { ARCHIVED_AT, type Area, type Contest, hasResults, type Totals } from "../shared/results/documents.ts";
 import { status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
-import { ProgressBar } from "../shared/results/progress.tsx";
+import { ProgressBar, precinctsShown } from "../shared/results/progress.tsx";
 import { colourOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
-import { sentencesOf } from "../shared/words/headline.ts";
+import { sentencesOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { NewestChanges } from "./changes.tsx";
 import { AllEdits } from "./edits.tsx";
 import { UnitList, useFoundUnits } from "./lists.tsx";
@@ -31,14 +32,14 @@ interface Props {
 export function Overview({ totals, contests, areas }: Props): JSX.Element {
   const [typed, setTyped] = useState("");
   const found = searchFor(typed, contests, ({ name, candidates }) =>
-    [name, ...candidates.map((candidate) => candidate.name)].join(" "),
+    [name, ...candidates.map((candidate) => label(candidate.name))].join(" "),
   );
   const { progress } = totals.whole;
   return (
     <div class="overview">
-      <Opening totals={totals} contests={contests.length} />
+      <Opening totals={totals} contests={contests} />
       <Holds holds={totals.withheld} />
-      <ProgressBar progress={progress} isEmbargoed={totals.embargoed} />
+      <ProgressBar progress={progress} hasCount={!totals.embargoed} />
       <div class="notes">
         <CheckedAgainstPaper totals={totals} />
         {progress.impossible > 0 && (
@@ -50,7 +51,7 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
       <SearchHeading title={contestWords.contests} label={contestWords.find} typed={typed} setTyped={setTyped} />
       <ul class="contests">
         {found.map((contest) => (
-          <ContestCard key={contest.id} contest={contest} />
+          <ContestCard key={contest.id} totals={totals} contest={contest} />
         ))}
       </ul>
       <div aria-live="polite" class="column">
@@ -61,10 +62,22 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
   );
 }
 
-function Opening({ totals, contests }: { totals: Totals; contests: number }): JSX.Element {
+/** The headline is that of the first contest with votes. The party chose the order of the contests. */
+function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
+  const published = contests.filter(({ released_precincts: precincts }) => precincts > 0);
+  const first = published.find(({ candidates }) => candidates.some(({ votes }) => votes > 0)) ?? published[0];
+  const [lead, ...remarks] = first === undefined ? [] : sentencesOf(first, first.candidates);
   return hasResults(totals) ? (
     <>
-      <h1 class="lead">{contestWords.title(contests)}</h1>
+      <h1 class="lead">
+        {lead !== undefined && (
+          <span class="contest-name" translate={false}>
+            {first?.name}{" "}
+          </span>
+        )}
+        {lead ?? words.board}
+      </h1>
+      {remarks.length > 0 && <p class="remark">{withFullStops(remarks)}</p>}
       <p class="status">{status(totals, null)}</p>
     </>
   ) : (
@@ -76,7 +89,7 @@ function Opening({ totals, contests }: { totals: Totals; contests: number }): JS
   );
 }
 
-function ContestCard({ contest }: { contest: Contest }): JSX.Element {
+function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }): JSX.Element {
   const { id, name, candidates, precincts, released_precincts: published } = contest;
   const sum = candidates.reduce((all, { votes }) => all + votes, 0);
   const outcome = contest.being_checked?.length ? undefined : (contest.outcome ?? undefined);
@@ -96,7 +109,8 @@ function ContestCard({ contest }: { contest: Contest }): JSX.Element {
       {rows.map((row, at) => (
         <p key={row.id} class={`candidate ${lineUnder(outcome, at)}`}>
           <span>
-            <span translate={false}>{row.name}</span> {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
+            <span translate={false}>{label(row.name)}</span>{" "}
+            {row.withdrawn && <small class="tag">{words.withdrawn}</small>}
             <SeatTag outcome={outcome} at={at} />
           </span>
           <small>{count(row.votes)}</small>
@@ -112,7 +126,11 @@ function ContestCard({ contest }: { contest: Contest }): JSX.Element {
       )}
       <p class="notes">
         <span>{more > 0 && contestWords.more(more)}</span>
-        <span>{words.precinctsOf(count(published), count(precincts))}</span>
+        <span>
+          {totals.embargoed
+            ? contestWords.onBallot(count(precincts))
+            : precinctsShown(published, precincts, totals.whole.progress.unpublished > 0)}
+        </span>
       </p>
     </li>
   );

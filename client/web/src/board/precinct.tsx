@@ -19,8 +19,11 @@ import { count, oneDecimal } from "../shared/results/numbers.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { findings as meanings } from "../shared/words/findings.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { Award } from "./award.tsx";
+import { Loading } from "./loading.tsx";
 import { PaperOfPrecinct } from "./paper.tsx";
+import { stateInWords } from "./precinct-state.ts";
 import { EmbargoLine } from "./state.tsx";
 
 export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
@@ -29,10 +32,10 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
   useEffect(() => {
     document.title = title;
   }, [title]);
-  if (precinct === null) return <h1>{words.waitingForNode}</h1>;
+  if (precinct === null) return <Loading isHeading />;
   if (precinct === "unknown") return <h1>{words.noSuchPlace}</h1>;
   const { name, area, area_name: county, state, sheet, withheld_because: reason, leaf_hash: leaf } = precinct;
-  const marks = (sheet?.marks ?? []).map((mark) => words.mark[mark] ?? mark);
+  const { terms, remark } = stateInWords(state, sheet);
   return (
     <>
       <h1 class="lead" translate={false}>
@@ -43,8 +46,9 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
           {county}
         </a>{" "}
         <i class={`dot ${state}`} />
-        {[words.state[state], ...marks].join(" · ")}
+        {terms.join(" · ")}
       </p>
+      {remark !== null && <p class="notes">{remark}</p>}
       {state === "silent" && <p>{words.noReportYet}</p>}
       {state === "unpublished" &&
         (!reason ? (
@@ -81,7 +85,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   const alignments = rules.award === null ? null : alignmentsOf(rules, rules.award, figures);
   const room = rules.form.room
     .filter(({ name }) => name !== "")
-    .map(({ id, name }) => `${name}: ${count(sheet.numbers[id] ?? 0)}.`);
+    .map(({ id, name }) => `${label(name)}: ${count(sheet.numbers[id] ?? 0)}.`);
   // Below several tables, these would seem to be about the last one.
   const checks = (
     <>
@@ -110,7 +114,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
           <Figures rules={part} sheet={sheet} totals={totals} />
           {rules.form.each.map(({ id, name }) => (
             <p key={id} class="notes">
-              {name}: <b>{count(sheet.numbers[nameOf(wholeCell(part, { column: id, group: null }))] ?? 0)}</b>
+              {label(name)}: <b>{count(sheet.numbers[nameOf(wholeCell(part, { column: id, group: null }))] ?? 0)}</b>
             </p>
           ))}
         </Fragment>
@@ -126,7 +130,8 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
             <img src={`/v1/scans/${hexOf(copy)}`} alt={words.scanOf(precinct.name)} loading="lazy" />
           </a>
           <figcaption class="notes">
-            {words.aboutScan} <span translate={false}>{hexOf(original)}</span>
+            <p>{words.aboutScan}</p>
+            <Fingerprints hashes={[original]} />
           </figcaption>
         </figure>
       ))}
@@ -153,7 +158,7 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
             <th scope="col">{isQuestion ? contestWords.answer : words.candidate}</th>
             {form.columns.map(({ id, name }) => (
               <th key={id} scope="col">
-                {name || words.heads[id as keyof typeof words.heads]}
+                {label(name) || words.heads[id as keyof typeof words.heads]}
               </th>
             ))}
             {award !== null && (
@@ -167,7 +172,8 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
           {rows.map(({ id, name }) => (
             <tr key={id}>
               <th scope="row">
-                <span translate={false}>{name}</span> {hasWithdrawn(id) && <small class="tag">{words.withdrawn}</small>}
+                <span translate={false}>{label(name)}</span>{" "}
+                {hasWithdrawn(id) && <small class="tag">{words.withdrawn}</small>}
               </th>
               {form.columns.map(({ id: column }) => {
                 const byRules = award?.reads.delegates.includes(column) === true ? sheet.by_rules[id] : undefined;
@@ -208,7 +214,10 @@ function Checks({
   const sentenceOf = ({ code, groups }: (typeof findings)[number]): string => {
     const candidates = rules.groups.filter(({ id }) => groups.includes(id));
     const rows = candidates.length > 0 ? candidates.map(({ id }) => id) : groups;
-    const names = rows.flatMap((row) => rowName(rules, row) ?? []).join(", ");
+    const names = rows
+      .flatMap((row) => rowName(rules, row) ?? [])
+      .map(label)
+      .join(", ");
     return `${names === "" ? "" : `${names}: `}${meanings[code] ?? code}`;
   };
   const isOpen = ({ open, settled_by: by }: (typeof findings)[number]): boolean => open && by === null;
@@ -255,14 +264,15 @@ function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; 
   const named = notes.flatMap(({ text }) =>
     [...text.matchAll(/^evidence (\S+) image\//gm)].map(([, hash = ""]) => hash),
   );
-  const photographs = [...new Set(named)].filter((hash) => scans.every(({ original }) => original !== hash)).map(hexOf);
+  const photographs = [...new Set(named)].filter((hash) => scans.every(({ original }) => original !== hash));
   return (
     <>
       <h2>{words.record}</h2>
       {photographs.length > 0 && (
-        <p class="notes">
-          {words.photographs} <span translate={false}>{photographs.join(", ")}</span>
-        </p>
+        <div class="notes">
+          <p>{words.photographs}</p>
+          <Fingerprints hashes={photographs} />
+        </div>
       )}
       {[...notes].reverse().map(({ leaf, kind, text }) => (
         <details key={leaf}>
@@ -277,3 +287,10 @@ function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; 
     </>
   );
 }
+
+const Fingerprints = ({ hashes }: { hashes: readonly string[] }) => (
+  <details>
+    <summary>{words.fingerprint}</summary>
+    <p translate={false}>{hashes.map(hexOf).join(", ")}</p>
+  </details>
+);

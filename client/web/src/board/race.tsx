@@ -7,6 +7,7 @@ import { ProgressBar } from "../shared/results/progress.tsx";
 import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
 import { lineUnder, OutcomeNote, rowsOfSeats, SeatTag, SplitNote, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 
@@ -48,7 +49,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
         {isWhole &&
           totals.room.map(({ name, value, impossible: part }) => (
             <p key={name}>
-              {name}: <b>{count(value)}</b>
+              {label(name)}: <b>{count(value)}</b>
               {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
             </p>
           ))}

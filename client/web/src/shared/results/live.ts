@@ -24,6 +24,8 @@ export interface Live {
   isPolling: boolean;
   /** True if the election does not have the contest that was asked for. */
   isUnknown?: boolean;
+  /** True if a request has failed before the first answer. */
+  isUnreachable?: boolean;
 }
 
 /** Figures count as old after this many seconds. A page that polls is always some seconds behind. */
@@ -99,6 +101,7 @@ function watch(contest: string | null, show: (live: Live) => void): () => void {
     const asked = ask(pathOf("totals", contest), isFirst ? {} : { cache: "no-cache" });
     const answer = await asked.catch((error: unknown) => {
       if (contest !== null && error instanceof Refused && error.status === 404) change({ isUnknown: true });
+      else if (live.totals === null) change({ isUnreachable: true });
       throw error;
     });
     const [at, date] = [confirmedAt(answer.headers), answer.headers.get("date") ?? ""];

@@ -1,4 +1,5 @@
 /** One bar that shows how many precincts are confirmed, reported once, under review, not published and not reported. */
+import { embargoWords } from "../words/embargo.ts";
 import { words } from "../words/index.ts";
 import { OPEN } from "./addresses.ts";
 import type { Progress } from "./documents.ts";
@@ -10,9 +11,15 @@ interface Props {
   hasLinks?: boolean;
   /** Under embargo the first line counts the reported precincts, not the published ones. */
   isEmbargoed?: boolean | undefined;
+  /** False if the headline already is the first line. */
+  hasCount?: boolean;
 }
 
-export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: Props) {
+/** How many precincts the figures include. "Are in" would be untrue while some reports are not published. */
+export const precinctsShown = (published: number, all: number, isPartial: boolean): string =>
+  (isPartial ? words.precinctsPublished : words.precinctsIn)(count(published), count(all));
+
+export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false, hasCount = true }: Props) {
   const all = [
     ["verified", progress.confirmed],
     ["received", progress.reported_once],
@@ -24,11 +31,15 @@ export function ProgressBar({ progress, hasLinks = true, isEmbargoed = false }: 
   const parts = all.filter(([, units]) => units > 0);
   return (
     <div class="progress">
-      <p>
-        <b>
-          {words.precinctsOf(count(isEmbargoed ? progress.unpublished : publishedIn(progress)), count(progress.units))}
-        </b>
-      </p>
+      {hasCount && (
+        <p>
+          <b>
+            {isEmbargoed
+              ? embargoWords.reported(progress.unpublished, progress.units)
+              : precinctsShown(publishedIn(progress), progress.units, progress.unpublished > 0)}
+          </b>
+        </p>
+      )}
       <div class="parts" aria-hidden="true">
         {parts.map(([state, units]) => (
           <i key={state} class={state} style={{ flexGrow: units }} />

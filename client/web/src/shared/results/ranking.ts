@@ -1,5 +1,6 @@
 /** The rows of an area in one data set, in the order that the node gives. The pages rank nothing themselves. */
 import { words } from "../words/index.ts";
+import { label } from "../words/labels.ts";
 import type { Area, Group, Totals } from "./documents.ts";
 import { count, oneDecimal } from "./numbers.ts";
 
@@ -11,12 +12,14 @@ export interface DataSet {
   format: (value: number) => string;
 }
 
+/** Whether precincts elect delegates. Otherwise they count votes. */
+export const isAward = ({ sets }: Totals): boolean => sets[0]?.id !== "result";
+
 /** The data sets of an election. The first one ranks the groups. */
-export function setsOf({ sets }: Totals): DataSet[] {
-  const isAward = sets[0]?.id !== "result";
-  return sets.map(({ id, name, decimals }, at) => ({
+export function setsOf(totals: Totals): DataSet[] {
+  return totals.sets.map(({ id, name, decimals }, at) => ({
     id,
-    name: isAward ? (words.dataSet[id] ?? id) : name || words.votes,
+    name: isAward(totals) ? (words.dataSet[id] ?? id) : label(name) || words.votes,
     at,
     format: (value) => (decimals === 0 ? count(value) : oneDecimal(value / 10 ** decimals)),
   }));
@@ -37,7 +40,7 @@ export interface Ranking {
 
 /** Without figures, and with a node of an earlier release, the rows are in the order of the paper, with no leader. */
 export function rankingOf(groups: readonly Group[], area: Area, set: number): Ranking {
-  const all = groups.map((group, at) => ({ ...group, value: area.values[at]?.[set] ?? 0 }));
+  const all = groups.map((group, at) => ({ ...group, name: label(group.name), value: area.values[at]?.[set] ?? 0 }));
   const { order, leaders, margin } = area.rankings?.[set] ?? { order: [...all.keys()], leaders: 0, margin: 0 };
   const rows = order.flatMap((at) => all[at] ?? []);
   return {

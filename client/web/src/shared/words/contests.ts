@@ -3,7 +3,8 @@ import { language } from "./language.ts";
 
 const en = {
   all: "All contests",
-  title: (contests: number): string => `Who leads in ${contests} contests`,
+  onBallot: (precincts: string): string =>
+    `On the ballot in ${precincts} ${precincts === "1" ? "precinct" : "precincts"}`,
   find: "Find a contest, candidate or place",
   nothingFound: "No contest, candidate, county or precinct has that name.",
   contests: "Contests",
@@ -20,7 +21,7 @@ const en = {
 
 const es: typeof en = {
   all: "Todas las contiendas",
-  title: (contests) => `Quién va primero en ${contests} contiendas`,
+  onBallot: (precincts) => `En la boleta de ${precincts} ${precincts === "1" ? "precinto" : "precintos"}`,
   find: "Buscar contienda, candidato o lugar",
   nothingFound: "Ninguna contienda, candidato, condado o precinto tiene ese nombre.",
   contests: "Contiendas",

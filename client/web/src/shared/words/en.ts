@@ -3,6 +3,12 @@ import { listed, one, table } from "./forms.ts";
 import { en as report } from "./report/en.ts";
 
 const precincts = (units: number): string => one(units, "precinct", "precincts");
+const partOf = (part: string, all: string): string => `${part} of ${all} ${all === "1" ? "precinct" : "precincts"}`;
+const isOrAre = (part: string, all: string): string => (part === "1" || all === "1" ? "is" : "are");
+const shareOf =
+  (single: string, several: string) =>
+  (part: string, all: string, isTie: boolean): string =>
+    `${part} of ${all} ${all === "1" ? single : several}${isTie ? " each" : ""}`;
 
 export const en = {
   ...report,
@@ -21,6 +27,8 @@ export const en = {
   ago: (seconds: number) => `${one(seconds, "second", "seconds")} ago`,
   oldFiles: "Files for download may be older, and differ from this page.",
   partMissing: "A part of this page cannot be loaded now. The page keeps trying.",
+  unavailable: "Not available right now",
+  unreachable: "The results cannot be loaded now. This page keeps trying, so leave it open.",
   old: (seconds: number) =>
     `These figures are ${seconds < 120 ? one(seconds, "second", "seconds") : one(Math.floor(seconds / 60), "minute", "minutes")} old`,
 
@@ -77,7 +85,8 @@ export const en = {
   impossibleTitle: (units: string) => `Figures that cannot be right (${units})`,
   explainImpossible:
     "The numbers on these sheets contradict each other, such as more votes than voters. They count as reported until they are corrected.",
-  precinctsOf: (part: string, all: string) => `${part} of ${all} ${all === "1" ? "precinct" : "precincts"}`,
+  precinctsIn: (part: string, all: string) => `${partOf(part, all)} ${isOrAre(part, all)} in`,
+  precinctsPublished: (part: string, all: string) => `${partOf(part, all)} ${isOrAre(part, all)} published`,
   /** The states of a precinct, on every page. */
   state: table({
     verified: "Confirmed",
@@ -95,6 +104,17 @@ export const en = {
   inOf: (part: string, all: string) => `${part} of ${all} in`,
   tied: "Tie",
   noLeader: "No leader yet",
+  writeInsAhead: "Write-ins are ahead",
+  nobodyLeads: "No leader",
+  and: "and",
+  aboutLeads: {
+    votes: "The candidate with the most votes in each precinct.",
+    answer: "The leading answer in each precinct.",
+    people: "The largest group in each precinct's final alignment.",
+  },
+  ofVotes: shareOf("vote", "votes"),
+  ofPeople: shareOf("person", "people"),
+  largestCounties: (shown: number, all: string) => `The ${shown} largest of ${all} counties.`,
   find: "Find a county or precinct",
   leadIn: (set: string) => `${set}: lead, in points`,
   precinctsShown: "Precincts shown",
@@ -120,6 +140,7 @@ export const en = {
   changedCell: (cell: string, is: string, was: string) => `${cell}: ${is}, not ${was}.`,
   moreCells: (cells: number) => `${one(cells, "more figure", "more figures")} changed.`,
   reviewEnded: "The review has ended.",
+  holdEnded: "It is no longer withheld.",
   change: table({
     report: "reported after the close",
     correction: "corrected its report",
@@ -142,6 +163,9 @@ export const en = {
     recounted: "recounted",
     late: "late",
   }),
+  /** Where a precinct's figures come from, by the kind of their note. */
+  origin: table({ recanvass: "Figures entered by two reviewers", recount: "Figures of a recount" }),
+  countsAsReportedOnce: "The totals list this precinct as “reported once” until a second record has the same figures.",
   notPublishedYet: "This precinct has reported. Its figures are not published yet, and are in no total.",
 
   people: "People",
@@ -212,12 +236,12 @@ export const en = {
     `${people} people signed in, and the precinct elects ${delegates} ${delegates === "1" ? "delegate" : "delegates"}.`,
   byRules: (delegates: string) => `by the rules ${delegates}`,
   disputedBecause: (reason: string) => `Disputed: ${reason}`,
-  photographs:
-    "Headquarters has a photograph of the paper sheet. It is not public, because the sheet has names on it. The public log has its fingerprint (SHA-256):",
+  photographs: "Headquarters has a photograph of the paper sheet. It is not public, because the sheet has names on it.",
+  fingerprint: "The photograph's fingerprint in the public log (SHA-256)",
   isOpen: "Under review.",
   scanOf: (precinct: string) => `Paper sheet of ${precinct}`,
   aboutScan:
-    "The paper sheet. Names are covered, and two people have released this copy. The photograph itself is not public. The public log has its fingerprint (SHA-256):",
+    "The paper sheet. Names are covered, and two people have released this copy. The photograph itself is not public.",
   agrees: table({
     "attest photo": "A second person has read the photograph of the paper sheet and found the same figures.",
     "attest paper": "A second person has read the paper sheet and found the same figures.",

@@ -4,6 +4,11 @@ import { listed, one } from "./forms.ts";
 import { es as report } from "./report/es.ts";
 
 const precincts = (units: number): string => one(units, "precinto", "precintos");
+const partOf = (part: string, all: string): string => `${part} de ${all} ${all === "1" ? "precinto" : "precintos"}`;
+const shareOf =
+  (single: string, several: string) =>
+  (part: string, all: string, isTie: boolean): string =>
+    `${part} de ${all} ${all === "1" ? single : several}${isTie ? " cada uno" : ""}`;
 
 export const es: Words = {
   ...report,
@@ -22,6 +27,8 @@ export const es: Words = {
   ago: (seconds) => `hace ${one(seconds, "segundo", "segundos")}`,
   oldFiles: "Los archivos para descargar pueden ser más antiguos y diferir de esta página.",
   partMissing: "Una parte de esta página no se puede cargar ahora. La página sigue intentándolo.",
+  unavailable: "No disponible en este momento",
+  unreachable: "Los resultados no se pueden cargar ahora. Esta página sigue intentándolo; déjela abierta.",
   old: (seconds) =>
     `Estas cifras tienen ${seconds < 120 ? one(seconds, "segundo", "segundos") : one(Math.floor(seconds / 60), "minuto", "minutos")}`,
 
@@ -78,7 +85,8 @@ export const es: Words = {
   impossibleTitle: (units) => `Cifras que no pueden ser correctas (${units})`,
   explainImpossible:
     "Los números de estas hojas se contradicen, por ejemplo más votos que votantes. Cuentan tal como se reportaron hasta que se corrijan.",
-  precinctsOf: (part, all) => `${part} de ${all} ${all === "1" ? "precinto" : "precintos"}`,
+  precinctsIn: (part, all) => `${part === "1" ? "Ha" : "Han"} reportado ${partOf(part, all)}`,
+  precinctsPublished: (part, all) => `${part === "1" ? "Está publicado" : "Están publicados"} ${partOf(part, all)}`,
   state: {
     verified: "Confirmado",
     received: "Reportado una vez",
@@ -94,6 +102,17 @@ export const es: Words = {
   inOf: (part, all) => `${part} de ${all}`,
   tied: "Empate",
   noLeader: "Aún nadie va primero",
+  writeInsAhead: "Van primero los candidatos no registrados",
+  nobodyLeads: "Nadie va primero",
+  and: "y",
+  aboutLeads: {
+    votes: "El candidato con más votos en cada precinto.",
+    answer: "La respuesta que va primero en cada precinto.",
+    people: "El grupo más grande en la alineación final de cada precinto.",
+  },
+  ofVotes: shareOf("voto", "votos"),
+  ofPeople: shareOf("persona", "personas"),
+  largestCounties: (shown, all) => `Los ${shown} más grandes de ${all} condados.`,
   find: "Buscar un condado o precinto",
   leadIn: (set) => `${set}: ventaja, en puntos`,
   precinctsShown: "Precintos publicados",
@@ -119,6 +138,7 @@ export const es: Words = {
   changedCell: (cell, is, was) => `${cell}: ${is}, no ${was}.`,
   moreCells: (cells) => `${cells === 1 ? "Cambió 1 cifra" : `Cambiaron ${cells} cifras`} más.`,
   reviewEnded: "La revisión terminó.",
+  holdEnded: "Ya no está retenido.",
   change: {
     report: "reportó después del cierre",
     correction: "corrigió su reporte",
@@ -141,6 +161,9 @@ export const es: Words = {
     recounted: "recontado",
     late: "tardío",
   },
+  origin: { recanvass: "Cifras introducidas por dos revisores", recount: "Cifras de un recuento" },
+  countsAsReportedOnce:
+    "Los totales cuentan este precinto como «reportado una vez» hasta que un segundo registro tenga las mismas cifras.",
   notPublishedYet: "Este precinto ya reportó. Sus cifras aún no están publicadas y no forman parte de ningún total.",
 
   people: "Personas",
@@ -217,12 +240,12 @@ export const es: Words = {
     `Se registraron ${people} personas, y el precinto elige ${delegates} ${delegates === "1" ? "delegado" : "delegados"}.`,
   byRules: (delegates) => `según las reglas ${delegates}`,
   disputedBecause: (reason) => `Impugnado: ${reason}`,
-  photographs:
-    "La sede tiene una fotografía de la hoja de papel. No es pública, porque la hoja lleva nombres. El registro público tiene su huella (SHA-256):",
+  photographs: "La sede tiene una fotografía de la hoja de papel. No es pública, porque la hoja lleva nombres.",
+  fingerprint: "La huella de la fotografía en el registro público (SHA-256)",
   isOpen: "En revisión.",
   scanOf: (precinct) => `Hoja de papel de ${precinct}`,
   aboutScan:
-    "La hoja de papel. Los nombres están cubiertos, y dos personas publicaron esta copia. La fotografía original no es pública. El registro público tiene su huella (SHA-256):",
+    "La hoja de papel. Los nombres están cubiertos, y dos personas publicaron esta copia. La fotografía original no es pública.",
   agrees: {
     "attest photo": "Una segunda persona leyó la foto de la hoja de papel y encontró las mismas cifras.",
     "attest paper": "Una segunda persona leyó la hoja de papel y encontró las mismas cifras.",

@@ -1,6 +1,7 @@
 /** Headlines in the reader's language. Nodes send each sentence in English, with its kind and its parts. */
 import type { components } from "../../schema.d.ts";
 import { listed } from "./forms.ts";
+import { label } from "./labels.ts";
 import { language } from "./language.ts";
 import { baseInWords, shareInWords } from "./method.ts";
 
@@ -12,8 +13,8 @@ type Headed = Pick<components["schemas"]["PageArea"], "headline" | "outcome">;
 function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed["outcome"]): string {
   const { kind, groups: ids, number, further: [base, percent, needed] = [], text } = sentence;
   const named = ids.flatMap((id) => groups.filter((group) => group.id === id));
-  const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} (se retiró)` : name));
-  const answers = named.map(({ name }) => `«${name}»`);
+  const names = named.map(({ name, withdrawn }) => (withdrawn ? `${name} (se retiró)` : label(name)));
+  const answers = named.map(({ name }) => `«${label(name)}»`);
   const [ahead, behind] = names;
   const votes = `${number} ${number === "1" ? "voto" : "votos"}`;
   const threshold = outcome?.threshold;
@@ -31,7 +32,7 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
     falls_short: `Insuficiente para ganar: ${ahead} ${against}`,
     no_votes: "Todavía no se ha reportado ningún voto",
     not_published: "No hay votos publicados",
-    only_write_ins: "Hasta ahora todos los votos son por nombres escritos a mano",
+    only_write_ins: "Hasta ahora todos los votos son por candidatos no registrados",
     being_checked: `Aún nadie va primero: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
     unopposed: `${ahead} es la única candidatura`,
     leads_by_votes: `${ahead} supera a ${behind} por ${votes}`,
@@ -39,7 +40,7 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
     tied: `Hay un empate entre ${listed(names, "y")}`,
     answer_leads: `${answers[0]} va primero por ${votes}`,
     answers_tied: `Hay un empate entre ${listed(answers, "y")}`,
-    write_ins_ahead: `Los nombres escritos a mano tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
+    write_ins_ahead: `Los candidatos no registrados tienen más votos que ${listed(names, "o").replace(/\.$/, "")}. No se cuentan por nombre`,
   };
   return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
 }
