@@ -48,6 +48,7 @@ Polk,Ward 9,1,,,,
 ,Ward 1,1,,,,
 Polk,1-2,12?,,,,
 ,Total,32,,,,
+Story,Ward 1,1,,,,
 ";
     let expected = [
         "a1 biden final 5",
@@ -59,6 +60,7 @@ Polk,1-2,12?,,,,
         "{6} the election has several precincts `Ward 1`",
         "{7} under `Biden final`: `12?` is not a count",
         "{8} totals",
+        "{9} the election has no county `Story`",
         "Bidden first",
         "Biden final %",
     ];

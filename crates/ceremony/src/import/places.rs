@@ -79,6 +79,10 @@ impl<'a> Places<'a> {
         };
         match self.by_name(precinct).as_slice() {
             [unit] => Ok(unit.id.clone()),
+            [] if !self.has_county(&precinct.county) => Err(format!(
+                "the election has no county `{}`; write its name as on the results page",
+                precinct.county
+            )),
             [] => Err(format!(
                 "the election has no precinct `{called}`; write its name or id as on its cards"
             )),
@@ -86,6 +90,11 @@ impl<'a> Places<'a> {
                 "the election has several precincts `{called}`; add a column with the county, or with the ids"
             )),
         }
+    }
+
+    fn has_county(&self, county: &str) -> bool {
+        let mut precincts = self.roster.units().filter(|unit| unit.county().is_some());
+        precincts.any(|unit| self.is_in(unit, county))
     }
 
     /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
