@@ -190,7 +190,7 @@ impl RoleCards {
         };
         let plural = if self.people == 1 { "" } else { "s" };
         let keys = if self.role == Role::Publisher {
-            " with a card or a key file"
+            " if no one has both a card and a key file"
         } else {
             ""
         };
