@@ -57,6 +57,22 @@ impl Folder {
 }
 
 #[test]
+fn import_says_whether_there_is_a_map_and_where_telephone_numbers_go() {
+    let folder = Folder::new();
+    let list =
+        "County,FIPS,Precinct,Chair's phone\nAdair,19001,Hill,5155550100\nUnion,19175,Dale,\n";
+    let said = folder.import(list, "names", VOTE).unwrap();
+    assert!(
+        said.contains("map: none, because Iowa and Kentucky"),
+        "{said}"
+    );
+    assert!(said.contains("tally headquarters chairs list"), "{said}");
+    let advice = format!("{VOTE} --column county=County+FIPS");
+    let said = folder.import(list, "codes", &advice).unwrap();
+    assert!(said.contains("show the counties of Iowa"), "{said}");
+}
+
+#[test]
 fn import_reads_or_refuses_each_list() {
     let mut wrong = Vec::new();
     for case in include_str!("lists.txt").split("\n\n").skip(1) {

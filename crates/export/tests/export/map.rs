@@ -8,7 +8,8 @@ fn map(counties: &str) -> String {
     let names = || counties.split(", ").enumerate();
     let lines = names().map(|(at, name)| format!("county c{at} - - - {name}\n"));
     let units = names().map(|(at, _)| format!("unit u{at} precinct c{at} - Hall\n"));
-    let roster = Roster::parse(&lines.chain(units).collect::<String>()).unwrap();
+    let lines: String = lines.chain(units).collect();
+    let roster = Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap();
     match Map::of(&roster) {
         Ok(map) => {
             let outlines = roster.counties().map(|it| map.outline(&it.id).unwrap());

@@ -85,6 +85,7 @@ impl PrecinctOptions {
             .or_fail(Exit::Usage, "cannot make a roster from this list")?;
         questions::summary(output, &reading, &roster, night);
         names::warn_of_unprintable(&roster);
+        mention_telephones(output, file, &table);
         warn_of_ids(earlier.as_ref(), &roster, precincts);
         if !yes {
             guess.confirm(output)?;
@@ -232,4 +233,16 @@ fn wrong_key(table: &Table, columns: &Columns, problems: &[Problem]) -> Failure 
         .why_each(problems.first())
         .why(known_columns(table))
         .now("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+}
+
+/// Telephone numbers are private, so they are in no roster and need another command.
+fn mention_telephones(output: Output, file: &Path, table: &Table) {
+    let mut words = table.header().iter().flat_map(|name| text::words(name));
+    if words.any(|word| word.ends_with("phone") || word == "telefono") {
+        output.say(&format!(
+            "telephone numbers are not imported; once the nodes run, load the chairs' numbers with `tally headquarters \
+             chairs {} --key REGISTRAR.key`",
+            client_core::shell::path(file)
+        ));
+    }
 }
