@@ -1,8 +1,8 @@
 /** A button for an act at headquarters. If the act is refused, the reason appears next to the button. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
-import { Says } from "../shared/frame.tsx";
 import type { Does } from "./current-item.ts";
+import { Problem } from "./problem.tsx";
 import type { Act } from "./session.ts";
 
 export function ActButton({ does, act, kind = "second", label, children }: { does: Does; act: Act; kind?: "second" | "plain" | ""; label?: string; children: ComponentChildren }) {
@@ -11,7 +11,7 @@ export function ActButton({ does, act, kind = "second", label, children }: { doe
   return (
     <>
       <button class={kind} type="button" aria-label={label} onClick={press}>{children}</button>
-      {why !== null && <Says what="wrong">{why}</Says>}
+      <Problem text={why} />
     </>
   );
 }

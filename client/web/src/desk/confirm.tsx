@@ -1,7 +1,7 @@
 /** Asks for the PIN again before a change to who may work here. Nodes refuse it in an older session. */
 import { useState } from "preact/hooks";
 import { reasonOf } from "../shared/api.ts";
-import { Says } from "../shared/frame.tsx";
+import { Problem } from "./problem.tsx";
 import { type Desk, type Me, signIn } from "./session.ts";
 import { Dialog } from "./sure.tsx";
 import { hasKeys, touchIn } from "./touch.ts";
@@ -19,7 +19,7 @@ export function Confirm({ me, question, close }: { me: Me; question: Question; c
       await signing();
     } catch (error) {
       setPin("");
-      return setProblem(error instanceof DOMException ? say.noKey : reasonOf(error));
+      return setProblem(reasonOf(error));
     }
     close();
     await question.work();
@@ -28,7 +28,7 @@ export function Confirm({ me, question, close }: { me: Me; question: Question; c
     <Dialog title={question.what} close={close}>
       <form onSubmit={(event) => { event.preventDefault(); void attempt(() => signIn(String(me.number), pin)); }}>
         <p><label for="again">{say.pinAgain}</label><input id="again" required autofocus type="password" inputmode="numeric" autocomplete="off" value={pin} onInput={({ currentTarget }) => setPin(currentTarget.value)} /></p>
-        {problem !== null && <Says what="wrong">{problem}</Says>}
+        <Problem text={problem} />
         <div class="row">
           <button type="submit">{say.goOn}</button>
           {hasKeys() && <button class="second" type="button" onClick={() => void attempt(() => touchIn(me.number))}>{say.touch}</button>}

@@ -1,9 +1,9 @@
 /** The ways to leave an item without a report. They are in one menu, and those that discard work ask first. */
 import { useState } from "preact/hooks";
-import { Says } from "../shared/frame.tsx";
 import { ActButton } from "./button.tsx";
 import { type CurrentItem, hasSignature, numbersOf } from "./current-item.ts";
 import { Menu } from "./menu.tsx";
+import { Problem } from "./problem.tsx";
 import type { Ending } from "./session.ts";
 import { Dialog, SureButton } from "./sure.tsx";
 import { say } from "./words.ts";
@@ -107,7 +107,7 @@ export function AskNumber({ item, does, next }: Pick<CurrentItem, "item" | "does
           onInput={({ currentTarget }) => setPhone(currentTarget.value)}
         />
       </p>
-      {problem !== null && <Says what="wrong">{problem}</Says>}
+      <Problem text={problem} />
       <button type="submit">{say.goOn}</button>
     </form>
   );

@@ -5,6 +5,7 @@ import { Says } from "../shared/frame.tsx";
 import { secret } from "../shared/secret.ts";
 import { forgetKeys } from "./keys.ts";
 import { isTrivial } from "./pin.ts";
+import { Problem } from "./problem.tsx";
 import { type Desk, type Holder, type Me, forgetPeople, holderOf, knock, lastNumber, nameStation, remembers, signIn, station } from "./session.ts";
 import { hasKeys, touchIn } from "./touch.ts";
 import { say } from "./words.ts";
@@ -23,7 +24,7 @@ export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me |
   const attempt = async (work: () => Promise<void>): Promise<void> => {
     nameStation(place);
     setProblem(null);
-    await work().catch((error: unknown) => setProblem(error instanceof DOMException ? say.noKey : reasonOf(error)));
+    await work().catch((error: unknown) => setProblem(reasonOf(error)));
   };
   /** The first use of a card chooses its PIN. Nobody can look it up later, so it is entered twice. */
   const enter = async (): Promise<void> => {
@@ -52,7 +53,7 @@ export function Enter({ take, owner }: { take: (desk: Desk) => void; owner: Me |
             <p><label for="repeated">{say.pinRepeated}</label><input id="repeated" ref={again} required type="password" inputmode="numeric" autocomplete="off" value={repeated} onInput={({ currentTarget }) => setRepeated(currentTarget.value)} /></p></div>
         )}
         <p><label for="station">{say.station}</label><input id="station" required autocomplete="off" value={place} onInput={({ currentTarget }) => setPlace(currentTarget.value)} /></p>
-        {problem !== null && <Says what="wrong">{problem}</Says>}
+        <Problem text={problem} />
         <div class="row">
           <button type="submit">{say.signIn}</button>
           {hasKeys() && <button class="second" type="button" title={say.touchHint} onClick={() => void attempt(async () => take(await touchIn(Number(card))))}>{say.touch}</button>}

@@ -1,9 +1,10 @@
 /** Finds a precinct by number, name or county. */
 import { useEffect, useId, useState } from "preact/hooks";
-import { type UnitRow, get } from "../shared/api.ts";
+import { type UnitRow, get, reasonOf } from "../shared/api.ts";
 import { type Precinct, labelOf } from "./printed/codes.tsx";
 import { say as printed } from "./printed/words.ts";
-import { bestFirst, wordsOf } from "./unit-search.ts";
+import { Problem } from "./problem.tsx";
+import { bestFirst, byName, wordsOf } from "./unit-search.ts";
 import { say } from "./words.ts";
 
 /** The number of results that are shown. People type more to find others. */
@@ -17,14 +18,18 @@ export function FindPlace({ choose, scanner, proposed = [] }: { choose: (unit: s
   const id = useId();
   const [typed, setTyped] = useState("");
   const [found, setFound] = useState<readonly UnitRow[] | null>(null);
+  const [problem, setProblem] = useState<string | null>(null);
+  const fail = (error: unknown): [] => { setProblem(reasonOf(error)); return []; };
   const find = async (text: string): Promise<readonly UnitRow[]> => {
     const words = wordsOf(text);
-    return bestFirst(await get<UnitRow[]>(`/v1/units?search=${encodeURIComponent(words.join(" "))}`), words);
+    const rows = await get<UnitRow[]>(`/v1/units?search=${encodeURIComponent(words.join(" "))}`);
+    setProblem(null);
+    return bestFirst(byName(rows, words), words);
   };
   useEffect(() => {
     setFound(null);
     if (typed.trim().length < 2 || scanner?.types.test(typed)) return;
-    const asking = setTimeout(() => void find(typed).then(setFound, () => undefined), 150);
+    const asking = setTimeout(() => void find(typed).then(setFound, fail), 150);
     return () => clearTimeout(asking);
   }, [typed]);
   const isEmpty = typed.trim() === "";
@@ -34,7 +39,7 @@ export function FindPlace({ choose, scanner, proposed = [] }: { choose: (unit: s
       setTyped("");
       return scanner.take(typed);
     }
-    const [first] = isEmpty ? proposed : (found ?? (await find(typed).catch(() => [])));
+    const [first] = isEmpty ? proposed : (found ?? (await find(typed).catch(fail)));
     if (first !== undefined) choose(first.unit);
   };
   return (
@@ -48,6 +53,7 @@ export function FindPlace({ choose, scanner, proposed = [] }: { choose: (unit: s
           <small>{printed.takeProposed(proposed[0].name)}</small>
         </div>
       )}
+      <Problem text={problem} />
       <ul class="plainly">
         {found?.slice(0, SHOWN).map(({ unit, name, county }) => <li key={unit}><button class="plain" type="button" onClick={() => choose(unit)}>{[name, county, found.some((other) => other.unit !== unit && other.name === name && other.county === county) && unit].filter(Boolean).join(" · ")}</button></li>)}
       </ul>

@@ -1,8 +1,10 @@
 /** The security keys of the signed-in person. */
 import { useState } from "preact/hooks";
+import { reasonOf } from "../shared/api.ts";
 import { time } from "../shared/words/index.ts";
 import type { Question } from "./confirm.tsx";
 import type { Does } from "./current-item.ts";
+import { Problem } from "./problem.tsx";
 import type { Me } from "./session.ts";
 import { addKey } from "./touch.ts";
 import { say } from "./words.ts";
@@ -14,7 +16,8 @@ export function SecurityKeys({ me, hosts, does, confirm }: { me: Me; hosts: read
   // A key works only at the address where it was added, and cards have two.
   const lacks = (host: string): boolean => me.security_keys.length > 0 && me.security_keys.every(({ site }) => site !== host);
   const [said, setSaid] = useState<string | null>(null);
-  const add = (): Promise<void> => addKey(me).then(() => setSaid(say.keyAdded), () => setSaid(say.noKey));
+  const [problem, setProblem] = useState<string | null>(null);
+  const add = (): Promise<void> => addKey(me).then(() => { setSaid(say.keyAdded); setProblem(null); }, (error: unknown) => { setSaid(null); setProblem(reasonOf(error)); });
   const remove = (id: string): void => confirm({ what: say.removesKey, work: () => does({ remove_security_key: { id } }) });
   return (
     <>
@@ -22,6 +25,7 @@ export function SecurityKeys({ me, hosts, does, confirm }: { me: Me; hosts: read
         <button class="plain" type="button" onClick={() => confirm({ what: say.addKey, work: add })}>{say.addKey}</button>{" "}
         <span role="status">{said}</span>
       </p>
+      <Problem text={problem} />
       {lacks(location.hostname) && <p>{say.noKeyHere}</p>}
       {hosts.filter((host) => host !== location.hostname && lacks(host)).map((host) => (
         <p key={host}>{say.addKeyThere} <a href={deskAt(host)} translate={false}>{`${host}/desk`}</a></p>

@@ -131,7 +131,7 @@ export interface Fresh { token: string; session: string; key: string }
 export async function signedInWith(asked: (fresh: Fresh, desk: Desk & { time: number }) => Promise<Asked> | Asked): Promise<Desk> {
   const desk = await look();
   const { time } = desk;
-  if (time === null || time === undefined) throw new Refused(503, say.upgrading);
+  if (time === null || time === undefined) throw new Refused(409, say.upgrading);
   const token = drawn();
   const key = await sessionKey(crypto.getRandomValues(new Uint8Array(32)));
   shown = await call("/v1/headquarters/acts", null, await asked({ token, session: sessionHash(token), key: key.vkey }, { ...desk, time }));

@@ -2,6 +2,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { nearCodes, plain } from "../../../verifier/src/code.ts";
 import { reasonOf } from "../shared/api.ts";
+import { words } from "../shared/words/index.ts";
 import { Says } from "../shared/frame.tsx";
 import { isCardKey } from "../shared/report/card.ts";
 import type { CurrentItem } from "./current-item.ts";
@@ -14,7 +15,7 @@ const FEWEST = 13;
 const ALL = 18;
 
 /** The result for a code: its precinct, or why there is none. The secret key of a card is never sent. */
-type Checked = { found: FoundCode } | "more" | "wrong" | "key";
+type Checked = { found: FoundCode } | "more" | "wrong" | "key" | "failed";
 
 /** Looks up the typed code, and similar codes in case one letter was misheard. */
 async function check(typed: string, unit: string | null): Promise<Checked> {
@@ -27,7 +28,7 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
   for (const code of meant) {
     // The caller may report for another precinct than the expected one.
     for (const place of unit === null ? [null] : [unit, null]) {
-      const found = await findCode(code, place).catch((error: unknown) => { if (isWhole) return null; throw error; });
+      const found = await findCode(code, place).catch((error: unknown) => { if (isWhole && reasonOf(error) !== words.noAnswer) return null; throw error; });
       if (found !== null) return { found };
     }
   }
@@ -43,7 +44,7 @@ export function AskCode({ current: { desk, item, does }, name, later, laterLabel
 
   const look = async (text: string): Promise<Checked> => {
     asked.current = text;
-    const answer = await check(text, item.unit).catch((error: unknown) => { setProblem(reasonOf(error)); return "more" as const; });
+    const answer = await check(text, item.unit).catch((error: unknown) => { setProblem(reasonOf(error)); return "failed" as const; });
     if (asked.current === text) setChecked(answer);
     if (answer === "key") setTyped("");
     return answer;

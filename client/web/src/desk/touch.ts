@@ -1,8 +1,10 @@
 /** Signs people in with a USB security key, in place of a card's code and PIN. */
 import { sha256, utf8 } from "../../../verifier/src/bytes.ts";
+import { Refused } from "../shared/api.ts";
 import { sessionText } from "./proof.ts";
 import { type Desk, type Me, type Touch, act, post, signedInWith, station } from "./session.ts";
 import type { components } from "../schema.d.ts";
+import { say } from "./words.ts";
 
 type Drawn = components["schemas"]["KeyChallenge"];
 
@@ -10,6 +12,11 @@ const bytes = (text: string): Uint8Array<ArrayBuffer> => Uint8Array.from(atob(te
 const text = (buffer: ArrayBuffer): string => btoa(String.fromCharCode(...new Uint8Array(buffer)));
 
 const drawn = async (number: number | null): Promise<Drawn> => (await post({ challenge: { number } })) as unknown as Drawn;
+
+/** Only the browser's dialog for security keys fails like this. A request to a node fails for other reasons. */
+function noKey(): never {
+  throw new Refused(400, say.noKey);
+}
 
 /** The algorithms that the nodes support: ECDSA on P-256, which every security key has, and Ed25519. */
 const KINDS = [-7, -8].map((alg) => ({ type: "public-key" as const, alg }));
@@ -27,10 +34,10 @@ export async function addKey({ number, name, proven }: Me): Promise<Desk> {
       // A portable key that verifies its owner.
       authenticatorSelection: { authenticatorAttachment: "cross-platform", userVerification: "required", residentKey: "discouraged" },
     },
-  })) as PublicKeyCredential | null;
+  }).catch(noKey)) as PublicKeyCredential | null;
   const answer = made?.response as AuthenticatorAttestationResponse | undefined;
   const key = answer?.getPublicKey() ?? null;
-  if (made === null || answer === undefined || key === null) throw new TypeError("the security key gave no valid answer");
+  if (made === null || answer === undefined || key === null) noKey();
   if (proven) return act({ add_security_key: { credential: JSON.stringify({ id: text(made.rawId), key: text(key), site: location.hostname, added: Date.now(), station: station() }) } });
   return post({ add_key: { id: text(made.rawId), key: text(key), client_data: text(answer.clientDataJSON), authenticator_data: text(answer.getAuthenticatorData()) } });
 }
@@ -49,8 +56,8 @@ export async function touchIn(number: number): Promise<Desk> {
 async function touched(challenge: Uint8Array<ArrayBuffer>, credentials: readonly string[]): Promise<Touch> {
   const found = (await navigator.credentials.get({
     publicKey: { challenge, userVerification: "required", allowCredentials: credentials.map((id) => ({ type: "public-key" as const, id: bytes(id) })) },
-  })) as PublicKeyCredential | null;
-  if (found === null) throw new TypeError("the security key gave no valid answer");
+  }).catch(noKey)) as PublicKeyCredential | null;
+  if (found === null) noKey();
   const answer = found.response as AuthenticatorAssertionResponse;
   return { id: text(found.rawId), client_data: text(answer.clientDataJSON), authenticator_data: text(answer.authenticatorData), signature: text(answer.signature) };
 }

@@ -12,6 +12,12 @@ export function wordsOf(text: string): string[] {
   return needed.length === 0 ? words : needed;
 }
 
+/** Leaves out the matches that only an id explains, unless there are no others. Nearly every id contains a 1. */
+export function byName<Row extends Pick<UnitRow, "name" | "county">>(rows: readonly Row[], words: readonly string[]): readonly Row[] {
+  const named = rows.filter(({ name, county }) => words.every((word) => `${name} ${county}`.toLowerCase().includes(word)));
+  return named.length === 0 ? rows : named;
+}
+
 /**
  * Sorts the best matches first. A number must be the precinct's own, and words must begin a name. So Polk 4 comes
  * before Polk 14.

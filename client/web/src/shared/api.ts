@@ -39,8 +39,11 @@ function refusalIn(said: string): unknown {
   }
 }
 
-/** The text to show for a failed request: the node's sentence, or that no node answered. */
-export const reasonOf = (error: unknown): string => (error instanceof Refused ? error.message : words.noAnswer);
+/** Statuses by which a node or a proxy says that it cannot serve a request now, whatever the request is. */
+const isUnavailable = ({ status, refusal }: Refused): boolean => refusal === null && (status >= 500 || [408, 410, 429].includes(status));
+
+/** The text to show for a failed request: the node's refusal, or that no answer came. Nodes word their own trouble for programs. */
+export const reasonOf = (error: unknown): string => (error instanceof Refused && !isUnavailable(error) ? error.message : words.noAnswer);
 
 /**
  * Sends a request. A path goes to any node, a full address only to that one. Rejects with `Refused` if the answer has
