@@ -3,7 +3,8 @@ import { partOfRow, partsOf, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
-import { AskNumber } from "./ends.tsx";
+import { Dial } from "./dial.tsx";
+import { AskNumber, CallLater } from "./ends.tsx";
 import { type Cells, type Figure, figuresOn, numberIn, titleOf } from "./figures.ts";
 import { BeforeSigning } from "./sign-button.tsx";
 import { say } from "./words.ts";
@@ -20,6 +21,32 @@ export const Steps = ({ at, isSecond = false }: { at: (typeof STEPS)[number]; is
     ))}
   </ol>
 );
+
+/** `hasSent`: the chair has sent a report herself since the call came in. */
+export function Greeting({
+  current,
+  answered,
+  isFirst,
+  hasSent = false,
+}: {
+  current: CurrentItem;
+  answered: () => void;
+  isFirst: boolean;
+  hasSent?: boolean;
+}) {
+  const secondReason = hasSent ? say.ownReport.ask : say.secondReason;
+  return (
+    <>
+      <Dial item={current.item} reason={isFirst ? say.howHelp : secondReason} />
+      <div class="row">
+        <button type="button" data-next="" onClick={answered}>
+          {isFirst || hasSent ? say.hasFigures : say.hasAnswered}
+        </button>
+        <CallLater current={current} kind="second" />
+      </div>
+    </>
+  );
+}
 
 /** The question for the figure that has the focus, and the names that follow. */
 export function Asking({ rules, at }: { rules: Rules; at: string | null }) {

@@ -11,24 +11,24 @@ import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/index.ts";
 import { ActButton } from "./button.tsx";
 import { useNote } from "./call-notes.tsx";
-import { Asking, Done, ReadBack, Steps } from "./call-steps.tsx";
+import { Asking, Done, Greeting, ReadBack, Steps } from "./call-steps.tsx";
 import { CallDetails, SentPhotographs } from "./caller.tsx";
 import { Questions } from "./chairs/contacts.tsx";
 import { type CurrentItem, hasSignature, numbersOf, type OpenSheet, useElsewhere, useUnit } from "./current-item.ts";
-import { Dial } from "./dial.tsx";
 import { Differences } from "./differences.tsx";
-import { CallLater, Ends, WrongPrecinct } from "./ends.tsx";
+import { Ends, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
 import { cellsFrom, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
 import { figuresOf, reportText, supersededBy } from "./notes.ts";
+import { isSentSince, OwnReport } from "./own-report.tsx";
 import { FindPlace } from "./place.tsx";
 import { askedIn, Question } from "./questions.tsx";
 import { Referral } from "./review/referral.tsx";
 import { BeforeSigning, SignButton } from "./sign-button.tsx";
-import { Keys, Station } from "./station.tsx";
+import { Keys, SigningKeys, Station } from "./station.tsx";
 import { AskCode } from "./telephone-code.tsx";
 import { warningIn } from "./warnings.ts";
 import { say } from "./words.ts";
@@ -72,7 +72,7 @@ export function Call({ current }: { current: CurrentItem }) {
   ) : item.unit !== null ? null : isOnLine ? (
     <AskCode current={current} name={null} later={change} laterLabel={say.placeFirst} />
   ) : (
-    <Greeting line={line} isFirst />
+    <Greeting {...line} isFirst />
   );
   return (
     <Station
@@ -87,20 +87,6 @@ export function Call({ current }: { current: CurrentItem }) {
         </div>
       }
     />
-  );
-}
-
-function Greeting({ line: { current, answered }, isFirst }: { line: Line; isFirst: boolean }) {
-  return (
-    <>
-      <Dial item={current.item} reason={isFirst ? say.howHelp : say.secondReason} />
-      <div class="row">
-        <button type="button" data-next="" onClick={answered}>
-          {isFirst ? say.hasFigures : say.hasAnswered}
-        </button>
-        <CallLater current={current} kind="second" />
-      </div>
-    </>
   );
 }
 
@@ -224,8 +210,9 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const mayRefer =
     desk.me?.role === "supervisor" && unit.head !== null && !hasSignature(item) && (step === "dial" || step === "code");
   const typedChanges = (changes ?? []).filter(({ name }) => (cells[name] ?? "") !== "");
+  const hasSent = isSecond && reported !== null && isSentSince(item, reported);
   const talks = {
-    dial: () => <Greeting line={line} isFirst={!isSecond} />,
+    dial: () => <Greeting {...line} isFirst={!isSecond} hasSent={hasSent} />,
     code: () => (
       <AskCode
         current={current}
@@ -298,6 +285,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           </button>
           {startAgain}
         </div>
+        {isShown && <SigningKeys />}
       </>
     ),
     agreed: () => (
@@ -354,6 +342,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
           />
           <Questions current={current} />
           {talks[step]()}
+          {hasSent && step !== "done" && !entry.isSent && <OwnReport current={current} at={reported.at} />}
           {mayRefer && <Referral current={current} place={unit} figures={typedChanges.map(inWords)} />}
           {unit.certified && <Says what="again">{say.afterCertification}</Says>}
           {entry.trouble}

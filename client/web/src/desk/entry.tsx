@@ -72,6 +72,17 @@ export function useEntry(
     return () => clearTimeout(keeping.current);
   }, [cells, isKept]);
 
+  useEffect(() => {
+    if (isKept || isSent) return;
+    const warn = (event: BeforeUnloadEvent): void => {
+      event.preventDefault();
+      // Chrome before version 119 asks only if this is set.
+      event.returnValue = true;
+    };
+    addEventListener("beforeunload", warn);
+    return () => removeEventListener("beforeunload", warn);
+  }, [isKept, isSent]);
+
   const hand = async (note: string): Promise<void> => {
     // A draft that arrived after the end of its item would be refused.
     clearTimeout(keeping.current);

@@ -72,3 +72,15 @@ export const Keys = ({ isKept, hasUnread }: { isKept: boolean; hasUnread: boolea
     <span role="status">{isKept ? say.saved : say.notSaved}</span>
   </small>
 );
+
+/** The keys that sign after a text has got the focus. */
+export const SigningKeys = () => (
+  <small class="keys">
+    <span>
+      <kbd>Tab</kbd> {say.toSignButton}
+    </span>
+    <span>
+      <kbd>{say.spaceBar}</kbd> {say.signsThere}
+    </span>
+  </small>
+);
