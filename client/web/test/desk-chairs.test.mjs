@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before } from "node:test";
-import { hold, launch, open } from "./browser.mjs";
+import { hold, launch, open, picture } from "./browser.mjs";
 import { leave, next, say as desk, signIn as sitDown, unitOf } from "./desks.mjs";
 import { kept, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
@@ -90,7 +90,16 @@ test("a registrar's list says whom to call, and who is late becomes a call", asy
   await hurry(sam, row.getByText(NUMBER).waitFor());
   await row.getByText(say.unopened).waitFor();
   await row.getByText(/caucus ended/).waitFor();
+  await sam.getByText(say.ready(1, 0, 0)).waitFor();
+  await list(sam, say.lists.unpractised).getByText("1", { exact: true }).waitFor();
   await hold(sam, "desk-chairs-late");
+  await view(sam, desk.room);
+  const county = sam.getByRole("region", { name: desk.room.behind });
+  await county.waitFor();
+  await sam.setViewportSize({ width: 1366, height: 768 });
+  await picture(sam, "desk-room-counties");
+  await county.getByRole("button", { name: desk.room.callChairs }).click();
+  await sam.getByRole("region", { name: say.lists.unreported }).waitFor();
   await row.getByRole("button", { name: say.queue }).click();
   await hurry(sam, row.getByText(say.queued).waitFor());
 

@@ -19,6 +19,10 @@ test("a card and a PIN are enough, and what its holder signs counts at once", as
   const stranger = await open(browser, desks.operators[0].replace(/#.*/, ""), { size: DESK });
   await stranger.getByRole("heading", { name: say.signInTitle }).waitFor();
   await hold(stranger, "desk-sign-in");
+  await stranger.route("**/v1/headquarters/acts", (route) => route.fulfill({ status: 503, body: "tcp connect error" }));
+  for (const label of [say.card, say.pin, say.station]) await stranger.getByLabel(label).fill(label === say.card ? desks.operators[0].split("=")[1] : "4711");
+  await stranger.getByRole("button", { name: say.signIn, exact: true }).click();
+  await stranger.locator(".problem .wait", { hasText: say.unanswered }).waitFor();
   await stranger.context().close();
   const [ana, jo] = await twoOperators();
   await hold(ana, "desk-free");
@@ -143,7 +147,7 @@ isolatedTest("what one person hands over, a supervisor opens and gives to anothe
   const busy = sam.locator("tr", { hasText: "Olivia" });
   await busy.getByText(new RegExp(`${say.room.busy.photo}: .*, \\d+ min`)).waitFor();
   await leave(ana, say.supervisor);
-  const item = sam.locator("tr", { hasText: say.room.handedOver("Olivia Operator", "") });
+  const item = sam.locator(".for-you li", { hasText: say.room.handedOver("Olivia Operator", "") });
   await item.getByRole("button", { name: say.room.open }).click();
   await sam.getByRole("img").waitFor();
   await leave(sam, say.laterPhoto);
@@ -169,14 +173,18 @@ test("the room sorts its people, and says when the last report is expected", asy
     const answer = await route.fetch();
     await route.fulfill({ response: answer, json: { ...await answer.json(), forecast, machines } });
   });
-  await sam.getByText("1,204 of 1,765 reported").waitFor();
+  await sam.getByText("1,204 of 1,765 precincts have reported").waitFor();
   await sam.getByText(/The last one is expected at \d+:\d\d [AP]M at this pace; with 6 more people on calls, \d+:\d\d [AP]M\./).waitFor();
-  await sam.getByText("✓ 3 of 3 record reports").waitFor();
+  await sam.getByText("✓ 3 of 3 machines record reports.").waitFor();
+  machines = { nodes: 3, answer: 2, record: true };
+  forecast = { ...forecast, last_in_seconds: null, quiet_seconds: 550 };
+  await sam.getByRole("alert").getByText("1 of 3 machines is not responding.").waitFor();
+  await sam.getByText("No report for 9 minutes.").waitFor();
   await hold(sam, "desk-forecast");
-  forecast = { ...forecast, last_in_seconds: null, last_with_them_seconds: null };
+  forecast = { ...forecast, quiet_seconds: undefined, last_with_them_seconds: null };
   machines = { nodes: 3, answer: 1, record: false };
   await sam.getByText(say.room.paceUnknown).waitFor();
-  await sam.getByText(say.room.recordNothing(1, 3)).waitFor();
+  await sam.getByRole("heading", { name: say.room.next.notRecording }).waitFor();
   forecast = { ...forecast, reported: 1765 };
   await sam.getByText(say.room.allReported).waitFor();
 

@@ -1,21 +1,17 @@
 /** The bar above every view: the queues with their waiting items, the other views, and the signed-in person. */
+import type { ComponentChildren } from "preact";
 import { OtherLanguage } from "../shared/frame.tsx";
 import { words } from "../shared/words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
 import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";
 import { say as readiness } from "./readiness/words.ts";
+import { isLate } from "./room/queues.ts";
 import type { Desk, Me, Queue } from "./session.ts";
 import { say } from "./words.ts";
 
 /** The view below the bar. */
 export type View = Queue | "room" | "sheets" | "chairs" | "paper" | "publish" | "readiness";
-
-/**
- * The age in seconds at which a queue's oldest item is late, and the bar warns everybody. The alert
- * TallyQueueUnattended has the same limits.
- */
-const LATE_SECONDS: Record<Queue, number> = { calls: 900, photos: 600, review: 600 };
 
 export function viewsOf({ role }: Me): View[] {
   return role === "publisher"
@@ -31,21 +27,18 @@ export function viewsOf({ role }: Me): View[] {
 export const ageOfOldest = (queue: string, seconds: number | null): number | null =>
   queue === "review" ? null : seconds;
 
-const isLate = ({ queue, oldest_seconds: oldest }: Desk["queues"][number]): boolean =>
-  (oldest ?? 0) >= LATE_SECONDS[queue];
-
 export function Bar({
   desk,
   me,
   view,
   choose,
-  leave,
+  children,
 }: {
   desk: Desk;
   me: Me;
   view: View;
   choose: (view: View) => void;
-  leave: () => void;
+  children: ComponentChildren;
 }) {
   const names = {
     ...say.queues,
@@ -95,9 +88,7 @@ export function Bar({
             .join(" · ")}
         </span>
         <OtherLanguage />
-        <button class="plain" type="button" onClick={leave}>
-          {say.signOut}
-        </button>
+        {children}
       </span>
     </nav>
   );

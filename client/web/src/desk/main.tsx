@@ -15,6 +15,7 @@ import { showTimesIn, time, words } from "../shared/words/index.ts";
 import { Bar, type View, viewsOf } from "./bar.tsx";
 import { Call } from "./call.tsx";
 import { Chairs } from "./chairs/board.tsx";
+import type { Selection } from "./chairs/state.ts";
 import { Confirm, type Question } from "./confirm.tsx";
 import { Enter } from "./enter.tsx";
 import type { Does, CurrentItem, KeepDraft } from "./current-item.ts";
@@ -34,6 +35,7 @@ import { SecurityKeys } from "./security-keys.tsx";
 import { type Act, type Desk, type Me, act, isCutOff, isSignedIn, lock, look, signOut, takeCard } from "./session.ts";
 import { isAsked, open } from "./sheets/filter.ts";
 import { Sheets } from "./sheets/sheets.tsx";
+import { SignOut } from "./sign-out.tsx";
 import { hasKeys } from "./touch.ts";
 import { say } from "./words.ts";
 
@@ -70,6 +72,8 @@ function App() {
   const [isLocked, setLocked] = useState(false);
   const [question, setQuestion] = useState<Question | null>(null);
   const [chosen, choose] = useState<View | null>(null);
+  /** The chairs whom the room has asked for. */
+  const [selection, select] = useState<Selection | null>(null);
   /** Why the last request for the queues failed. */
   const [silence, setSilence] = useState<string | null>(null);
   /** Why the last act was refused. Shown until the next act. */
@@ -169,7 +173,14 @@ function App() {
   const { me, item } = desk;
   const enter = <Enter owner={me} take={(seen) => { setLocked(false); touched.current = Date.now(); take(seen); }} />;
   if (me === null) return <Frame place={place} kind="calm">{enter}</Frame>;
-  const leave = (): void => void signOut().then(look).then((seen) => { owner.current = null; setLocked(false); choose(null); take(seen); });
+  const leave = (): void => void signOut().then(() => {
+    owner.current = null;
+    setLocked(false);
+    choose(null);
+    // The next person sees nothing about this one's items, also if no node answers.
+    setDesk({ ...desk, me: null, item: null });
+    for (const clear of [setRefusal, setOutcome, setClosed, setCode]) clear(null);
+  });
   const counting = me.keys.some(({ vkey, in_force: counts }) => counts && vkey === own?.vkey) ? own : null;
   const current: CurrentItem | null = item === null ? null : {
     desk, item, own: counting, does, drafts, ended: (leaf, sentence) => setCode({ code: codeOfHex(leaf), sentence }), hasRung: hasRung.current,
@@ -183,11 +194,11 @@ function App() {
       {isLocked && enter}
       {question !== null && !isLocked && <Confirm me={me} question={question} close={() => setQuestion(null)} />}
       <div hidden={isLocked}>
-        <Bar desk={desk} me={me} view={view} choose={choose} leave={leave} />
+        <Bar desk={desk} me={me} view={view} choose={(one) => { select(null); choose(one); }}><SignOut current={isLocked ? null : current} leave={leave} /></Bar>
         <div class="notices">
           <SupervisorRequest desk={desk} does={does} />
           {silence !== null && <Says what="wait">{silence} {say.untrusted}</Says>}
-          {silence === null && isCutOff() && <Says what="again">{say.cutOff}</Says>}
+          {silence === null && isCutOff() && <Says what="wait">{say.cutOff}</Says>}
           <Problem text={refusal} />
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{desk.embargoed ? say.keyWaitsToRead : say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}
@@ -198,8 +209,8 @@ function App() {
         {/* The current item keeps its state while another view is open. */}
         {current !== null && <div class="item" hidden={current.item.queue !== view}><ItemView key={current.item.id} current={current} /></div>}
         {view === "publish" ? <div class="view"><Publish desk={desk} own={counting} does={does} /></div>
-          : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} />
-          : view === "chairs" ? <div class="view"><Chairs desk={desk} me={me} own={counting} does={does} /></div>
+          : view === "room" ? <Room desk={desk} does={does} confirm={setQuestion} show={(unit) => { open(unit); choose("sheets"); }} isSilent={isSilent} showQueue={choose} showChairs={(list, county = "") => { select({ list, county }); choose("chairs"); }} />
+          : view === "chairs" ? <div class="view"><Chairs selection={selection} desk={desk} me={me} own={counting} does={does} /></div>
           : view === "readiness" ? <Readiness isRehearsal={desk.rehearsal} showChairs={() => choose("chairs")} />
           : view === "paper" ? <Paper key={me.number} desk={desk} own={counting} does={does} />
           : view === "sheets" ? <Sheets desk={desk} does={does} />

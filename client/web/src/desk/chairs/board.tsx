@@ -3,14 +3,14 @@ import { useState } from "preact/hooks";
 import { Says } from "../../shared/frame.tsx";
 import { useRepeated } from "../../shared/repeated.ts";
 import type { components } from "../../schema.d.ts";
-import { count } from "../../shared/words/index.ts";
+import { count, words as common } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
 import type { SigningKey } from "../keys.ts";
 import { type Desk, type Me, read } from "../session.ts";
 import { People } from "./contacts.tsx";
 import { Messages } from "./messages.tsx";
-import { type Chair, LISTS, type List, isOn, stateOf } from "./state.ts";
+import { type Chair, LISTS, type List, type Selection, isOn, stateOf } from "./state.ts";
 import { say } from "./words.ts";
 
 /** The time between two requests for all chairs. */
@@ -22,23 +22,23 @@ const ROWS = 50;
 /** How many calls one press adds to the queue. One signed act may name no more precincts. */
 const MOST_CALLS = 100;
 
-export function Chairs({ desk, me, own, does }: { desk: Desk; me: Me; own: SigningKey | null; does: Does }) {
+export function Chairs({ selection, desk, me, own, does }: { selection: Selection | null; desk: Desk; me: Me; own: SigningKey | null; does: Does }) {
   const [board, setBoard] = useState<components["schemas"]["Chairs"] | null>(null);
   const [isOld, setOld] = useState(false);
-  const [chosen, choose] = useState<List | null>(null);
-  const [typed, setTyped] = useState("");
+  const [chosen, choose] = useState<List | null>(selection?.list ?? null);
+  const [typed, setTyped] = useState(selection?.county ?? "");
   const [rows, setRows] = useState(ROWS);
   const look = (): void => void read<components["schemas"]["Chairs"]>("/v1/headquarters/chairs").then((seen) => { setBoard(seen); setOld(false); }, () => setOld(true));
   useRepeated(look, LOOKS_MS);
-  if (board === null) return <p role="status">…</p>;
+  if (board === null) return <p role="status">{isOld ? common.noAnswer : common.waitingForNode}</p>;
   const { chairs, messages } = board;
   const many = (list: List): number => chairs.filter((chair) => isOn(list, chair)).length;
   // Before the night nobody is late, so the list of chairs who are not ready comes first.
   const list = chosen ?? LISTS.find((one) => many(one) > 0) ?? "all";
   const words = typed.toLowerCase().split(/\s+/);
   const found = chairs.filter((chair) => {
-    const text = [chair.unit, chair.name, chair.county, ...chair.people.flatMap(({ name, phone }) => [name, phone])].join(" ").toLowerCase();
-    return isOn(list, chair) && words.every((word) => text.includes(word));
+    const text = [chair.name, chair.county, ...chair.people.flatMap(({ name, phone }) => [name, phone])].join(" ").toLowerCase();
+    return isOn(list, chair) && words.every((word) => text.includes(word) || chair.unit.toLowerCase().startsWith(word));
   }).sort((one, other) => (one.ends ?? 0) - (other.ends ?? 0));
   const callable = found.filter(({ call, people }) => call === null && people.length > 0).slice(0, MOST_CALLS).map(({ unit }) => unit);
   const doesAndLooks: Does = async (act, tell) => { const seen = await does(act, tell); look(); return seen; };
@@ -46,8 +46,8 @@ export function Chairs({ desk, me, own, does }: { desk: Desk; me: Me; own: Signi
     <div class={me.role === "supervisor" ? "chairs with-messages" : "chairs"}>
       <section>
         <h1 tabIndex={-1}>{say.title}</h1>
-        <p>{say.ready(chairs.filter(({ practised }) => practised !== null).length, chairs.filter(({ opened }) => opened !== null).length, chairs.length)}</p>
-        {isOld && <Says what="again">{say.old}</Says>}
+        <p>{many("unreported") === 0 ? say.nobody.unreported : say.ready(many("unreported"), many("unreported") - many("unopened"), many("unreported") - many("unpractised"))}</p>
+        {isOld && <Says what="wait">{say.old}</Says>}
         <div class="row lists" role="group" aria-label={say.show}>
           {LISTS.map((one) => <button key={one} class="second" type="button" aria-pressed={one === list} onClick={() => { choose(one); setRows(ROWS); }}>{say.lists[one]} <strong>{count(many(one))}</strong></button>)}
         </div>

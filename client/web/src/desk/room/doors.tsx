@@ -13,24 +13,16 @@ const GUESTS = ["operator", "reviewer"] as const satisfies readonly Role[];
 
 interface Props { does: Does; confirm: RoomProps["confirm"] }
 
-export const Doors = ({ doors, ...props }: Props & { doors: Desk["doors"] }) => (doors.length === 0 ? null : (
-  <>
-    <h2>{say.knocking}</h2>
-    <p>{say.knockingHint}</p>
-    {doors.map((door) => <Door key={`${door.key} ${door.name} ${door.station}`} door={door} {...props} />)}
-  </>
-));
-
-function Door({ door: { name, station, key }, does, confirm }: Props & { door: Desk["doors"][number] }) {
+export function Door({ door: { name, station, key }, does, confirm }: Props & { door: Desk["doors"][number] }) {
   const [code, setCode] = useState("");
   return (
-    <div class="row">
-      <span><strong>{name}</strong> · {station}</span>
+    <li class="door">
+      <p>{name} · {station}<small>{say.knockingHint}</small></p>
       <input class="count" inputmode="numeric" autocomplete="off" aria-label={say.codeOf(name)} placeholder={say.codeHere} value={code} onInput={({ currentTarget }) => setCode(currentTarget.value.trim())} />
       {GUESTS.map((role) => (
         <button key={role} class="second" type="button" disabled={!/^\d{3,8}$/.test(code)}
           onClick={() => confirm({ what: say.letsIn(name), work: () => does({ admit: { code, role, key } }) })}>{say.letIn[role]}</button>
       ))}
-    </div>
+    </li>
   );
 }

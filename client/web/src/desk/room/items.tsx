@@ -7,20 +7,21 @@ import type { Desk, OpenItem } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { type HeldUnit, heldUnits } from "../review/held.ts";
+import { isForSupervisor } from "./next-step.ts";
 import { nameOf, placeOf } from "./place.ts";
 
 /** An item without a person, or a precinct under review that no reviewer has taken. */
 type Waiting = { item: OpenItem } | { unit: string; name: string };
 
-interface Props { desk: Desk; items: readonly OpenItem[]; does: Does; show: (unit: string) => void }
+interface Props { desk: Desk; items: readonly OpenItem[]; countyOf: (unit: string | null) => string; does: Does; show: (unit: string) => void }
 
-export function Items({ desk, items, does, show }: Props) {
-  const [sort, setSort] = useState<Sort>({ by: 2, isDown: true });
+export function Items({ desk, items, countyOf, does, show }: Props) {
+  const [sort, setSort] = useState<Sort>({ by: 3, isDown: true });
   const [given, give] = useState<number | null>(null);
   const [held, setHeld] = useState<readonly HeldUnit[]>([]);
   useRepeated(() => void heldUnits().then((seen) => setHeld(seen.held), () => undefined), 5_000);
   const now = desk.time ?? Date.now();
-  const open = items.filter(({ holder }) => holder === null);
+  const open = items.filter((item) => item.holder === null && !isForSupervisor(item));
   const rows: Waiting[] = [
     ...open.map((item) => ({ item })),
     ...held.filter(({ unit }) => !items.some((item) => item.queue === "review" && item.unit === unit)).map(({ unit, name }) => ({ unit, name })),
@@ -30,17 +31,18 @@ export function Items({ desk, items, does, show }: Props) {
   const unitOf = (row: Waiting): string | null => ("item" in row ? row.item.unit : row.unit);
   const columns: Column<Waiting>[] = [
     { head: say.precinct, value: place, cell: (row) => <Place name={place(row)} unit={unitOf(row)} show={show} /> },
+    { head: say.sheets.county, value: (row) => countyOf(unitOf(row)), cell: (row) => <span translate={false}>{countyOf(unitOf(row))}</span> },
     { head: say.room.what, value: (row) => whatOf(row, desk), cell: (row) => whatOf(row, desk) },
     { head: say.room.since, value: seconds, isNumber: true, cell: (row) => { const age = seconds(row); return age === null ? "" : say.minutes(age); } },
-    { head: null, cell: (row) => <Action row={row} does={does} give={give} show={show} place={place(row)} /> },
+    { head: null, cell: (row) => <Action row={row} give={give} show={show} place={place(row)} /> },
   ];
   const chosen = open.find(({ id }) => id === given);
   return (
     <>
       <h2>{say.room.waits}</h2>
       {chosen !== undefined && <Give item={chosen} desk={desk} does={does} close={() => give(null)} />}
-      {rows.length === 0 ? <p>{say.room.nothingWaits}</p>
-        : <Sorted label={say.room.waits} columns={columns} rows={rows} keyOf={(row) => ("item" in row ? row.item.id : row.unit)} sort={sort} change={setSort} isUrgent={(row) => "item" in row && row.item.awaits === "supervisor"} />}
+      {rows.length === 0 ? <p class="soft">{say.room.nothingWaits}</p>
+        : <Sorted label={say.room.waits} columns={columns} rows={rows} keyOf={(row) => ("item" in row ? row.item.id : row.unit)} sort={sort} change={setSort} />}
     </>
   );
 }
@@ -49,7 +51,7 @@ export function Items({ desk, items, does, show }: Props) {
 export const Place = ({ name, unit, show }: { name: string; unit: string | null; show: (unit: string) => void }) =>
   (unit === null ? <>{name}</> : <button class="plain" type="button" onClick={() => show(unit)}>{name}</button>);
 
-function whatOf(row: Waiting, desk: Desk): string {
+export function whatOf(row: Waiting, desk: Desk): string {
   if (!("item" in row)) return say.room.kinds.review("");
   const { item: { kind, from, awaits, given_to: to, handed_over: handed } } = row;
   // Only the person who answers a mail sees its sender's address.
@@ -59,19 +61,21 @@ function whatOf(row: Waiting, desk: Desk): string {
   return awaits === "anybody" || awaits === "supervisor" ? what : `${what}, ${say.room.awaits[awaits]}`;
 }
 
-/**
- * The button for a row. Supervisors handle the items that were handed to them; the people of the queue handle the
- * others.
- */
-function Action({ row, does, give, show, place }: { row: Waiting; does: Does; give: (id: number) => void; show: (unit: string) => void; place: string }) {
-  if (!("item" in row) || (row.item.queue === "review" && row.item.unit !== null)) {
-    const unit = "item" in row ? row.item.unit : row.unit;
-    return <button class="plain" type="button" aria-label={`${say.room.look} ${place}`} onClick={() => { if (unit !== null) show(unit); }}>{say.room.look}</button>;
-  }
-  const { id, awaits } = row.item;
-  if (awaits === "supervisor") return <ActButton does={does} act={{ open: { item: id } }} kind="plain" label={`${say.room.open} ${place}`}>{say.room.open}</ActButton>;
-  return <button class="plain" type="button" aria-label={`${say.room.assign} ${place}`} onClick={() => give(id)}>{say.room.assign}</button>;
+/** The button for a row. A supervisor assigns calls and photographs, and can only look at a review. */
+function Action({ row, give, show, place }: { row: Waiting; give: (id: number) => void; show: (unit: string) => void; place: string }) {
+  if (!("item" in row)) return <Look unit={row.unit} place={place} show={show} />;
+  const { id, queue, unit } = row.item;
+  if (queue === "review" && unit !== null) return <Look unit={unit} place={place} show={show} />;
+  return <button class="second" type="button" aria-label={`${say.room.assign} ${place}`} onClick={() => give(id)}>{say.room.assign}</button>;
 }
+
+const Look = ({ unit, place, show }: { unit: string; place: string; show: (unit: string) => void }) =>
+  <button class="second" type="button" aria-label={`${say.room.look} ${place}`} onClick={() => show(unit)}>{say.room.look}</button>;
+
+/** The button for an item that was handed to a supervisor. */
+export const OpenButton = ({ item, does, show }: { item: OpenItem; does: Does; show: (unit: string) => void }) =>
+  (item.queue === "review" && item.unit !== null ? <Look unit={item.unit} place={placeOf(item)} show={show} />
+    : <ActButton does={does} act={{ open: { item: item.id } }} label={`${say.room.open} ${placeOf(item)}`}>{say.room.open}</ActButton>);
 
 /** The people who can get an item. Those who are free come first. */
 function Give({ item, desk, does, close }: { item: OpenItem; desk: Desk; does: Does; close: () => void }) {
@@ -86,7 +90,7 @@ function Give({ item, desk, does, close }: { item: OpenItem; desk: Desk; does: D
       {[...people].sort((one, other) => rank(one) - rank(other)).map(({ number, name, item: held }) => (
         <ActButton key={number} does={done} act={{ give: { item: item.id, person: number } }}>{name}{held === null ? ` (${say.free})` : ""}</ActButton>
       ))}
-      <ActButton does={done} act={{ open: { item: item.id } }} kind="plain">{say.room.openSelf}</ActButton>
+      <ActButton does={done} act={{ open: { item: item.id } }}>{say.room.openSelf}</ActButton>
       <button class="plain" type="button" onClick={close}>{say.cancel}</button>
     </div>
   );

@@ -2,15 +2,26 @@
 import type { RoomState } from "../session.ts";
 import { say } from "../words.ts";
 
-export function Machines({ machines: { nodes, answer, record }, silent }: { machines: RoomState["machines"]; silent: number | null }) {
-  const isWhole = record && answer === nodes;
+type Machines = RoomState["machines"];
+
+const isWhole = ({ nodes, answer, record }: Machines): boolean => record && answer === nodes;
+
+/** A band above everything else, while a node does not answer. */
+export function MachinesDown({ machines: { nodes, answer, record } }: { machines: Machines }) {
+  if (answer >= nodes) return null;
   return (
-    <>
-      <h2>{say.room.machines}</h2>
-      <ul class="plainly">
-        <li class={isWhole ? "" : "late"}>{isWhole ? "✓" : "!"} {record ? say.room.record(answer, nodes) : say.room.recordNothing(answer, nodes)}</li>
-        <li>{silent === null ? say.room.noMailbox : `✓ ${say.room.mailboxRead(silent)}`}</li>
-      </ul>
-    </>
+    <p class={record ? "again band" : "wrong band"} role="alert">
+      <b>
+        {record ? "!" : "✕"} {say.room.down(nodes - answer, nodes)}
+      </b>{" "}
+      {record && say.room.stillRecorded}
+    </p>
   );
 }
+
+export const MachinesUp = ({ machines, silent }: { machines: Machines; silent: number | null }) => (
+  <p class="soft machines">
+    {isWhole(machines) && <span>✓ {say.room.record(machines.nodes)}</span>}{" "}
+    <span>{silent === null ? say.room.noMailbox : say.room.mailboxRead(silent)}</span>
+  </p>
+);

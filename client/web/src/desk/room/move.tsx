@@ -1,10 +1,10 @@
 /** Moves several operators to another queue. The longest free go first, and one operator always remains. */
 import { useState } from "preact/hooks";
-import { Says } from "../../shared/frame.tsx";
 import type { Does } from "../current-item.ts";
+import { Problem } from "../problem.tsx";
 import type { Desk, Queue } from "../session.ts";
 import { say } from "../words.ts";
-import { queueOf } from "./props.ts";
+import { queueOf } from "./queues.ts";
 
 const QUEUES = ["calls", "photos"] as const satisfies readonly Queue[];
 
@@ -28,7 +28,7 @@ export function Move({ desk, does }: { desk: Desk; does: Does }) {
       </select></label>
       <button class="second" type="submit" disabled={people.length === 0}>{say.move}</button>
       <p>{people.length === 0 ? say.room.staysLast(say.queues[from]) : say.room.moves(people.map(({ name }) => name).join(", "), say.queues[queue], others.length - people.length, say.queues[from])}</p>
-      {why !== null && <Says what="wrong">{why}</Says>}
+      <Problem text={why} />
     </form>
   );
 }

@@ -1,20 +1,19 @@
-/** The people and their work. A supervisor can unlock a card, or move an operator to the other queue. */
+/** The people and their work. A supervisor can move an operator to the other queue, or take a card out of use. */
 import { useState } from "preact/hooks";
 import { count, time } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
-import type { Desk, OpenItem, Queue } from "../session.ts";
+import type { OpenItem, Queue } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { Move } from "./move.tsx";
 import { placeOf } from "./place.ts";
 import type { RoomProps } from "./props.ts";
-
-type Person = Desk["stations"][number];
+import type { Person } from "./queues.ts";
 
 const other = (queue: Queue): "calls" | "photos" => (queue === "photos" ? "calls" : "photos");
 
-interface Props extends Omit<RoomProps, "show"> { items: readonly OpenItem[]; show: (unit: string) => void }
+interface Props extends Pick<RoomProps, "desk" | "does" | "confirm" | "show"> { items: readonly OpenItem[] }
 
 export function People({ desk, items, does, confirm, show }: Props) {
   const [sort, setSort] = useState<Sort>({ by: 1, isDown: false });
@@ -28,7 +27,7 @@ export function People({ desk, items, does, confirm, show }: Props) {
     ) },
     { head: say.room.now, value: (person) => rank(person), cell: (person) => <Now person={person} item={itemOf(person)} show={show} /> },
     { head: say.done, value: ({ ended }) => ended, isNumber: true, cell: ({ ended }) => count(ended) },
-    { head: null, cell: (person) => <Action person={person} does={does} confirm={confirm} /> },
+    { head: null, cell: (person) => <Action person={person} does={does} /> },
   ];
   const shown = people.find(({ number }) => number === chosen);
   const gone = desk.stations.filter(({ dismissed }) => dismissed);
@@ -67,11 +66,10 @@ function Now({ person: { station, item: held, for_seconds: seconds, locked_secon
   return unit === null ? <>{what}</> : <button class="plain" type="button" onClick={() => show(unit)}>{what}</button>;
 }
 
-function Action({ person: { number, name, role, station, locked_seconds: locked, ...person }, does, confirm }: { person: Person; does: Does; confirm: RoomProps["confirm"] }) {
-  if (locked !== null) return <button class="plain" type="button" aria-label={`${say.unlock} ${name}`} onClick={() => confirm({ what: say.unlocks(name), work: () => does({ unlock: { person: number } }) })}>{say.unlock}</button>;
+function Action({ person: { number, name, role, station, ...person }, does }: { person: Person; does: Does }) {
   if (role !== "operator" || station === null) return null;
   const queue = other(person.queue ?? "calls");
-  return <ActButton does={does} act={{ assign: { people: [number], queue } }} kind="plain" label={say.room.sends(name, say.queues[queue])}>{say.room.to[queue]}</ActButton>;
+  return <ActButton does={does} act={{ assign: { people: [number], queue } }} label={say.room.sends(name, say.queues[queue])}>{say.room.to[queue]}</ActButton>;
 }
 
 /** Details of a person that are seldom needed. */

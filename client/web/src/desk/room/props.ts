@@ -1,4 +1,5 @@
 /** What the parts of the supervisor's page share. */
+import type { List } from "../chairs/state.ts";
 import type { Question } from "../confirm.tsx";
 import type { Does } from "../current-item.ts";
 import type { Desk, Queue } from "../session.ts";
@@ -8,7 +9,6 @@ export interface RoomProps {
   does: Does;
   confirm: (question: Question) => void;
   show: (unit: string) => void;
+  showQueue: (queue: Queue) => void;
+  showChairs: (list: List, county?: string) => void;
 }
-
-/** An operator's queue. It is the queue of calls, unless a supervisor has chosen another. */
-export const queueOf = ({ queue }: Desk["stations"][number]): Queue => queue ?? "calls";

@@ -1,43 +1,88 @@
-/** The supervisor's view of the room: the expected end of the night, the queues, the people and the nodes. */
-import { useEffect, useState } from "preact/hooks";
+/** The supervisor's view of the room: what to do next, the queues, the missing reports, and the people. */
+import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
-import { Says } from "../../shared/frame.tsx";
-import { count, words } from "../../shared/words/index.ts";
+import { useRepeated } from "../../shared/repeated.ts";
+import { words } from "../../shared/words/index.ts";
+import type { Chair } from "../chairs/state.ts";
 import { type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
-import { Doors } from "./doors.tsx";
+import { Cards } from "./cards.tsx";
+import { ForYou } from "./for-you.tsx";
+import { Headline } from "./headline.tsx";
 import { Items } from "./items.tsx";
-import { Machines } from "./machines.tsx";
+import { MachinesDown, MachinesUp } from "./machines.tsx";
+import { nextStep } from "./next-step.ts";
 import { People } from "./people.tsx";
-import { forecastIn } from "./forecast.ts";
 import type { RoomProps } from "./props.ts";
+import { staffedQueues } from "./queues.ts";
+import { Reported } from "./reported.tsx";
 
-export function Room({ desk, does, confirm, show }: RoomProps) {
+/** The time between two requests for the chairs. It is long because the list contains every precinct. */
+const CHAIRS_MS = 15_000;
+
+/** `isSilent`: the last request for the desk has failed. */
+export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) {
+  const { desk, does, confirm, show } = props;
   const [room, setRoom] = useState<RoomState | null>(null);
   const [silence, setSilence] = useState<string | null>(null);
-  // The room is requested repeatedly, and also after each act.
+  const [chairs, setChairs] = useState<readonly Chair[]>([]);
+  const requests = useRef({ sent: 0, shown: 0 }).current;
+  // The room is requested repeatedly, and also after each act. A slow answer counts unless a later one has come.
   useEffect(() => {
-    let isNewest = true;
-    void read<RoomState>("/v1/headquarters/room").then((seen) => { if (isNewest) { setRoom(seen); setSilence(null); } }, (error: unknown) => setSilence(reasonOf(error)));
-    return () => { isNewest = false; };
+    const request = ++requests.sent;
+    void read<RoomState>("/v1/headquarters/room").then(
+      (seen) => {
+        if (request < requests.shown) return;
+        requests.shown = request;
+        setRoom(seen);
+        setSilence(null);
+      },
+      (error: unknown) => {
+        if (request > requests.shown) setSilence(reasonOf(error));
+      },
+    );
   }, [desk]);
-  if (room === null) return <div class="view"><h1 tabIndex={-1}>{say.room.title}</h1><p role="status">{silence ?? words.waitingForNode}</p></div>;
-  const { forecast } = room;
+  useRepeated(
+    () =>
+      void read<{ chairs: Chair[] }>("/v1/headquarters/chairs").then(
+        (seen) => setChairs(seen.chairs),
+        () => undefined,
+      ),
+    CHAIRS_MS,
+  );
+  const counties = useMemo(() => new Map(chairs.map(({ unit, county }) => [unit, county])), [chairs]);
+  if (room === null)
+    return (
+      <div class="view">
+        <h1 tabIndex={-1}>{say.room.title}</h1>
+        <p role="status">{silence ?? words.waitingForNode}</p>
+      </div>
+    );
+  const { forecast, items, machines } = room;
+  const countyOf = (unit: string | null): string => counties.get(unit ?? "") ?? "";
+  const lateChairs = chairs.filter(({ late, call }) => late && call === null).length;
+  const isOld = isSilent || silence !== null;
   return (
-    <div class="room">
-      <section>
-        <h1 tabIndex={-1}>{say.room.reported(count(forecast.reported), count(forecast.expected))}</h1>
-        <p>{forecastIn(forecast, Date.now(), say.room)}</p>
-        {silence !== null && <Says what="wrong">{silence}</Says>}
-        <Items desk={desk} items={room.items} does={does} show={show} />
-      </section>
-      <section>
-        <People desk={desk} items={room.items} does={does} confirm={confirm} show={show} />
-        <Doors doors={desk.doors} does={does} confirm={confirm} />
-      </section>
-      <section>
-        <Machines machines={room.machines} silent={desk.mailbox_silent_seconds} />
-      </section>
+    <div class="supervision">
+      {!isOld && <MachinesDown machines={machines} />}
+      <Headline
+        {...props}
+        step={isOld ? { kind: "unknown" } : nextStep(desk, room, lateChairs)}
+        forecast={forecast}
+        lateChairs={lateChairs}
+      />
+      <Cards queues={staffedQueues(desk, items)} isOld={isOld || !machines.record} />
+      <div class="room-parts">
+        <Reported forecast={forecast} chairs={chairs} showChairs={props.showChairs} />
+        <ForYou {...props} items={items} countyOf={countyOf} />
+        <section>
+          <Items desk={desk} items={items} countyOf={countyOf} does={does} show={show} />
+        </section>
+        <section>
+          <People desk={desk} items={items} does={does} confirm={confirm} show={show} />
+        </section>
+      </div>
+      {!isOld && <MachinesUp machines={machines} silent={desk.mailbox_silent_seconds} />}
     </div>
   );
 }

@@ -1,0 +1,89 @@
+/** How many precincts have reported, when the last one is expected, and the counties that are furthest behind. */
+import { count } from "../../shared/words/index.ts";
+import type { Chair } from "../chairs/state.ts";
+import type { RoomState } from "../session.ts";
+import { say } from "../words.ts";
+import { forecastIn } from "./forecast.ts";
+import type { RoomProps } from "./props.ts";
+
+const MOST_COUNTIES = 4;
+
+interface Props extends Pick<RoomProps, "showChairs"> {
+  forecast: RoomState["forecast"];
+  chairs: readonly Chair[];
+}
+
+export function Reported({ forecast, chairs, showChairs }: Props) {
+  const { reported, expected } = forecast;
+  const counties = countiesBehind(chairs).slice(0, MOST_COUNTIES);
+  return (
+    <section>
+      <h2>{say.room.reported(count(reported), count(expected))}</h2>
+      <div class="reported-share">
+        <div style={{ width: `${(100 * reported) / Math.max(expected, 1)}%` }} />
+      </div>
+      <p class="soft">{forecastIn(forecast, Date.now(), say.room)}</p>
+      {counties.length > 0 && (
+        <div class="scroll" tabIndex={0} role="region" aria-label={say.room.behind}>
+          <table class="fit sorted">
+            <thead>
+              <tr>
+                <th scope="col">{say.room.behind}</th>
+                <th scope="col" class="number">
+                  {say.room.haveReported}
+                </th>
+                <th scope="col" class="number">
+                  {say.room.overdue}
+                </th>
+                <td />
+              </tr>
+            </thead>
+            <tbody>
+              {counties.map(({ name, reported: some, all, late }) => (
+                <tr key={name}>
+                  <th scope="row" translate={false}>
+                    {name}
+                  </th>
+                  <td class="number">{say.sumOf(count(some), count(all))}</td>
+                  <td class="number">{count(late)}</td>
+                  <td class="act">
+                    <button
+                      class="second"
+                      type="button"
+                      aria-label={`${say.room.callChairs}: ${name}`}
+                      onClick={() => showChairs("unreported", name)}
+                    >
+                      {say.room.callChairs}
+                    </button>
+                  </td>
+                </tr>
+              ))}
+            </tbody>
+          </table>
+        </div>
+      )}
+    </section>
+  );
+}
+
+interface County {
+  name: string;
+  reported: number;
+  late: number;
+  all: number;
+}
+
+/** The counties with missing precincts, the smallest reported share first. Satellites have no county. */
+function countiesBehind(chairs: readonly Chair[]): County[] {
+  const counties = new Map<string, County>();
+  for (const { county: name, reported, late } of chairs) {
+    const county = counties.get(name) ?? { name, reported: 0, late: 0, all: 0 };
+    county.reported += Number(reported);
+    county.late += Number(late);
+    county.all += 1;
+    counties.set(name, county);
+  }
+  return [...counties.values()]
+    .filter(({ name, reported, all }) => name !== "" && reported < all)
+    .sort((one, other) => one.reported / one.all - other.reported / other.all || other.all - one.all);
+}
