@@ -1,11 +1,12 @@
 // Headquarters: calls, from the first ring to the code that the chair is told.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { hold, launch, open } from "./browser.mjs";
+import { hold, launch, open, picture } from "./browser.mjs";
 import { chair } from "./chair-words.mjs";
 import {
   button,
   emptyQueue,
+  enter,
   figuresOf,
   gridIsReady,
   leave,
@@ -20,7 +21,7 @@ import {
 } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
 import { holdTo, Person } from "./person.mjs";
-import { en } from "./sheet.mjs";
+import { en, send } from "./sheet.mjs";
 
 const desks = kept.headquarters;
 /** The screens of headquarters' laptops, and of a 10-inch tablet in both orientations. */
@@ -102,6 +103,7 @@ test("one call takes an operator at most 150 seconds, and the second call record
     await operator.press("Enter");
   }
   await ana.getByText(say.readThis).waitFor();
+  await ana.locator(".talk kbd", { hasText: say.spaceBar }).waitFor();
   await hold(ana, "desk-read-back");
   operator.says([...figures.values()].filter((figure) => figure > 0).join(" "));
   // Enter signs neither from the text nor on the button.
@@ -208,7 +210,7 @@ test("a chair changes one figure, and the operator who has her on the line settl
   await cluster.settle();
   assert.deepEqual(await figuresOf(own), figures);
 
-  await button(phone, chair.startCorrection).click();
+  await button(phone, en.report.corrected).click();
   await phone.getByText(/are the same as these/).waitFor();
   await phone.context().setOffline(true);
   await button(phone, en.report.send).click();
@@ -223,7 +225,7 @@ test(
     const figures = await figuresOf(own);
     const people = figures.get(say.people);
     const phone = await open(browser, kept.chair);
-    await button(phone, chair.startCorrection).click();
+    await button(phone, en.report.corrected).click();
     await phone.getByText(/are the same as these/).waitFor();
     const ana = await settleDifference(own);
     await button(ana, say.signAndRecord).click();
@@ -247,12 +249,46 @@ test(
     const ana = await settleDifference(own);
     await button(ana, say.doubtIt).click();
     const sam = await signIn(desks.supervisor, "desk 9");
-    await sam.locator("tr", { hasText: say.stillDiffers }).getByRole("button", { name: say.room.open }).click();
+    await sam
+      .locator(".for-you li", { hasText: say.stillDiffers })
+      .getByRole("button", { name: say.room.open })
+      .click();
     await sam.getByText(say.cannotFinish).click();
     await button(sam, say.settled).click();
     await sam.getByRole("dialog", { name: say.discardsSigned }).waitFor();
     await button(sam, say.yesDoIt).click();
     await sam.getByText(say.closed).waitFor();
+  },
+);
+
+test(
+  "a second call outlasts a sign-out, and ends in one step once the chair has sent her report",
+  NIGHTLY,
+  async () => {
+    const [ana, jo] = await twoOperators();
+    await ring(ana, own, say.changesSome);
+    await retype(ana, (await figuresOf(own)).get(say.people) + 1);
+    for (const name of [say.readBack, say.signChange, say.endCall]) await button(ana, name).click();
+    await ana.getByText(say.secondCalls).waitFor();
+    await next(jo, "calls");
+    await jo.getByText(say.secondReason).waitFor();
+    assert.equal(await button(jo, say.ownReport.end).count(), 0, "a report from before the call ends it");
+    await button(jo, say.signOut).click();
+    await picture(jo, "desk-sign-out");
+    await button(jo.getByRole("dialog", { name: say.leaving.question.calls }), say.leaving.passOn).click();
+    await jo.getByLabel(say.card).fill("2");
+
+    const phone = await open(browser, kept.chair);
+    await button(phone, en.report.corrected).click();
+    await send(phone, {});
+    await phone.locator(".panel.done .code").waitFor();
+    await cluster.settle();
+    await enter(jo);
+    await next(jo, "calls");
+    await jo.getByText(say.ownReport.ask).waitFor();
+    await picture(jo, "desk-own-report");
+    await button(jo, say.ownReport.end).click();
+    await jo.getByText(say.closed).waitFor();
   },
 );
 
@@ -411,7 +447,16 @@ test("a queue that nobody looks after is marked on every desk", async () => {
 test("a call gets its sheet although the first answer breaks off", async () => {
   const ana = await operatorAt(1);
   await button(ana, say.takeCall).click();
+  await ana.route("**/v1/headquarters/acts", (route) =>
+    route.request().postData()?.includes("find_code")
+      ? route.fulfill({ status: 503, body: "no leader" })
+      : route.fallback(),
+  );
   await ana.getByLabel(say.voucher).fill(voucherOf(own));
+  await ana.locator(".problem .wait", { hasText: say.unanswered }).waitFor();
+  assert.equal(await ana.getByText(say.codeWrong).count(), 0, "a code that no node has checked is called wrong");
+  await ana.unroute("**/v1/headquarters/acts");
+  await ana.getByLabel(say.voucher).fill(voucherOf(own).toLowerCase());
   await ana.getByText(/The code is right/).waitFor();
   await ana.route(`**/v1/units/${own}/sheet`, (route) => route.fulfill({ body: "{" }), { times: 1 });
   await ana.keyboard.press("Enter");
@@ -422,7 +467,7 @@ test("a call gets its sheet although the first answer breaks off", async () => {
 
 test("a chair who has a receipt is told that her later call is not recorded yet", NIGHTLY, async () => {
   const phone = await open(browser, kept.chair);
-  await button(phone, chair.startCorrection).click();
+  await button(phone, en.report.corrected).click();
   await button(phone, en.report.send).click();
   await phone.locator(".code").waitFor();
   await cluster.settle();
@@ -430,7 +475,7 @@ test("a chair who has a receipt is told that her later call is not recorded yet"
     await cluster.settle();
     await phone.reload();
     await phone.getByText(chair.callUnfinished).waitFor();
-    await phone.locator(".panel.done h1").waitFor();
+    assert.deepEqual(await phone.locator("h1").allTextContents(), [`! ${chair.callNotRecorded}`]);
     for (const state of ["counts", "verified", "same"]) {
       assert.equal(await phone.getByText(en.report.states[state][1]).count(), 0, state);
     }
@@ -451,8 +496,8 @@ test("a call that a newer report overtakes is read back in full", NIGHTLY, async
   await button(ana, say.readBack).click();
   await ana.getByText(say.restUnchanged).waitFor();
   const phone = await open(browser, kept.chair);
-  await button(phone, chair.startCorrection).click();
-  await button(phone, en.report.send).click();
+  await button(phone, en.report.corrected).click();
+  await send(phone, {});
   await ana.getByText(say.callOvertaken).waitFor();
   assert.equal(await ana.getByText(say.restUnchanged).count(), 0);
   await ana.locator(".talk p", { hasText: `${say.first}:` }).waitFor();
