@@ -7,6 +7,7 @@ import { button, say as desk, enter, gridIsReady, next } from "./desks.mjs";
 import { load } from "./load.mjs";
 import { NewElection } from "./new-election.mjs";
 import { begin, confirmPoints, openProposal, publish, request, signFirst } from "./publishers.mjs";
+import { isRight } from "./reviews.mjs";
 import { beginning, check, en } from "./sheet.mjs";
 import { hurry } from "./wait.mjs";
 import { warning } from "./warnings.mjs";
@@ -194,7 +195,7 @@ async function checkEntered() {
 async function review(rita) {
   await sees(rita, "North");
   await next(rita, "review");
-  await button(rita, desk.accept).click();
+  await button(rita, isRight("submission phone")).click();
   await rita.locator(".effect").waitFor();
   await sees(rita, "753", "review");
   for (const box of await rita.getByRole("checkbox").all()) await box.check();
