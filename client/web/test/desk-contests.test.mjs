@@ -182,6 +182,16 @@ async function readPhotograph(ana, jo) {
   ]);
 }
 
+async function reviewPhotograph(rita) {
+  await button(rita.locator(".bar"), say.sheets.title).click();
+  await button(rita, "South").click();
+  await button(rita, say.sheets.correct).click();
+  await rita.locator(".reviewing .paper").waitFor();
+  await button(rita, say.correct).waitFor();
+  await picture(rita, "contests-review-photograph");
+  assert.ok((await rita.locator(".reviewing .pictures").boundingBox()).width >= 550, "the photograph is too narrow");
+}
+
 async function typePaper(ana) {
   await button(ana.locator(".bar"), paper.tab).click();
   await ana.getByLabel(paper.find).fill("North");
@@ -201,6 +211,7 @@ test("reports with contests go by telephone and by photograph, through review an
     await review(rita, ruth);
     await sendPhotograph();
     await readPhotograph(ana, jo);
+    await reviewPhotograph(rita);
     await typePaper(ana);
     assert.deepEqual(
       [ana, jo, rita, ruth].flatMap(({ faults }) => faults),

@@ -439,18 +439,6 @@ test("operators and reviewers are told that a call has missed the chair's newer 
   assert.ok(undone.includes(`${groups[0].name}, ${say.first}`) && !undone.includes(say.people), undone);
   await hold(rita, "desk-take-outdated");
   await confirmAll(rita, say.propose);
-
-  await leave(rita, say.laterPhoto);
-  await rita.getByText(say.left).waitFor();
-  const ana = await sitDown(browser, desks.operators[0], "desk 1");
-  await next(ana, "photos");
-  await button(rita.locator(".bar"), say.sheets.title).click();
-  await button(rita, say.sheets.close).click();
-  await openSheet(rita, await unitOf(ana));
-  await rita.locator(".reviewing .paper").waitFor();
-  await correctButton(rita).waitFor();
-  await picture(rita, "desk-review-photograph");
-  assert.ok((await rita.locator(".reviewing .pictures").boundingBox()).width >= 550, "the photograph is too narrow");
 });
 
 test(

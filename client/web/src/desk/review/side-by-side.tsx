@@ -58,6 +58,7 @@ export function SideBySide({ rules, sheets }: Props): JSX.Element | null {
             {sheets.map((one) => (
               <th key={one.key} scope="colgroup" colSpan={widthOf(rules, one)}>
                 <b>{one.title}</b> <span>{one.notes.join(" · ")}</span>
+                {one.outdated.length > 0 && <span>* {say.asBefore}</span>}
               </th>
             ))}
           </tr>
@@ -179,7 +180,7 @@ function Figure({ shown, name, isFirst }: { shown: ShownSheet; name: string; isF
     <td class={`${isFirst ? "first" : ""} ${isMarked ? "marked" : figure === "0" ? "zero" : ""}`} data-figure={name}>
       {isMarked && <span class="sign">! </span>}
       {figure}
-      {shown.outdated.includes(name) && <small> ({say.asBefore})</small>}
+      {shown.outdated.includes(name) && "*"}
     </td>
   );
 }
