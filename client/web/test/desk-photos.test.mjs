@@ -5,7 +5,7 @@ import { hold, launch, open, picture } from "./browser.mjs";
 import { button, figuresOf, leave, next, read, say, sign, signIn as sitDown, type, unitOf } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, test } from "./fixture.mjs";
 import { Person, holdTo } from "./person.mjs";
-import { en, fill } from "./sheet.mjs";
+import { beginning, en, fill } from "./sheet.mjs";
 import { until } from "./wait.mjs";
 
 const desks = kept.headquarters;
@@ -175,7 +175,7 @@ test("a figure that nobody can read is asked of the chair, and her answer comple
 test("a chair's photograph waits at headquarters, and a file that is none is named", async () => {
   const waiting = async () => (await (await fetch(new URL("/v1/headquarters", kept.board))).json()).queues.find(({ queue }) => queue === "photos").waiting;
   const page = await open(browser, kept.chair);
-  await page.getByRole("link", { name: en.report.yes, exact: true }).click();
+  await beginning(page).click();
   await fill(page);
   await page.getByRole("button", { name: en.report.send, exact: true }).click();
   await page.getByText(en.report.photograph).click();

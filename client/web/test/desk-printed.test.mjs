@@ -12,7 +12,7 @@ import { button, gridIsReady, leave, next, say, signIn, unitOf } from "./desks.m
 import { isolatedTest, kept, NIGHTLY, test, unit } from "./fixture.mjs";
 import { load } from "./load.mjs";
 import { electionFolder, PROGRAMS } from "./night.mjs";
-import { en, fill } from "./sheet.mjs";
+import { beginning, en, fill } from "./sheet.mjs";
 
 const { en: onPaper } = await load('export { en } from "./desk/printed/words.ts";');
 const LAPTOP = { width: 1366, height: 768 };
@@ -129,7 +129,7 @@ test("a code proposes a mail's precinct, and is pointed out if a person overrule
 async function reportedChair() {
   const page = await open(browser, kept.chair, WORKER);
   await page.getByText(chair.readyOffline).waitFor();
-  await page.getByRole("link", { name: en.report.yes, exact: true }).click();
+  await beginning(page).click();
   await fill(page);
   await button(page, en.report.send).click();
   const file = page.getByLabel(en.report.gallery);
@@ -160,6 +160,7 @@ test("a chair without a network is told what is wrong with her photograph, and c
   await page.getByText(en.report.photographDone).waitFor();
 
   const otherPhone = await open(browser, kept.chair);
+  await otherPhone.locator("details.photograph").evaluate((one) => one.setAttribute("open", ""));
   await otherPhone.getByLabel(en.report.gallery).setInputFiles(await shot(page, other));
   await button(otherPhone, chair.sendAnyway).click();
   await otherPhone.getByText(chair.sentOtherSheet).waitFor();

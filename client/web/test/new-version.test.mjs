@@ -4,7 +4,7 @@ import { after, afterEach, before } from "node:test";
 import { WORKER, launch, open } from "./browser.mjs";
 import { kept, test } from "./fixture.mjs";
 import { MockNode, reach } from "./mock-node.mjs";
-import { check, en, fill } from "./sheet.mjs";
+import { beginning, check, en, fill } from "./sheet.mjs";
 import { until } from "./wait.mjs";
 
 const say = en.report;
@@ -30,7 +30,7 @@ test("a report that was typed before an upgrade is received, also without a serv
   node.isOlder = true;
   const page = await open(browser, chair(), { serviceWorkers: "block" });
   const old = await script(page);
-  await page.getByRole("link", { name: say.yes, exact: true }).click();
+  await beginning(page).click();
   await fill(page, { first: "61" });
   node.isOlder = false;
   await comeBack(page);
@@ -43,7 +43,7 @@ test("a report that was typed before an upgrade is received, also without a serv
 test("the next load after an upgrade gives the new page, and an open form stays", async () => {
   node.isOlder = true;
   const page = await open(browser, chair(), WORKER);
-  await page.getByRole("link", { name: say.yes, exact: true }).click();
+  await beginning(page).click();
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   const old = await script(page);
   await page.getByLabel(say.peopleHere).fill("77");
@@ -57,7 +57,7 @@ test("the next load after an upgrade gives the new page, and an open form stays"
   await isRenewed(page, old);
   await page.context().setOffline(true);
   await page.reload();
-  await page.getByRole("link", { name: say.yes, exact: true }).waitFor();
+  await beginning(page).waitFor();
   await page.context().close();
 });
 

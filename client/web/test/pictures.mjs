@@ -21,7 +21,7 @@ const { kept } = JSON.parse(execFileSync(join(programs, "demo"), ["--keep", "--j
 process.env.TALLY_KEPT = JSON.stringify(kept);
 // These modules read the nodes' addresses when they are loaded.
 const { launch, open } = await import("./browser.mjs");
-const { en, fill } = await import("./sheet.mjs");
+const { beginning, en, fill } = await import("./sheet.mjs");
 const { figuresOf, gridIsReady, say, signIn, unitOf } = await import("./desks.mjs");
 const browser = await launch();
 
@@ -40,7 +40,7 @@ async function results() {
 /** The steps of the manual: the count, the comparison with the paper, the receipt. */
 async function chair() {
   const page = await open(browser, kept.chair, { size: PHONE });
-  await page.getByRole("link", { name: en.report.yes }).click();
+  await beginning(page).click();
   await fill(page, { look: (title) => (title === "first" ? take(page, "chair-count") : undefined) });
   await take(page, "chair-compare");
   await page.getByRole("button", { name: en.report.send }).click();

@@ -6,7 +6,7 @@ import { linkOf, records, revoke, tally, voidReport } from "./cards.mjs";
 import { chair as shared } from "./chair-words.mjs";
 import { say as atDesk, button, figuresOf, next, signIn, type, unitOf } from "./desks.mjs";
 import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
-import { check, en, send, shows } from "./sheet.mjs";
+import { beginning, check, en, send, shows } from "./sheet.mjs";
 import { until } from "./wait.mjs";
 
 const HOST = "rehearsal.test";
@@ -31,7 +31,7 @@ const INSECURE = { serviceWorkers: "allow" };
 
 async function scan(slot) {
   const page = await open(browser, forwarded(linkOf(slot)), { clock: new Date(), ...INSECURE });
-  await page.getByText(say.isThisYours).waitFor();
+  await beginning(page).waitFor();
   assert.equal(await page.evaluate(() => isSecureContext), false);
   return page;
 }
