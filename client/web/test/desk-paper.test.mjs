@@ -7,8 +7,8 @@ import { records, tally, voidReport } from "./cards.mjs";
 import { button, enter, es, next, say, signIn } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, test, unit, usePrecinct } from "./fixture.mjs";
 import { affirm, codeOfSheet, figuresIn, openPaper, paper, paperInSpanish, scan, typeSheet } from "./paper.mjs";
-import { isRight } from "./reviews.mjs";
 import { begin, confirmPoints, openProposal, signFirst } from "./publishers.mjs";
+import { isRight } from "./reviews.mjs";
 
 const { operators, reviewers, publishers } = kept.headquarters;
 const SPANISH = { words: es, language: "es" };

@@ -6,7 +6,7 @@ import { after, before } from "node:test";
 import { fileURLToPath } from "node:url";
 import { DESK, NARROW, PHONE, Typist, WORKER, historyOf, hold, launch, open, track, wire } from "./browser.mjs";
 import { NIGHTLY, cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
-import { byRules, en, es, fill } from "./sheet.mjs";
+import { beginning, byRules, en, es, fill } from "./sheet.mjs";
 import { hurry, until } from "./wait.mjs";
 
 const here = (path) => fileURLToPath(new URL(path, import.meta.url));
@@ -36,6 +36,16 @@ test("five candidates are on the first screen of a small phone, and a link lists
   await candidates.nth(4).waitFor();
   const { y, height: high } = await candidates.nth(4).boundingBox();
   assert.ok(y + high <= height, `the fifth group ends at ${y + high}`);
+  // Some phones enlarge the text without a change to the queries of the style sheet.
+  await page.locator(".ramps").waitFor();
+  const overhang = await page.evaluate(() => {
+    const root = document.documentElement;
+    root.style.fontSize = "225%";
+    const wider = root.scrollWidth - root.clientWidth;
+    root.style.fontSize = "";
+    return wider;
+  });
+  assert.equal(overhang, 0);
   await page.getByRole("link", { name: /under review/ }).click();
   await page.getByRole("heading", { name: /^Under review/ }).waitFor();
   await page.locator("main li a").first().waitFor();
@@ -43,12 +53,19 @@ test("five candidates are on the first screen of a small phone, and a link lists
   await page.getByRole("link", { name: /All results/ }).click();
   await page.locator(".counties a").first().click();
   await page.getByRole("heading", { name: "Precincts" }).waitFor();
+  await page.locator(".places li").getByText(/^\d+ of \d+ people/).first().waitFor();
   await hold(page, "board-county");
   await page.context().close();
 });
 
 test("a laptop has the table and the map on its first screen, and a county under the mouse has a card", async () => {
-  const page = await open(browser, kept.board, { size: { width: 1366, height: 768 } });
+  const page = await open(browser, "about:blank", { size: { width: 1366, height: 768 } });
+  // A party's own list has other ids than the Census Bureau.
+  await page.route("**/v1/page/counties", async (route) => {
+    const json = await (await route.fetch()).json();
+    return route.fulfill({ json: { ...json, counties: json.counties.map((county) => ({ ...county, id: `own-${county.id}` })) } });
+  });
+  await page.goto(kept.board);
   await page.locator(".map path").first().waitFor();
   const [table, map] = await Promise.all([".bars", ".map"].map((part) => page.locator(part).boundingBox()));
   assert.ok(table.x + table.width <= map.x && table.y + table.height <= 768 && map.y + map.height <= 768);
@@ -74,7 +91,7 @@ test("before the first report there is a sentence and no list of zeros", async (
 });
 
 test("the documents of an earlier release give the figures in the order of the paper, and no leader", async () => {
-  const later = ["rankings", "headline", "being_checked", "official", "question", "questions", "can_lead", "not_reported"];
+  const later = ["rankings", "headline", "being_checked", "official", "question", "questions", "can_lead", "not_reported", "outline"];
   const page = await open(browser, "about:blank", { size: DESK });
   await page.route("**/v1/page/events", (route) => route.fulfill({ status: 429, body: "no place" }));
   await page.route(/\/v1\/(page\/(totals|counties)|outlook)$/, async (route) => {
@@ -82,6 +99,7 @@ test("the documents of an earlier release give the figures in the order of the p
     return route.fulfill({ json });
   });
   await page.goto(kept.board);
+  await page.locator(".map").waitFor();
   await page.locator(".counties").getByText(en.noLeader).first().waitFor();
   const { groups } = await (await fetch(new URL("/v1/page/totals", kept.board))).json();
   assert.deepEqual(await page.locator(".bars tbody th > span").allTextContents(), groups.map(({ name }) => name));
@@ -104,10 +122,10 @@ test("every number leads to its unit, and the unit to its receipt", async () => 
 
 test("a chair reports from her card and holds a verified receipt", async () => {
   const page = await open(browser, kept.chair, WORKER);
-  await page.getByText("Is this your precinct?").waitFor();
+  await beginning(page).waitFor();
   assert.ok(!page.url().includes("PRIVATE"), "the key is still in the address");
   await hold(page, "report-place");
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page);
   await page.getByRole("button", { name: "Sign and send" }).click();
   await page.getByText(/^Received/).waitFor();
@@ -130,7 +148,7 @@ test("the browser's history lists no card", async () => {
 for (const [language, { report: say }, options] of [["es-US", es, {}], ["en-US", en, NIGHTLY]]) {
   test(`every question of the chair's page holds on every screen, in ${language}`, options, async () => {
     const page = await open(browser, kept.chair, { language });
-    await page.getByRole("link", { name: say.yes, exact: true }).click();
+    await beginning(page).click();
     await fill(page, { say, look: (question) => hold(page, `report-${question}-${language}`) });
     await hold(page, `report-check-${language}`);
     await page.context().close();
@@ -139,7 +157,7 @@ for (const [language, { report: say }, options] of [["es-US", es, {}], ["en-US",
 
 isolatedTest("the board tells of a correction with the figures before and after it", async () => {
   const page = await open(browser, kept.chair);
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page);
   await page.getByRole("button", { name: "Sign and send" }).click();
   await page.getByText(/^Received/).waitFor();
@@ -169,8 +187,8 @@ test("a sheet is typed from paper without a mouse, in less than three minutes at
   const typist = new Typist(page);
   const sizes = ["40", "35", "25", "20", "3"];
   let read = 1;
-  await page.getByRole("link", { name: say.yes, exact: true }).waitFor();
-  await typist.reach(say.yes);
+  await beginning(page).waitFor();
+  await typist.reach(say.typeAgain);
   await typist.press("Enter");
   await page.getByRole("heading", { name: say.people }).waitFor();
   await typist.type("123");
@@ -232,6 +250,8 @@ test("a results page that gets no stream of events asks for the figures, and say
   assert.ok(streams <= 2 * (kept.apis.length + 1), `${streams} streams were asked for`);
   await page.route("**/v1/page/totals", (route) => route.abort());
   await hurry(page, page.getByText(/^! These figures are \d+ \w+ old$/).waitFor());
+  await page.reload();
+  await hurry(page, page.getByText(en.unreachable).waitFor());
   await page.context().close();
 });
 
@@ -246,12 +266,12 @@ test("a wall that was on for hours shows what is true now", async () => {
 
 test("without a network the page opens, keeps what is typed, and sends it later", async () => {
   const page = await open(browser, kept.chair, WORKER);
-  await page.getByText("Is this your precinct?").waitFor();
+  await beginning(page).waitFor();
   await page.evaluate(() => navigator.serviceWorker.ready);
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   await page.context().setOffline(true);
   await page.reload();
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page, { first: "41" });
   await page.reload();
   await page.getByRole("heading", { name: "Compare with the paper sheet" }).waitFor();
@@ -265,7 +285,7 @@ test("without a network the page opens, keeps what is typed, and sends it later"
 
 test("a wrong number gets a sentence beside its field and loses nothing", async () => {
   const page = await open(browser, kept.chair);
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   for (const [typed, said] of [["12a", "in digits"], ["-4", "less than 0"], ["2.5", "whole"], ["99999", "any caucus"]]) {
     await page.getByLabel("people here").fill(typed);
     await page.getByText(said).waitFor();
@@ -303,7 +323,7 @@ async function correct(page) {
 /** Sends `runs` corrections, and breaks the connection once for each. The four kinds of break take turns. */
 async function breakConnections(runs) {
   const page = await open(browser, kept.chair, { clock: new Date() });
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page, { first: "52" });
   await page.getByRole("button", { name: "Sign and send" }).click();
   await page.getByText(/^Received/).waitFor();
@@ -372,7 +392,7 @@ isolatedTest("the leader is killed while a chair sends, and her receipt comes fr
   const own = kept.pages[(leader + 1) % kept.pages.length];
   const before = await recorded();
   const page = await open(browser, kept.chair.replace(new URL(kept.board).origin, own));
-  await page.getByRole("link", { name: "Yes" }).click();
+  await beginning(page).click();
   await fill(page, { first: "60" });
   await cluster.kill(leader);
   await page.getByRole("button", { name: "Sign and send" }).click();
