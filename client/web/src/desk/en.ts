@@ -297,7 +297,6 @@ export const en = {
     decline: "Leave this report uncounted",
   } as Partial<Record<string, string>>,
   reason: "Why? Everybody can read it.",
-  countersign: "Another reviewer has decided this:",
   nothingHeld: "Nothing is under review.",
   board: "The room",
   room,
@@ -362,9 +361,6 @@ export const en = {
     answer: ["Ask her", "Her answer goes back to the person who asked."],
     findPrecinct: ["Find the precinct", "Look for its name on the paper."],
     photo: ["Type what the paper says", "Even if it looks wrong. You do not see anybody else's figures."],
-    review: ["The figures that count now", "Marked figures break a rule or differ between records."],
-    correct: ["Correct the figures", "Click a figure and type the right one."],
-    proposed: ["The figures after this decision", "Underlined figures change. Marked figures break a rule."],
   } satisfies Record<string, [string, string]>,
   sum: "Total",
   sumOf: (sum: string, expected: string) => `${sum} of ${expected}`,
@@ -468,7 +464,6 @@ export const en = {
   whyInReview: "Why it is under review",
   correctHint: "No figure is changed yet.",
   propose: "Sign; a second reviewer signs next",
-  confirmEach: "Confirm each point: I have seen this, and the figures should count anyway.",
   tooManyDelegates: (elects: number) =>
     `The precinct elects ${elects} ${elects === 1 ? "delegate" : "delegates"}. A correction cannot give more.`,
   onTotals: "Effect on the totals of all reports",
@@ -490,8 +485,6 @@ export const en = {
   openDispute: (claims: string) => `A campaign's dispute awaits an answer. It claims: ${claims}.`,
   answerDispute: "A decision here does not answer it. This command does:",
   isPutInReview: "The precinct is under review afterwards.",
-  entersReview:
-    "The precinct is under review afterwards: new figures are checked against the rules and every other record, also one that was passed over. “Leave the figures as they are” in its next review settles that.",
   nothingToCorrect: "Nothing to correct",
   totalChanges: (name: string, before: string, after: string, isAward: boolean) =>
     `${name}: ${before} → ${after} ${isAward ? "state delegates" : "votes"}`,
@@ -499,8 +492,6 @@ export const en = {
     `National delegates of ${name}: ${after} instead of ${before}.`,
   leadChanges: (area: string, before: string, after: string) =>
     `The lead changes${area === "" ? "" : ` in ${area}`}: ${after} instead of ${before}.`,
-  staysInReview:
-    "The precinct stays under review. If a record still differs or a rule is broken, “Leave the figures as they are” in its next review settles that.",
   leavesReview: "The precinct is no longer under review afterwards.",
   isInReview: (place: string) => `${place} is under review.`,
   hasLeftReview: (place: string) => `${place} is not under review.`,

@@ -11,7 +11,7 @@ import {
   type Sheet,
   sheetFrom,
 } from "../shared/caucus/rules.ts";
-import { countIn, readCount } from "../shared/report/count.ts";
+import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { label } from "../shared/words/labels.ts";
 import { say } from "./words.ts";
@@ -71,7 +71,7 @@ export const unfinished = (cells: Cells, rules: Rules): Figure | null =>
   figuresOn(rules).find(
     ({ name }) =>
       cells[name] !== UNREAD &&
-      (!("count" in readCount(cells[name] ?? "")) ||
+      (!("count" in readCount(cells[name] ?? "", mostIn(rules))) ||
         (isOfIowa(rules) && name === "attendees" && numberIn(cells, name) === 0)),
   ) ?? null;
 

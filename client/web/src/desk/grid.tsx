@@ -5,7 +5,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hasContests, wholeGroup } from "../shared/caucus/contests.ts";
 import { type Group, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
-import { readCount } from "../shared/report/count.ts";
+import { mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { label } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
@@ -108,7 +108,7 @@ export function Grid({ rules, cells, change, only, first, marked, changed = [], 
     const name = nameInNote(rules, { column, group });
     const typed = cells[name] ?? "";
     const isOpen = isEditable && order.includes(name);
-    const isWrong = typed !== UNREAD && "wrong" in readCount(typed);
+    const isWrong = typed !== UNREAD && "wrong" in readCount(typed, mostIn(rules));
     const look = isWrong
       ? "invalid"
       : typed === UNREAD || marked.includes(name)

@@ -2,7 +2,7 @@
 import { useState } from "preact/hooks";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
-import { readCount } from "../shared/report/count.ts";
+import { mostIn, readCount } from "../shared/report/count.ts";
 import { figuresOn } from "./figures.ts";
 import type { CurrentItem } from "./current-item.ts";
 import { Dial } from "./dial.tsx";
@@ -29,7 +29,7 @@ export function Question({ current: { item, does, told }, asked: { by, text, que
   const rules = parseRules(unit.rules);
   const labelOf = (name: string): string => figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
   const answer = async (): Promise<void> => {
-    const figures = Object.fromEntries(cells.flatMap((name) => { const read = readCount(answers[name] ?? ""); return "count" in read && (answers[name] ?? "") !== "" ? [[name, String(read.count)]] : []; }));
+    const figures = Object.fromEntries(cells.flatMap((name) => { const read = readCount(answers[name] ?? "", mostIn(rules)); return "count" in read && (answers[name] ?? "") !== "" ? [[name, String(read.count)]] : []; }));
     if (Object.keys(figures).length < cells.length || (cells.length === 0 && said.trim() === "")) return setProblem(say.answerMissing);
     if ((await does({ answer: { item: item.id, about: waiting, figures, said } }, setProblem)) !== null) told(say.answered);
   };

@@ -16,6 +16,7 @@ import { say as paper } from "../paper/words.ts";
 import { recordsOf } from "../review/records.ts";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
+import { Problem } from "../problem.tsx";
 
 export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Desk; does: Does; close: () => void }) {
   const [unit, setUnit] = useState<Unit | null>(null);
@@ -86,7 +87,7 @@ function Write({ unit, does }: { unit: string; does: Does }) {
     <form onSubmit={(event) => { event.preventDefault(); void write(); }}>
       <label>{say.sheets.comment} <input required maxLength={300} autocomplete="off" value={text} onInput={({ currentTarget }) => setText(currentTarget.value)} /></label>
       <button class="second" type="submit">{say.sheets.write}</button>
-      {why !== null && <Says what="wrong">{why}</Says>}
+      <Problem text={why} />
     </form>
   );
 }
