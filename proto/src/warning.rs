@@ -107,6 +107,8 @@ codes! {
     Withheld = "withheld", Confirm;
     /// `count` reports came before the election opened; the first are in `names`.
     EarlyReports = "early_reports", Confirm;
+    /// The figures of `count` precincts came after the night was first closed; the first are in `names`.
+    LateReports = "late_reports", Confirm;
     /// `count` precincts have a report that waits for reviewers; the first are in `names`.
     RivalsWaiting = "rivals_waiting", Confirm;
     /// `count` decisions wait for a second reviewer.

@@ -102,6 +102,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
             "the results page says \"certified\" only once `tally publish` shows them"
         }
         Code::EarlyReports => EARLY_REMEDY,
+        Code::LateReports => "`tally trace` shows their figures",
         Code::RivalsWaiting => "reviewers find them in their queue, or with `tally trace`",
         Code::DisputesOpen => "`tally answer` closes a dispute",
         Code::CallsOpen | Code::PhotographsOpen => "ask the supervisor at headquarters",

@@ -49,6 +49,17 @@ impl<T: Tables> View<'_, T> {
         Ok(certified::newest(self.tables)?.is_some())
     }
 
+    /// The units whose current figures were reported after the night was first closed.
+    pub fn late_units(&self) -> Result<Vec<UnitId>, Fault> {
+        let mut units = Vec::new();
+        if rows::CLOSED.get(self.tables)?.is_some() {
+            for (unit, sheet) in rows::SHEETS.all(self.tables)? {
+                units.extend(self.late_by(&sheet)?.map(|_| unit));
+            }
+        }
+        Ok(units)
+    }
+
     /// The units whose first report has come after a certification with safeguards, and that reviewers have not counted
     /// since. They have no head, so they are not under review.
     pub fn uncounted_units(&self) -> Result<Vec<UnitId>, Fault> {

@@ -36,6 +36,7 @@ impl<T: Tables> Warnings<'_, T> {
             self.add_count(Code::Unreported, missing, text);
         }
         if closes {
+            self.of_late_reports()?;
             self.of_headquarters()?;
         } else if self.ends_embargo() {
             self.add_reviews(night.under_review);
@@ -80,6 +81,19 @@ impl<T: Tables> Warnings<'_, T> {
         let withheld = self.before.reported.saturating_sub(self.before.published);
         let text = format!("precincts that are certified without being published: {withheld}");
         self.add_count(Code::Withheld, withheld, text);
+        Ok(())
+    }
+
+    fn of_late_reports(&mut self) -> Result<(), Fault> {
+        let Some(roster) = self.view().shared_roster()? else {
+            return Ok(());
+        };
+        let late = self.view().late_units()?;
+        let units = late.iter().filter_map(|id| roster.unit(id));
+        let units = units.filter(|unit| !roster.is_test_line(unit));
+        let names = units.map(|unit| unit.name.clone()).collect();
+        let text = "these reports came after the night was closed, count, and may have changed the outcome";
+        self.add_first(Code::LateReports, names, text);
         Ok(())
     }
 

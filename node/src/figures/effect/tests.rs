@@ -459,6 +459,26 @@ fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
 }
 
 #[test]
+fn close_names_the_reports_that_came_after_the_first_close() {
+    let mut fixture = Fixture::small();
+    let report = fixture.night.reports.remove(0);
+    let mut night = Night::of(fixture);
+    let close = night.close(None);
+    let first = night.sign(&close, Role::Publisher);
+    assert!(!codes(&first).contains(&"late_reports"));
+
+    let note = night.fixture.submission(&report);
+    let command = Command::note(UnixMillis::new(3), note.bytes());
+    let (_, changes) = ledger::apply(&night.state, &command).unwrap();
+    night.state.absorb(changes);
+    let again = night.close(None);
+    let mut warnings = night.effect(&again).warnings.into_iter();
+    let late = warnings.find(|it| it.code == "late_reports").unwrap();
+    let unit = night.fixture.night.roster.unit(&report.unit).unwrap();
+    assert_eq!(late.names, [unit.name.as_str()]);
+}
+
+#[test]
 fn desks_have_a_text_for_every_code() {
     let texts = include_str!("../../../../client/web/src/desk/act-warnings/en.ts");
     let lacks =
