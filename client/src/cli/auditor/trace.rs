@@ -4,8 +4,10 @@ mod words;
 
 use std::path::{Path, PathBuf};
 
+use caucus::{Roster, UnitId};
 use clap::Args;
-use client_core::connection::Connections;
+use client_core::answer::Trouble;
+use client_core::connection::{Connections, Error};
 use proto::v1;
 use receipt::Election;
 use serde::Serialize;
@@ -13,7 +15,7 @@ use serde::Serialize;
 use super::contest;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
@@ -78,7 +80,8 @@ impl Trace {
             None => None,
         };
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let mut wire = self.fetch(&connections).await?;
+        let election = opened.as_ref().map(|opened| opened.election.as_ref());
+        let mut wire = self.fetch(&connections, election).await?;
         let found = match &wire.head {
             Some(head) => {
                 let leaf = v1::get_receipt_request::Leaf::LeafIndex(head.leaf_index);
@@ -86,7 +89,6 @@ impl Trace {
             }
             None => FoundReceipt::Unknown,
         };
-        let election = opened.as_ref().map(|opened| opened.election.as_ref());
         let checked = check(&found, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
             if self.reader.reads_secrets(&self.remote.network).await {
@@ -112,9 +114,14 @@ impl Trace {
         Ok(exit)
     }
 
-    async fn fetch(&self, connections: &Connections) -> Outcome<v1::UnitTrace> {
+    async fn fetch(
+        &self,
+        connections: &Connections,
+        election: Option<&Election>,
+    ) -> Outcome<v1::UnitTrace> {
+        let named = election.and_then(|it| unit_called(it.latest().roster(), &self.unit));
         let request = v1::GetUnitRequest {
-            unit: self.unit.clone(),
+            unit: named.map_or_else(|| self.unit.clone(), ToString::to_string),
             local: self.local,
             contest: self.contest.clone().unwrap_or_default(),
         };
@@ -124,9 +131,31 @@ impl Trace {
                 .get_unit(connections.request(request.clone()))
                 .await
         });
-        answer.await.map_err(|error| {
-            contest::no_answer(&format!("fetch the trace of `{}`", self.unit), &error)
-        })
+        answer.await.map_err(|error| no_trace(&self.unit, &error))
+    }
+}
+
+/// The only precinct with this name, unless the name is also an id.
+fn unit_called<'r>(roster: &'r Roster, name: &str) -> Option<&'r UnitId> {
+    if roster.units().any(|unit| unit.id.as_str() == name) {
+        return None;
+    }
+    let words = text::words(name);
+    let mut called = roster.units().filter(|it| text::words(&it.name) == words);
+    let unit = called.next().filter(|_| called.next().is_none())?;
+    Some(&unit.id)
+}
+
+fn no_trace(unit: &str, error: &Error) -> Failure {
+    let doing = format!("fetch the trace of `{unit}`");
+    let is_unknown = |trouble: &Trouble| matches!(trouble, Trouble::Misbehaved(why) if why == "the roster has no such unit");
+    match error {
+        Error::AllFailed(troubles) if troubles.iter().any(|(_, it)| is_unknown(it)) => {
+            Failure::new(Exit::NoAnswer, format!("cannot {doing}"))
+                .why("the election has no precinct with this id")
+                .now("give the id from its card, or a name that only this precinct has")
+        }
+        _ => contest::no_answer(&doing, error),
     }
 }
 
@@ -183,4 +212,19 @@ fn save(folder: &Path, wire: &v1::UnitTrace, found: &FoundReceipt) -> Outcome<()
         files::write_new(&folder.join(name), &receipt.to_bytes())?;
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn unit_called_finds_only_a_name_that_is_unique_and_no_id() {
+        let roster = "precinct-tally/roster/v1\ncounty c - - - C\nunit a precinct c - Doña Ana\n\
+                      unit b precinct c - Hall\nunit c precinct c - Hall\nunit d precinct c - A\n";
+        let roster = Roster::parse(roster).unwrap();
+        let found =
+            ["dona ana", "Hall", "a"].map(|it| unit_called(&roster, it).map(UnitId::as_str));
+        assert_eq!(found, [Some("a"), None, None]);
+    }
 }

@@ -37,6 +37,12 @@ pub(crate) fn other_record(wire: &str) -> &str {
         "voided" => "a report that was voided",
         "stray" => "a report that does not count",
         "attests" => "a second entry",
+        "attestation, agrees" => "a second entry with the figures that count now",
+        "attestation, differs" => "a second entry with other figures",
+        "attestation, nothing to compare with yet" => "a second entry that waits for a report",
+        "attestation, agrees as far as it could be read" => {
+            "a second entry that agrees as far as it could be read"
+        }
         other => other,
     }
 }

@@ -250,21 +250,29 @@ fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
 }
 
 fn entry(entry: &v1::TrailEntry) -> String {
-    let signers: Vec<&str> = entry.signers.iter().map(|it| signer(it)).collect();
+    let signers: Vec<String> = entry.signers.iter().map(|it| signer(it)).collect();
     let by = match signers.as_slice() {
         [] => "the nodes".to_owned(),
         signers => signers.join(" and "),
     };
     let (leaf, act) = (entry.leaf_index, act_name(entry));
-    format!("leaf {leaf} {act} by {by}: {}", entry.effects.join(", "))
+    let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
+    // A certification's reason is a hash.
+    let note = note.filter(|_| act != "certification");
+    let reason = note.as_ref().and_then(Leaf::reason);
+    let reason = reason.map(|reason| format!("\"{reason}\""));
+    let said: Vec<String> = entry.effects.iter().cloned().chain(reason).collect();
+    let colon = if said.is_empty() { "" } else { ": " };
+    format!("leaf {leaf} {act} by {by}{colon}{}", said.join(", "))
 }
 
 /// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
-fn signer(key: &str) -> &str {
+fn signer(key: &str) -> String {
     match key.split('/').collect::<Vec<_>>().as_slice() {
-        [_, "hq", person] => person,
-        [_, _, slot] => Slot::parse(slot).map_or(key, |slot| describe::holder(slot)),
-        _ => key,
+        [_, "hq", person] => (*person).to_owned(),
+        [_, "person" | "desk", number, ..] => format!("card {number}"),
+        [_, _, slot] => (Slot::parse(slot).map_or(key, |slot| describe::holder(slot))).to_owned(),
+        _ => key.to_owned(),
     }
 }
 
@@ -323,10 +331,16 @@ mod tests {
 
     #[test]
     fn signer_names_people_and_keeps_other_keys() {
-        let keys = ["ia/P-1/s", "ia/hq/a", "ia/P-1/later", "other"];
+        let keys = [
+            "ia/P-1/s",
+            "ia/hq/a",
+            "ia/person/4",
+            "ia/P-1/later",
+            "other",
+        ];
         assert_eq!(
             keys.map(signer),
-            ["the secretary", "a", "ia/P-1/later", "other"]
+            ["the secretary", "a", "card 4", "ia/P-1/later", "other"]
         );
     }
 }
