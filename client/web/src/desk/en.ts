@@ -491,7 +491,7 @@ export const en = {
   nationalChanges: (name: string, before: number, after: number) =>
     `National delegates of ${name}: ${after} instead of ${before}.`,
   leadChanges: (area: string, before: string, after: string) =>
-    `The lead changes${area === "" ? "" : ` in ${area}`}: ${after} instead of ${before}.`,
+    `${area === "" ? "The outcome changes" : `The lead changes in ${area}`}: ${after} instead of ${before}.`,
   leavesReview: "The precinct is no longer under review afterwards.",
   isInReview: (place: string) => `${place} is under review.`,
   hasLeftReview: (place: string) => `${place} is not under review.`,

@@ -346,7 +346,7 @@ export const es: DeskWords = {
   nothingToCorrect: "Nada que corregir",
   totalChanges: (name, before, after, isAward) => `${name}: ${before} → ${after} ${isAward ? "delegados estatales" : "votos"}`,
   nationalChanges: (name, before, after) => `Delegados nacionales de ${name}: ${after} en lugar de ${before}.`,
-  leadChanges: (area, before, after) => `Cambia quién va primero${area === "" ? "" : ` en ${area}`}: ${after} en lugar de ${before}.`,
+  leadChanges: (area, before, after) => `${area === "" ? "Cambia el desenlace" : `Cambia quién va primero en ${area}`}: ${after} en lugar de ${before}.`,
   leavesReview: "Después el precinto ya no está en revisión.",
   isInReview: (place) => `${place} está en revisión.`,
   hasLeftReview: (place) => `${place} no está en revisión.`,

@@ -29,7 +29,7 @@ export const en = {
     "Numbers that were signed on this phone have no receipt yet. Keep this page open: it keeps sending them.",
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
   needsReviewers:
-    "Your precinct's report is confirmed, or the results are certified. What you send now replaces it only if reviewers agree.",
+    "Your precinct's report is confirmed, reviewers have decided on it, or the results are certified. What you send now replaces it only if reviewers agree.",
   afterCertification:
     "The results are certified. You get a receipt, but your report counts only if two reviewers agree.",
   reviewersDecide:
@@ -45,6 +45,7 @@ export const en = {
     verified: "Your precinct has reported. Confirmed.",
     review: "Your precinct has reported. Under review.",
   },
+  mayLag: "A change at headquarters can take a minute to appear here.",
   recordedNext:
     "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
   recordedUnread: "You need not send it again. Its numbers appear here once this page has read them.",
@@ -132,7 +133,7 @@ export const es: typeof en = {
   secretaryWaits:
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   needsReviewers:
-    "El reporte de su precinto está confirmado, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+    "El reporte de su precinto está confirmado, los revisores ya decidieron sobre él, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
   afterCertification:
     "Los resultados están certificados. Recibirá un comprobante, pero su reporte solo cuenta si dos revisores están de acuerdo.",
   reviewersDecide:
@@ -148,6 +149,7 @@ export const es: typeof en = {
     verified: "Su precinto ya reportó. Confirmado.",
     review: "Su precinto ya reportó. En revisión.",
   },
+  mayLag: "Un cambio en la sede puede tardar un minuto en aparecer aquí.",
   recordedNext:
     "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",
   recordedUnread: "No hace falta enviarlo de nuevo. Sus números aparecen aquí cuando esta página los haya leído.",

@@ -27,7 +27,7 @@ export const LOOK = {
   counts: ["done", "✓"],
   verified: ["done", "✓✓"],
   same: ["done", "✓"],
-  replaced: ["done", "✓"],
+  replaced: ["again", "!"],
   review: ["again", "✓"],
   rival: ["again", "✓"],
   declined: ["again", "!"],
@@ -158,6 +158,7 @@ export function OwnFigures({
     <>
       <h2>{say.yourNumbers}</h2>
       <p class="soft">{say.signedAt(time(new Date(report.at)))}</p>
+      {receipt !== null && <p class="soft">{own.mayLag}</p>}
       <SentFigures rules={rules} sheet={sheetIn(report.note, rules, size)} marks={marks} />
       {children}
       {receipt !== null && (

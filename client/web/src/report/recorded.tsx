@@ -123,6 +123,7 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
       {reported !== null && sheet !== null && (
         <>
           <h2>{say.figuresThatCount(time(new Date(reported.signedMs)))}</h2>
+          <p class="soft">{say.mayLag}</p>
           <SentFigures rules={room.rules} sheet={sheet} marks={review.marks} />
           {entered === null && instead === null && <DoNotShare />}
         </>

@@ -30,7 +30,7 @@ export const en = {
     verified: ["Confirmed", "Your numbers are the same as in your precinct's report. You are done. Thank you."],
     same: [
       "Received. The numbers agree.",
-      "Headquarters still has to confirm the report, for example because it was sent with the spare card. You are done.",
+      "The precinct does not count as confirmed yet, for example because reviewers changed its numbers or the spare card was used. You are done.",
     ],
     review: [
       "The numbers agree. Under review.",
@@ -79,7 +79,7 @@ export const es: typeof en = {
     verified: ["Confirmado", "Sus números son los mismos que los del reporte de su precinto. Ya terminó. Gracias."],
     same: [
       "Recibido. Los números coinciden.",
-      "La sede aún debe confirmar el reporte, por ejemplo porque se envió con la tarjeta de reserva. Usted ya terminó.",
+      "El precinto aún no cuenta como confirmado, por ejemplo porque los revisores cambiaron sus números o se usó la tarjeta de reserva. Usted ya terminó.",
     ],
     review: [
       "Los números coinciden. En revisión.",

@@ -46,7 +46,7 @@ export const en = {
     "Figures or names have changed since the certification, and the results page says so. Let reviewers check each change before you certify again.",
   whatChanged: "See what has changed",
   shows: (published: string, reported: string) =>
-    `Precincts on the results page: ${published} of ${reported} that have reported.`,
+    `Precincts on the results page now: ${published} of ${reported} that have reported.`,
   isClosed: "The night is closed.",
   isCertified: {
     certified: "The results are certified.",

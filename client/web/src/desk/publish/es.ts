@@ -46,7 +46,8 @@ export const es: PublishWords = {
   certifyAgain:
     "Hay cifras o nombres que cambiaron desde la certificación, y la página de resultados lo dice. Que los revisores comprueben cada cambio antes de certificar de nuevo.",
   whatChanged: "Ver qué cambió",
-  shows: (published, reported) => `Precintos en la página de resultados: ${published} de ${reported} con reporte.`,
+  shows: (published, reported) =>
+    `Precintos ahora en la página de resultados: ${published} de ${reported} con reporte.`,
   isClosed: "La noche está cerrada.",
   isCertified: {
     certified: "Los resultados están certificados.",

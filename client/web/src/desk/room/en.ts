@@ -44,7 +44,7 @@ const next = {
   good: "No queue is behind",
   missing: (precincts: number) =>
     precincts === 1 ? "1 precinct has not reported." : `${precincts} precincts have not reported.`,
-  noneMissing: "No report is missing, and nothing needs you now.",
+  noneMissing: "No report is missing, and no item waits for you.",
 };
 
 export const room = {

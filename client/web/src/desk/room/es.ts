@@ -50,7 +50,7 @@ const next: RoomWords["next"] = {
   good: "Ninguna cola se retrasa",
   missing: (precincts) =>
     precincts === 1 ? "1 precinto no ha reportado." : `${precincts} precintos no han reportado.`,
-  noneMissing: "No falta ningún reporte, y ahora nada le necesita.",
+  noneMissing: "No falta ningún reporte, y ningún asunto le espera.",
 };
 
 export const room: RoomWords = {
