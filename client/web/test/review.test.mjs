@@ -70,7 +70,7 @@ test("sentenceOf shows the nodes' text for an unknown code, and an unknown weigh
   };
   assert.equal(sentenceOf(warning), "1,200 photographs are not typed yet.");
   const lead = { ...warning, code: "changes_leader", names: ["Renew the library levy?: No"] };
-  assert.equal(sentenceOf(lead), "This changes the outcome. Afterwards: “Renew the library levy? No”.");
+  assert.equal(sentenceOf(lead), "This changes the outcome. New: “Renew the library levy? No”.");
   assert.equal(sentenceOf({ ...warning, code: "of_a_later_release" }), "the nodes' words");
   assert.deepEqual([warning, { ...warning, weight: "later" }].map(needsConfirming), [false, true]);
 });

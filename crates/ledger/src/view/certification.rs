@@ -49,12 +49,14 @@ impl<T: Tables> View<'_, T> {
         Ok(certified::newest(self.tables)?.is_some())
     }
 
-    /// The units whose current figures were reported after the night was first closed.
+    /// The units whose current figures were recorded after the night was first closed, also by reviewers.
     pub fn late_units(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units = Vec::new();
-        if rows::CLOSED.get(self.tables)?.is_some() {
+        if let Some(closed) = rows::CLOSED.get(self.tables)? {
             for (unit, sheet) in rows::SHEETS.all(self.tables)? {
-                units.extend(self.late_by(&sheet)?.map(|_| unit));
+                if sheet.head.as_ref().is_some_and(|it| it.figures > closed) {
+                    units.push(unit);
+                }
             }
         }
         Ok(units)

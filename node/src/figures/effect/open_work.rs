@@ -92,7 +92,7 @@ impl<T: Tables> Warnings<'_, T> {
         let units = late.iter().filter_map(|id| roster.unit(id));
         let units = units.filter(|unit| !roster.is_test_line(unit));
         let names = units.map(|unit| unit.name.clone()).collect();
-        let text = "these reports came after the night was closed, count, and may have changed the outcome";
+        let text = "these precincts got figures after the night was closed, which count and may have changed the outcome";
         self.add_first(Code::LateReports, names, text);
         Ok(())
     }

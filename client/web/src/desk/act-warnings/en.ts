@@ -33,7 +33,7 @@ export const en = {
     totals_guessable: (_: Values) =>
       "This puts a hash of the totals into the log. With few candidates and counties the totals can be guessed from it, despite the embargo.",
     breaks_rule: ({ count }: Values) => `Rules that the new figures break: ${count}.`,
-    changes_leader: ({ names }: Values) => `This changes the outcome.${names === "" ? "" : ` Afterwards: ${names}.`}`,
+    changes_leader: ({ names }: Values) => `This changes the outcome.${names === "" ? "" : ` New: ${names}.`}`,
     changes_certified: (_: Values) =>
       "The results were certified. The results page will call them corrected, until the publishers certify again.",
     hides_certified: (_: Values) =>
@@ -51,7 +51,7 @@ export const en = {
     early_reports: ({ count, names }: Values) =>
       `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
     late_reports: ({ count, names }: Values) =>
-      `Reports that came after the night was first closed: ${count} (${names}). They count, and may have changed the outcome.`,
+      `Precincts that got figures after the night was first closed: ${count} (${names}). These count, and may have changed the outcome.`,
     rivals_waiting: ({ count, names }: Values) =>
       `Reports that wait for reviewers and do not count: ${count}. ${names}`,
     decisions_waiting: ({ count }: Values) =>

@@ -25,7 +25,7 @@ export const es: typeof en = {
     totals_guessable: () =>
       "Esto escribe un hash de los totales en el registro. Con pocos candidatos y condados permite adivinar los totales, a pesar del embargo.",
     breaks_rule: ({ count }) => `Reglas que incumplen las cifras nuevas: ${count}.`,
-    changes_leader: ({ names }) => `Esto cambia el desenlace.${names === "" ? "" : ` Después: ${names}.`}`,
+    changes_leader: ({ names }) => `Esto cambia el desenlace.${names === "" ? "" : ` Nuevo: ${names}.`}`,
     changes_certified: () =>
       "Los resultados están certificados. La página de resultados los llamará corregidos hasta que los publicadores certifiquen de nuevo.",
     hides_certified: () =>
@@ -43,7 +43,7 @@ export const es: typeof en = {
     early_reports: ({ count, names }) =>
       `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
     late_reports: ({ count, names }) =>
-      `Reportes que llegaron después del primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
+      `Precintos con cifras posteriores al primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
     rivals_waiting: ({ count, names }) => `Reportes que esperan a los revisores y no cuentan: ${count}. ${names}`,
     decisions_waiting: ({ count }) => `${counted(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
     disputes_open: ({ count }) =>
