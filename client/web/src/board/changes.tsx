@@ -61,18 +61,14 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
   const groupOf = (name: string | null | undefined): string => (name ?? "").split(": ").map(label).join(": ");
   return (
     <ul class="changes">
-      {changes.map(({ leaf, time, unit, name, county, kind, recount, settled, reason, cells }) => {
-        const [at, what] = [new Date(1000 * time), kind === "adopt" && recount ? "recount" : kind];
+      {changes.map(({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells }) => {
+        const adopted = recount ? "recount" : first ? "counted" : "adopt";
+        const [at, what] = [new Date(1000 * time), kind === "adopt" ? adopted : kind];
         const isLate = totals.certified !== null && leaf > totals.certified.leaf;
-        const figures = cells
-          .slice(0, most)
-          .map(({ column, group, before, after }) =>
-            words.changedCell(
-              [groupOf(group), columnOf(column)].filter(Boolean).join(", "),
-              count(after),
-              count(before),
-            ),
-          );
+        const figures = cells.slice(0, most).map(({ column, group, before, after }) => {
+          const cell = [groupOf(group), columnOf(column)].filter(Boolean).join(", ");
+          return first ? `${cell}: ${count(after)}.` : words.changedCell(cell, count(after), count(before));
+        });
         return (
           <li key={`${leaf} ${unit}`}>
             <small>

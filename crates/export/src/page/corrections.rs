@@ -24,6 +24,7 @@ struct FigureChange {
     time: u64,
     kind: ChangeKind,
     is_recount: bool,
+    is_first: bool,
     unit: UnitId,
     cells: Vec<Difference>,
 }
@@ -60,6 +61,9 @@ pub struct Change {
     kind: &'static str,
     /// Whether the votes were counted again. Otherwise `adopt` is a correction by reviewers.
     recount: bool,
+    /// True if the unit had no figures before; absent otherwise.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    first: bool,
     /// True for `held` if the unit is no longer under review; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     settled: bool,
@@ -115,6 +119,7 @@ impl CorrectionLog {
             time,
             kind,
             is_recount: change.deeds.contains(&UnitEvent::Recounted),
+            is_first: before.is_none() && change.after.head.is_some(),
             unit: change.unit.clone(),
             cells: cells.unwrap_or_default(),
         }));
@@ -183,6 +188,7 @@ impl FigureChange {
             county: county.map(|it| it.name.clone()).unwrap_or_default(),
             kind: self.kind.as_str(),
             recount: self.is_recount,
+            first: self.is_first,
             settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
             reason: reason.map(|reason| reason.as_str().to_owned()),
             cells: match view.shared_rules()? {

@@ -147,6 +147,7 @@ export const en = {
     void: "had a report taken out by two registrars",
     take: "has the figures of another record now, by a review",
     adopt: "was corrected by two reviewers",
+    counted: "has its first figures, which two reviewers accepted",
     recount: "has the figures of a recount now",
     held: "was put under review",
     disputed: "was disputed by a campaign",

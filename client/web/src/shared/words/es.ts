@@ -145,6 +145,7 @@ export const es: Words = {
     void: "tuvo un reporte anulado por dos registradores",
     take: "tiene ahora las cifras de otro registro, tras una revisión",
     adopt: "fue corregido por dos revisores",
+    counted: "tiene sus primeras cifras, que dos revisores dieron por válidas",
     recount: "tiene ahora las cifras de un recuento",
     held: "pasó a revisión",
     disputed: "fue impugnado por una campaña",
