@@ -32,7 +32,7 @@ impl TracedUnit {
             section("Counted again", &wire.counted_again, |it| {
                 counted_again(it, wording)
             }),
-            section("Notes", &wire.trail, entry),
+            section("Notes", &wire.trail, |it| entry(it, &self.unit.unit)),
             Some(self.receipt.words()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
@@ -249,7 +249,8 @@ fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
     )
 }
 
-fn entry(entry: &v1::TrailEntry) -> String {
+/// A note about the precinct `own`, or about one with the same figures.
+fn entry(entry: &v1::TrailEntry, own: &str) -> String {
     let signers: Vec<String> = entry.signers.iter().map(|it| signer(it)).collect();
     let by = match signers.as_slice() {
         [] => "the nodes".to_owned(),
@@ -257,13 +258,18 @@ fn entry(entry: &v1::TrailEntry) -> String {
     };
     let (leaf, act) = (entry.leaf_index, act_name(entry));
     let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
+    let unit = note.as_ref().and_then(Leaf::unit);
+    let other = unit.filter(|unit| unit.as_str() != own);
+    let of = other
+        .map(|unit| format!(" of precinct {unit}"))
+        .unwrap_or_default();
     // A certification's reason is a hash.
     let note = note.filter(|_| act != "certification");
     let reason = note.as_ref().and_then(Leaf::reason);
     let reason = reason.map(|reason| format!("\"{reason}\""));
     let said: Vec<String> = entry.effects.iter().cloned().chain(reason).collect();
     let colon = if said.is_empty() { "" } else { ": " };
-    format!("leaf {leaf} {act} by {by}{colon}{}", said.join(", "))
+    format!("leaf {leaf} {act}{of} by {by}{colon}{}", said.join(", "))
 }
 
 /// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
