@@ -15,12 +15,14 @@ import {
   signIn as sitDown,
   takeCall,
   unitOf,
+  voucherOf,
 } from "./desks.mjs";
 import { cluster, kept, NIGHTLY, unit as own, isolatedTest as test, usePrecinct } from "./fixture.mjs";
 import { Person } from "./person.mjs";
 import { begin, confirmPoints, openProposal, publish, signFirst, signSecond, toOverview } from "./publishers.mjs";
 import { correctButton, isRight, review, seeEffect } from "./reviews.mjs";
 import { beginning, en, fill } from "./sheet.mjs";
+import { until } from "./wait.mjs";
 import { warned, warning } from "./warnings.mjs";
 
 const desks = kept.headquarters;
@@ -544,7 +546,13 @@ test("the figures of a chair without a code reach the reviewers through a superv
   const said = `${attendees + 1} people were present`;
   const ana = await sitDown(browser, desks.operators[0], "desk 1");
   await button(ana, say.takeCall).click();
-  await ana.getByLabel(say.addNote).fill(said);
+  // A code that was typed too early is no note.
+  const note = ana.getByLabel(say.addNote);
+  await note.fill(voucherOf(own));
+  await note.press("Enter");
+  await until("the field is empty", async () => (await note.inputValue()) === "");
+  assert.equal(await ana.getByText(voucherOf(own)).count(), 0);
+  await note.fill(said);
   await button(ana, say.placeFirst).click();
   await ana.getByPlaceholder(say.findPrecinct).fill(own);
   await ana.keyboard.press("Enter");

@@ -42,6 +42,8 @@ async function chair() {
   const page = await open(browser, kept.chair, { size: PHONE });
   await beginning(page).click();
   await fill(page, { look: (title) => (title === "first" ? take(page, "chair-count") : undefined) });
+  // The demo's precinct has reported, so its differences stand above the comparison.
+  await page.locator("main table").first().evaluate((table) => table.scrollIntoView());
   await take(page, "chair-compare");
   await page.getByRole("button", { name: en.report.send }).click();
   await page.locator(".panel .code").waitFor({ timeout: 40_000 });

@@ -1,9 +1,11 @@
 /** The notes that people write about a call. */
 import { useState } from "preact/hooks";
+import { plain } from "../../../verifier/src/code.ts";
 import { time } from "../shared/words/index.ts";
 import { type CurrentItem, type KeepDraft, useDraft } from "./current-item.ts";
 import { Problem } from "./problem.tsx";
-import type { Item } from "./session.ts";
+import { findCode, type Item } from "./session.ts";
+import { CODE_SYMBOLS } from "./telephone-code.tsx";
 import { say } from "./words.ts";
 
 export interface TypedNote {
@@ -15,12 +17,19 @@ export interface TypedNote {
 export const notesOf = ({ remarks }: Item): Item["remarks"] =>
   remarks.filter(({ text, question }) => text !== "" && question === null);
 
+/** Stray keys land in the note. A telephone code must not reach the colleagues who read it. */
+async function isTelephoneCode(text: string): Promise<boolean> {
+  const symbols = plain(text);
+  return symbols.length === CODE_SYMBOLS && (await findCode(symbols, null).catch(() => null)) !== null;
+}
+
 /** The note that is being typed. It outlasts the screens of its call, and is saved before the call is left. */
 export function useNote({ item, does, drafts }: CurrentItem): TypedNote {
   const [text, setText] = useState("");
   const save: KeepDraft = async (tell) => {
     if (text.trim() === "") return true;
-    if ((await does({ add_note: { item: item.id, text } }, tell)) === null) return false;
+    if (!(await isTelephoneCode(text)) && (await does({ add_note: { item: item.id, text } }, tell)) === null)
+      return false;
     setText((now) => (now.startsWith(text) ? now.slice(text.length) : now));
     return true;
   };

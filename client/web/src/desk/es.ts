@@ -231,7 +231,7 @@ export const es: DeskWords = {
 
   rehearsal: "ENSAYO",
   waiting: (items, seconds) => `${items}${seconds === null ? "" : ` · ${minutes(seconds)} min`}`,
-  myCount: (items) => `${items} hechas`,
+  myCount: (items) => `hechas: ${items}`,
   nothing: {
     calls: "Nadie espera una llamada. Si suena su teléfono, atienda la llamada aquí.",
     photos: "Ninguna fotografía espera. Las nuevas aparecen aquí solas.",

@@ -12,7 +12,7 @@ import { say } from "./words.ts";
 
 /** The fewest letters and digits that can identify a code. Crate `receipt` has the same limit. */
 const FEWEST = 13;
-const ALL = 18;
+export const CODE_SYMBOLS = 18;
 
 /** The result for a code: its precinct, or why there is none. The secret key of a card is never sent. */
 type Checked = { found: FoundCode } | "more" | "wrong" | "key" | "failed";
@@ -22,8 +22,8 @@ async function check(typed: string, unit: string | null): Promise<Checked> {
   if (isCardKey(typed)) return "key";
   const symbols = plain(typed);
   if (symbols.length < FEWEST) return "more";
-  if (symbols.length > ALL) return "wrong";
-  const isWhole = symbols.length === ALL;
+  if (symbols.length > CODE_SYMBOLS) return "wrong";
+  const isWhole = symbols.length === CODE_SYMBOLS;
   const meant = isWhole ? [symbols, ...nearCodes(symbols)] : [symbols];
   for (const code of meant) {
     // The caller may report for another precinct than the expected one.
@@ -61,7 +61,7 @@ export function AskCode({ current: { desk, item, does }, name, later, laterLabel
   /** Enter may be pressed before the nodes have answered. */
   const go = async (): Promise<void> => {
     const answer = typeof checked === "object" ? checked : await look(typed);
-    if (answer === "more") return setProblem(typed.trim() === "" ? say.codeMissing : say.codeShort(ALL - plain(typed).length));
+    if (answer === "more") return setProblem(typed.trim() === "" ? say.codeMissing : say.codeShort(CODE_SYMBOLS - plain(typed).length));
     if (typeof answer === "string" || answer.found.used) return;
     const { unit, code } = answer.found;
     await does({ identify: { item: item.id, unit, code } }, setProblem);

@@ -9,7 +9,7 @@ export const en = {
   fromHeadquarters: "From headquarters",
   callSteps:
     "To report by telephone, have your paper sheet and a telephone code ready. You get two calls: a second person calls with the same word and takes your figures again. Your report is recorded after that call.",
-  secondCall: "The first operator has your figures. They are not recorded yet: a second person takes them again.",
+  secondCall: "The first operator has your figures. The call records nothing until a second person takes them again.",
   callUnfinished: "The figures that you gave by telephone are not recorded yet. Wait for another call.",
   callNotRecorded: "Your call is not finished",
   waitForCode: "Both operators have taken your figures. Keep this page open until it shows their code.",
@@ -112,7 +112,8 @@ export const es: typeof en = {
   fromHeadquarters: "De la sede",
   callSteps:
     "Para reportar por teléfono, tenga a mano su hoja de papel y un código telefónico. Recibirá dos llamadas: una segunda persona llama con la misma palabra y toma sus cifras otra vez. Su reporte se registra después de esa llamada.",
-  secondCall: "El primer operador tiene sus cifras. Aún no están registradas: una segunda persona las toma otra vez.",
+  secondCall:
+    "El primer operador tiene sus cifras. La llamada no registra nada hasta que una segunda persona las toma otra vez.",
   callUnfinished: "Las cifras que dio por teléfono aún no están registradas. Espere otra llamada.",
   callNotRecorded: "Su llamada no ha terminado",
   waitForCode: "Los dos operadores tomaron sus cifras. No cierre esta página hasta que muestre su código.",
