@@ -142,7 +142,7 @@ test("one publisher withholds a county, the other sees what changes and signs, a
     if (kind === "hold") await hold(pedro, "desk-publish-hold-all");
     await signSecond(pedro);
     await pedro
-      .getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page: ${left} of`)
+      .getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page now: ${left} of`)
       .waitFor();
     await until(`${left} precincts are published`, async () => (await all()) === left);
     await paula.getByText(say.ownRecorded).waitFor();
