@@ -155,7 +155,9 @@ fn no_trace(unit: &str, error: &Error) -> Failure {
                 .why("the election has no precinct with this id")
                 .now("give the id from its card, or a name that only this precinct has")
         }
-        _ => contest::no_answer(&doing, error),
+        Error::NoNodes | Error::SetUp { .. } | Error::AllFailed(_) => {
+            contest::no_answer(&doing, error)
+        }
     }
 }
 
