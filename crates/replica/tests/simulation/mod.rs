@@ -205,7 +205,12 @@ fn no_seed_loses_an_acknowledged_report() {
     };
     let all = seeds.len() > 1;
     let mut installed = 0;
-    for seed in seeds {
+    // Whether a seed needs a snapshot depends on timing, so further seeds run until one has installed one.
+    let further = (11..=40).filter(|_| all);
+    for (at, seed) in seeds.iter().copied().chain(further).enumerate() {
+        if at >= seeds.len() && installed > 0 {
+            break;
+        }
         let history = simulate(seed);
         installed += history.installed;
         println!(
