@@ -120,7 +120,7 @@ pub(super) fn overall(summary: &Summary, ranking: &Ranking) -> Vec<Block> {
     blocks
 }
 
-/// What stands behind a name in a race with several seats or a threshold.
+/// The remark after a candidate's name in a race with several seats or a threshold.
 fn seat(ranking: &Ranking, line: &Line) -> &'static str {
     let is_shown = !ranking.method().is_plain()
         && ranking.in_favour().is_none()
