@@ -19,7 +19,6 @@ pub mod metrics;
 pub mod net;
 pub mod nightly;
 pub mod package;
-pub mod ports;
 pub mod process;
 pub mod program;
 pub mod spares;
@@ -29,3 +28,5 @@ pub mod trace;
 mod usage;
 pub mod volume;
 pub mod watching;
+
+pub use testkit::ports;

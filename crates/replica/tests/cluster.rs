@@ -19,7 +19,7 @@ use std::time::{Duration, Instant};
 use ledger::{Command, Effect, Outcome, UnixMillis, View};
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair, SanType};
 use tempfile::TempDir;
-use testkit::{Fixture, Night};
+use testkit::{Fixture, Night, ports};
 use tokio::net::TcpListener;
 use tokio::runtime::Handle;
 use tokio::sync::oneshot;
@@ -226,20 +226,15 @@ fn owner(ordinal: u64, genesis: &str) -> Owner {
 async fn nodes(genesis: &str) -> Vec<Node> {
     let authority = Authority::new();
     let mut members = BTreeMap::new();
-    let mut held = Vec::new();
-    for ordinal in 1..=3 {
-        // Kept open until all three are bound, so that no two get the same port.
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    for (ordinal, address) in (1..).zip(ports::free(3).unwrap()) {
         let node = PeerNode {
             name: format!("n{ordinal}"),
-            peer_address: listener.local_addr().unwrap().to_string(),
+            peer_address: address.to_string(),
             api_address: format!("127.0.0.1:{}", 9000 + ordinal),
             incarnation: incarnation_text(ordinal),
         };
         members.insert(ordinal, node);
-        held.push(listener);
     }
-    drop(held);
     (1..=3)
         .map(|ordinal| Node {
             ordinal,

@@ -25,6 +25,7 @@ mod invented;
 mod mail_server;
 mod night;
 mod places;
+pub mod ports;
 mod scale;
 mod shared;
 

@@ -4,11 +4,10 @@
 //! from below the kernel's range, in blocks. A process reserves a block until it ends, by binding the UDP port with the
 //! block's first number.
 
+use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 use std::ops::Range;
 use std::sync::{Mutex, PoisonError};
-
-use anyhow::Context;
 
 /// Linux chooses ports from 32768, and Tally's own defaults are below 10000.
 const FIRST_PORT: u16 = 12_000;
@@ -28,13 +27,13 @@ struct Reserved {
 }
 
 /// Reserves `count` different free ports for this process.
-pub fn free(count: usize) -> anyhow::Result<Vec<SocketAddr>> {
+pub fn free(count: usize) -> io::Result<Vec<SocketAddr>> {
     let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     (0..count).map(|_| reserved.next_free()).collect()
 }
 
 /// Reserves 32 free ports in a row for this process, and returns the first.
-pub fn row() -> anyhow::Result<u16> {
+pub fn row() -> io::Result<u16> {
     let mut reserved = RESERVED.lock().unwrap_or_else(PoisonError::into_inner);
     loop {
         reserved.reserve_block()?;
@@ -49,7 +48,7 @@ pub fn row() -> anyhow::Result<u16> {
 }
 
 impl Reserved {
-    fn next_free(&mut self) -> anyhow::Result<SocketAddr> {
+    fn next_free(&mut self) -> io::Result<SocketAddr> {
         loop {
             let mut addresses = self.unused.by_ref().map(loopback);
             if let Some(address) = addresses.find(|address| TcpListener::bind(address).is_ok()) {
@@ -60,12 +59,12 @@ impl Reserved {
     }
 
     /// Each process starts at another block, because nodes of `demo --keep` outlive their reservation.
-    fn reserve_block(&mut self) -> anyhow::Result<()> {
-        let start = u16::try_from(std::process::id() % u32::from(BLOCKS))?;
+    fn reserve_block(&mut self) -> io::Result<()> {
+        let start = u16::try_from(std::process::id() % u32::from(BLOCKS)).unwrap_or_default();
         let mut firsts = (0..BLOCKS).map(|n| FIRST_PORT + (start + n) % BLOCKS * BLOCK_SIZE);
         let (lock, first) = firsts
             .find_map(|first| Some((UdpSocket::bind(loopback(first)).ok()?, first)))
-            .context("no block of ports is free")?;
+            .ok_or_else(|| io::Error::other("no block of ports is free"))?;
         self.locks.push(lock);
         self.unused = first..first + BLOCK_SIZE;
         Ok(())
