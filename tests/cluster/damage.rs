@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use ledger::RuleLevel;
 use tests::figures::Figures;
+use tests::metrics::metric;
 use tests::stage::Stage;
 
 use super::identity::copy;
@@ -119,9 +120,26 @@ impl Bench {
     /// Starts node 1, records one report and stops the node again.
     async fn record_one_more(&mut self) {
         self.record(12..13).await;
+        self.stage.cluster.stop(1).await.unwrap();
     }
 
-    /// Starts node 1, records the reports of these units and stops the node again.
+    /// Starts node 1 and records reports. Stops it when its log has dropped an entry that its state lacked before.
+    async fn record_until_purged(&mut self) {
+        let before = self.stage.cluster.settled(self.size).await.unwrap();
+        let applied = before.iter().map(|one| one.applied_index).max().unwrap();
+        self.record(12..24).await;
+        // The node drops entries only after a snapshot, which it writes in the background.
+        let purged = async || {
+            let purged = metric(&self.stage, 1, "tally_raft_purged_index").await;
+            (purged.ok()? > applied).then_some(())
+        };
+        let cluster = &self.stage.cluster;
+        let purged = cluster.wait("a purge", Duration::from_secs(30), purged);
+        purged.await.unwrap();
+        cluster.stop(1).await.unwrap();
+    }
+
+    /// Starts node 1 and records the reports of these units.
     async fn record(&mut self, units: Range<usize>) {
         assert!(matches!(self.start().await, Serves));
         for n in units {
@@ -129,7 +147,6 @@ impl Bench {
             self.size += 1;
         }
         self.stage.cluster.settled(self.size).await.unwrap();
-        self.stage.cluster.stop(1).await.unwrap();
     }
 
     fn keep(&self, name: &str) -> PathBuf {
@@ -429,7 +446,7 @@ async fn a_damaged_state_is_made_again_from_the_log() {
 async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member() {
     let mut bench = Bench::set_up_with("\n[raft]\nkeep_entries = 4\n").await;
     let fresh = bench.keep("fresh");
-    bench.record(12..24).await;
+    bench.record_until_purged().await;
     let kept = bench.keep("kept");
 
     for harm in [Harm::Flip, Harm::Delete] {
