@@ -52,6 +52,13 @@ pub struct County {
     pub name: String,
 }
 
+impl County {
+    /// Its name without the district, which an import adds if the county lies in several.
+    pub fn whole_name(&self) -> &str {
+        self.name.split(" (district ").next().unwrap_or_default()
+    }
+}
+
 /// The worth of a county's results for the whole contest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CountyWorth {

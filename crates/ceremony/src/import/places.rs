@@ -127,8 +127,7 @@ impl<'a> Places<'a> {
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
             || name.is_some_and(|own| {
-                let whole = own.name.split(" (district ").next().unwrap_or_default();
-                [whole, &own.name]
+                [own.whole_name(), &own.name]
                     .map(county_words)
                     .contains(&county_words(county))
             })

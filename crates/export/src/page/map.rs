@@ -127,8 +127,7 @@ enum Spelling {
 
 impl Spelling {
     fn of(county: &County) -> Self {
-        // The import adds the district to the name of a county that lies in several.
-        let name = county.name.split(" (district ").next().unwrap_or_default();
+        let name = county.whole_name();
         let is_code = |word: &&str| {
             // Spreadsheets drop the leading zero.
             (4..=5).contains(&word.len()) && word.bytes().all(|it| it.is_ascii_digit())
