@@ -15,7 +15,9 @@ use serde::Serialize;
 use super::contest;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, files, trust,
+};
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
 #[derive(Debug, Args)]
@@ -110,7 +112,12 @@ impl Trace {
             wire,
             receipt: checked,
         };
-        output.result("tally.trace/v1", &traced, || traced.words(election))?;
+        let rules = election.map(|it| it.latest().rules());
+        let wording = rules.map_or_else(Wording::default, Wording::of);
+        let wording = wording.with_zone_of(&self.remote.network).await;
+        output.result("tally.trace/v1", &traced, || {
+            traced.words(election, wording)
+        })?;
         Ok(exit)
     }
 

@@ -2,6 +2,7 @@
 
 use caucus::Slot;
 use ledger::PaperState;
+use note::UnixSeconds;
 use proto::v1;
 use receipt::{Election, Leaf};
 
@@ -11,11 +12,9 @@ use crate::cli::shared::{Wording, describe, findings, table};
 
 impl TracedUnit {
     /// Nodes send the names of candidates and contests. Those of columns and counties need the bundle's `election`.
-    pub(super) fn words(&self, election: Option<&Election>) -> String {
+    pub(super) fn words(&self, election: Option<&Election>, wording: Wording) -> String {
         let wire = &self.wire;
-        let rules = election.map(|it| it.latest().rules());
-        let wording = &rules
-            .map_or_else(Wording::default, Wording::of)
+        let wording = &wording
             .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
             .with_rows(wire.contests.iter().map(|it| (&it.id, &it.name)));
         let parts = [
@@ -29,10 +28,12 @@ impl TracedUnit {
             self.other_records(),
             self.paper(),
             section("Disputes", &wire.disputes, |it| dispute(it, wording)),
-            section("Counted again", &wire.counted_again, |it| {
+            section("Sheets from reviewers", &wire.counted_again, |it| {
                 counted_again(it, wording)
             }),
-            section("Notes", &wire.trail, |it| entry(it, &self.unit.unit)),
+            section("Notes", &wire.trail, |it| {
+                entry(it, &self.unit.unit, wording)
+            }),
             Some(self.receipt.words()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
@@ -114,10 +115,14 @@ impl TracedUnit {
 
     /// Where the figures that count come from.
     fn source(&self) -> String {
+        let mut again = self.wire.counted_again.iter();
+        let is_recount =
+            again.any(|it| it.kind == "recount" && it.leaf_index == self.wire.figures_leaf);
         let origin = match self.wire.origin.as_str() {
             "submitted" => "as reported",
             "taken" => "chosen by reviewers",
-            "adopted" => "counted again",
+            "adopted" if is_recount => "counted again",
+            "adopted" => "decided by reviewers",
             other => other,
         };
         let (leaf, number) = (self.wire.figures_leaf, self.unit.seq);
@@ -237,20 +242,24 @@ fn dispute(dispute: &v1::Dispute, wording: &Wording) -> String {
 }
 
 fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
-    let not = if count.adopted { "" } else { "not " };
+    let effect = if count.adopted {
+        "replaced the report"
+    } else {
+        "does not count"
+    };
     let groups = count.groups.iter().filter(|row| has_figures(row));
     let groups: Vec<String> = groups.map(|row| short(row, wording)).collect();
     let v1::CountedAgain {
         kind, leaf_index, ..
     } = count;
     format!(
-        "{kind} in leaf {leaf_index}, {not}adopted: {}",
+        "{kind} in leaf {leaf_index} ({effect}): {}",
         groups.join(", ")
     )
 }
 
 /// A note about the precinct `own`, or about one with the same figures.
-fn entry(entry: &v1::TrailEntry, own: &str) -> String {
+fn entry(entry: &v1::TrailEntry, own: &str, wording: &Wording) -> String {
     let signers: Vec<String> = entry.signers.iter().map(|it| signer(it)).collect();
     let by = match signers.as_slice() {
         [] => "the nodes".to_owned(),
@@ -267,9 +276,40 @@ fn entry(entry: &v1::TrailEntry, own: &str) -> String {
     let note = note.filter(|_| act != "certification");
     let reason = note.as_ref().and_then(Leaf::reason);
     let reason = reason.map(|reason| format!("\"{reason}\""));
-    let said: Vec<String> = entry.effects.iter().cloned().chain(reason).collect();
+    let effects = entry.effects.iter().map(|it| effect(it));
+    let said: Vec<String> = effects.chain(reason).collect();
+    let at = match entry.claimed_time {
+        0 => String::new(),
+        seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
+    };
     let colon = if said.is_empty() { "" } else { ": " };
-    format!("leaf {leaf} {act}{of} by {by}{colon}{}", said.join(", "))
+    format!(
+        "leaf {leaf} {act}{of} by {by}{at}{colon}{}",
+        said.join(", ")
+    )
+}
+
+/// What a leaf did to the precinct, from the name of the ledger's event.
+fn effect(event: &str) -> String {
+    let words = match event {
+        "rival" => "recorded beside the report that counts",
+        "superseded" => "arrived after its own correction",
+        "stray" => "arrived after the precinct was closed or merged",
+        "attested" => "compared with the report",
+        "accepted" => "findings accepted",
+        "taken" => "another record's figures count",
+        "asked" => "question to the chair",
+        "held_by_review" => "put under review",
+        "promoted" => "another report counts",
+        "recanvassed" => "sheet checked",
+        "recounted" => "votes counted again",
+        "adopted" => "its figures count",
+        "released" => "published",
+        "doubted" => "signed by a stolen key",
+        "compared" => "compared with a precinct that has the same figures",
+        other => other,
+    };
+    words.to_owned()
 }
 
 /// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
