@@ -97,6 +97,8 @@ codes! {
     MergedAfterReport = "merged_after_report", Confirm;
     /// The certified statement would name no leader, because the figures of `names` cannot be right.
     NoLeader = "no_leader", Confirm;
+    /// No paper sheet was typed to check the reports.
+    NoPaper = "no_paper", Confirm;
     /// `count` precincts were not checked against their paper.
     PaperUnchecked = "paper_unchecked", Confirm;
     /// `count` precincts have not reported.
@@ -129,6 +131,8 @@ codes! {
     StaysPublic = "stays_public", Note;
     /// The places in `names` were withheld by name, and stay withheld.
     StaysWithheld = "stays_withheld", Note;
+    /// Afterwards the act's precinct is under review for the findings whose codes are in `names`.
+    UnderReviewFor = "under_review_for", Note;
     /// Without an embargo a hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
 }

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::iter::once;
 use std::sync::Arc;
 
-use caucus::{Refusal, Roster, Standing, UnitId};
+use caucus::{FindingCode, Refusal, Roster, Standing, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
@@ -98,14 +98,14 @@ fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result
     if let Some(totals) = certified(&leaf) {
         effect.totals_outdated = !view.are_current(&totals)?;
     }
-    let mut refusal = None;
+    let mut previewed = Previewed::default();
     if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded.index), &view, &view)?;
     } else {
         let undone = undone(&view, &leaf, node.recorded_at)?;
         effect.undoes = undone.map_or(0, |(_, time)| time.get());
-        refusal = preview(tables, &leaf, &named, &mut effect)?;
+        previewed = preview(tables, &leaf, &named, &mut effect)?;
     }
     let warnings = Warnings {
         tables,
@@ -115,9 +115,10 @@ fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result
         effect: &effect,
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
+        held_for: &previewed.held_for,
         found: Vec::new(),
     };
-    effect.warnings = warnings.list(refusal.as_ref())?;
+    effect.warnings = warnings.list(previewed.refusal.as_ref())?;
     Ok(effect)
 }
 
@@ -168,8 +169,8 @@ fn preview<T: Tables>(
     leaf: &Leaf,
     named: &[Scope],
     effect: &mut ActEffect,
-) -> Result<Option<Refusal>, Fault> {
-    let view = View::new(tables);
+) -> Result<Previewed, Fault> {
+    let (view, mut previewed) = (View::new(tables), Previewed::default());
     if let Leaf::Enrol(enrol) = leaf {
         effect.other_keys = other_keys(&view, enrol)?;
     }
@@ -184,6 +185,7 @@ fn preview<T: Tables>(
                 && let Some(unit) = leaf.unit()
             {
                 totals::compare(effect, unit, &view, &after)?;
+                previewed.held_for = after.unit(unit)?.map(|it| it.held_for).unwrap_or_default();
             } else if decision(leaf).is_some() {
                 totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
@@ -192,11 +194,19 @@ fn preview<T: Tables>(
         }
         Preview::Refused(refusal) => {
             effect.refusal = refusal.to_string();
-            return Ok(Some(refusal));
+            previewed.refusal = Some(refusal);
         }
         Preview::Unknown => list_units(effect, leaf, None, &view, &view)?,
     }
-    Ok(None)
+    Ok(previewed)
+}
+
+/// What the warnings need to know of a preview, besides the effect.
+#[derive(Default)]
+struct Previewed {
+    refusal: Option<Refusal>,
+    /// Why the act's precinct is under review afterwards.
+    held_for: Vec<FindingCode>,
 }
 
 fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {

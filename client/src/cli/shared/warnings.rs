@@ -58,6 +58,13 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
         let rules = warning.names.iter();
         let rules: Vec<String> = rules.map(|it| findings::of_text(it, wording)).collect();
         format!("the new figures break a rule: {}", rules.join("; "))
+    } else if warning.is(Code::UnderReviewFor) {
+        let codes = warning.names.iter();
+        let reasons: Vec<String> = codes.map(|it| findings::of_text(it, wording)).collect();
+        format!(
+            "the precinct is under review afterwards: {}",
+            reasons.join("; ")
+        )
     } else if let Some((_, change)) = text.split_once(": ")
         && warning.is(Code::ChangesLeader)
     {
@@ -96,6 +103,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::HidesCertified => "`tally publish` makes them certified again",
         Code::MergedAfterReport => "if it lacks that room's figures, its chair must correct it",
         Code::NoLeader | Code::DecisionsWaiting => "let reviewers settle them first",
+        Code::NoPaper => "docs/paper.md says how to check them",
         Code::PaperUnchecked => "`tally canvass` lists them",
         Code::Unreported | Code::UnderReview => "`tally outlook` shows whether they matter",
         Code::Withheld => {
@@ -110,6 +118,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::OtherKeyStays => "`tally revoke --key-id ID` ends a key",
         Code::StaysPublic => "run `tally hold` again to withhold them",
         Code::StaysWithheld => "`tally publish --lift-holds` shows them",
+        Code::UnderReviewFor => "`tally review` can accept that afterwards",
         Code::HoldNotSecret => "only an embargo closes the log",
         _ => return None,
     })

@@ -77,6 +77,9 @@ impl<T: Tables> Warnings<'_, T> {
             let unchecked = paper.units.saturating_sub(paper.checked);
             let text = format!("precincts that do not agree with their paper yet: {unchecked}");
             self.add_count(Code::PaperUnchecked, unchecked, text);
+        } else {
+            let text = "no paper sheet has been typed to check the reports";
+            self.found.push(warning(Code::NoPaper, text.to_owned()));
         }
         let withheld = self.before.reported.saturating_sub(self.before.published);
         let text = format!("precincts that are certified without being published: {withheld}");

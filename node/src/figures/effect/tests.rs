@@ -323,7 +323,11 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
     assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
     let is_over = |rule: &String| rule.starts_with("E_over_awarded");
     assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
-    assert_eq!(codes(&effect), ["breaks_rule", "changes_leader"]);
+    assert_eq!(
+        codes(&effect),
+        ["breaks_rule", "changes_leader", "under_review_for"]
+    );
+    assert!(effect.broken_rules[0].starts_with(&effect.warnings[2].names[0]));
 }
 
 #[test]

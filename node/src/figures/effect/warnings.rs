@@ -1,7 +1,7 @@
 //! What a signer would not expect of an act. This is the only place that decides it: commands and desks translate the
 //! codes. `open_work.rs` has the warnings about unfinished work.
 
-use caucus::{Basis, Refusal, listed};
+use caucus::{Basis, FindingCode, Refusal, listed};
 use export::{Moment, Official};
 use ledger::{Fault, Release, Tables, View};
 use merkle::LeafIndex;
@@ -35,6 +35,8 @@ pub(super) struct Warnings<'w, T> {
     pub(super) effect: &'w ActEffect,
     pub(super) before: &'w NightState,
     pub(super) after: &'w NightState,
+    /// Why the act's precinct is under review afterwards.
+    pub(super) held_for: &'w [FindingCode],
     pub(super) found: Vec<Warning>,
 }
 
@@ -54,7 +56,23 @@ impl<T: Tables> Warnings<'_, T> {
             self.of_keys();
         }
         self.of_what_stays();
+        self.of_review();
         Ok(self.found)
+    }
+
+    /// Names the reasons for a review, except those that reviewers give themselves.
+    fn of_review(&mut self) {
+        let is_own =
+            |code: &&FindingCode| matches!(code, FindingCode::Asked | FindingCode::HeldByReview);
+        let codes = self.held_for.iter().filter(|code| !is_own(code));
+        let codes: Vec<String> = codes.map(ToString::to_string).collect();
+        if !codes.is_empty() {
+            let text = format!(
+                "the precinct is under review afterwards: {}",
+                codes.join(", ")
+            );
+            self.add_names(Code::UnderReviewFor, codes, text);
+        }
     }
 
     pub(super) const fn view(&self) -> View<'_, T> {

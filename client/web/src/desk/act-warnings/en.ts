@@ -67,8 +67,9 @@ export const en = {
     stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
     hold_not_secret: (_: Values) =>
       "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
-    // The page adds these itself.
-    no_warnings: (_: Values) => "This node runs an earlier release, which sends no warnings.",
+    under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,
     no_paper: (_: Values) => "No paper sheet has been typed to check the reports.",
+    // The page adds this itself.
+    no_warnings: (_: Values) => "This node runs an earlier release, which sends no warnings.",
   },
 };

@@ -1,6 +1,7 @@
 /** Translates the nodes' warnings. The nodes decide which apply, and how much each weighs. */
 import { count } from "../../shared/results/numbers.ts";
 import { plannedTime } from "../../shared/words/embargo.ts";
+import { findings } from "../../shared/words/findings.ts";
 import { language } from "../../shared/words/index.ts";
 import type { Warning } from "../act-effect.ts";
 import { en, type Values } from "./en.ts";
@@ -12,8 +13,12 @@ const say = language === "es" ? es : en;
 export function sentenceOf({ code, count: number, names, time, text }: Warning): string {
   const sentences: Partial<Record<string, (values: Values) => string>> = say.codes;
   const at = plannedTime(new Date(time * 1000), new Date());
-  const shown = code === "changes_leader" ? names.map(leaderName) : names;
-  return sentences[code]?.({ count: count(number), names: shown.join(", "), time: at, text }) ?? text;
+  return sentences[code]?.({ count: count(number), names: listOf(code, names), time: at, text }) ?? text;
+}
+
+function listOf(code: string, names: readonly string[]): string {
+  if (code === "under_review_for") return names.map((finding) => findings[finding] ?? finding).join(" ");
+  return (code === "changes_leader" ? names.map(leaderName) : names).join(", ");
 }
 
 /** Nodes put a contest's name and a colon before a candidate's. After a question the colon is left out. */

@@ -5,7 +5,7 @@ import type { Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
 import { needsConfirming } from "../act-warnings/sentence.ts";
 import type { Kind } from "./act.ts";
-import { pointOf, warningIn } from "./effect.tsx";
+import { warningIn } from "./effect.tsx";
 import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
 
@@ -25,9 +25,7 @@ export function usePoints(
 ): Points {
   const [ticked, setTicked] = useState<readonly string[]>([]);
   if (effect === null || figures === null) return { points: null, isConfirmed: false };
-  // Nodes warn about paper only once a sheet is typed.
-  const lacksPaper = kind === "certify" && figures.paper == null;
-  const warnings = [...effect.warnings, ...(lacksPaper ? [pointOf("no_paper")] : [])];
+  const { warnings } = effect;
   // Counts change while reports arrive, so a tick is for the code.
   const keyOf = ({ code }: { code: string }): string => `${code} ${text}`;
   const toConfirm = isSigned ? [] : warnings.filter(needsConfirming);

@@ -54,8 +54,7 @@ export const en = {
   confirmEach: "Confirm each point",
   countAnyway: "I have seen this. The figures marked “counts after this decision” should count anyway.",
   untilSecond: "Nothing changes until a second reviewer signs.",
-  staysInReview:
-    "The precinct stays under review. If a record still differs or a rule is broken, its next review can keep the figures anyway.",
+  staysInReview: "The precinct stays under review. Its next review can keep the figures anyway.",
   entersReview:
     "The precinct is under review afterwards: new figures are checked against the rules and every other record, also one that was passed over. Its next review can keep them anyway.",
   reasonGiven: "Another reviewer has signed this decision. Reason:",

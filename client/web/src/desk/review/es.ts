@@ -51,8 +51,7 @@ export const es: ReviewWords = {
   confirmEach: "Confirme cada punto",
   countAnyway: "Lo he visto. Aun así deben contar las cifras de la columna «vale tras esta decisión».",
   untilSecond: "Nada cambia hasta que firme otro revisor.",
-  staysInReview:
-    "El precinto sigue en revisión. Si un registro aún difiere o se rompe una regla, la próxima revisión puede mantener las cifras de todos modos.",
+  staysInReview: "El precinto sigue en revisión. La próxima revisión puede mantener las cifras de todos modos.",
   entersReview:
     "El precinto queda en revisión: las cifras nuevas se comparan con las reglas y con los demás registros, también los descartados. La próxima revisión puede mantenerlas de todos modos.",
   reasonGiven: "Otro revisor firmó esta decisión. Motivo:",

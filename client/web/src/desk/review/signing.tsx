@@ -151,12 +151,12 @@ function OnTotals({ rules, effect, hasNewFigures }: Pick<Props, "rules" | "effec
         </Says>
       ))}
       {night?.certification === "certified" && <Says what="again">{certified}</Says>}
-      {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}
       {units[0]?.standing_after === "held" ? (
         <p>{wasHeld ? ofReview.staysInReview : entersReview}</p>
       ) : (
         wasHeld && <p>{say.leavesReview}</p>
       )}
+      {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}
     </section>
   );
 }
