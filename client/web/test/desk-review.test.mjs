@@ -389,6 +389,8 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await fill(phone);
   await button(phone, en.report.send).click();
   await phone.getByText(en.report.states.rival[0]).waitFor();
+  await phone.getByText(new RegExp(`: ${attendees + 1}\\. You sent \\d`)).waitFor();
+  await hold(phone, "report-overruled");
   await cluster.settle();
   await next(ruth, "review");
   await returnOvertaken(ruth);

@@ -274,7 +274,11 @@ test("chairs and desks work under embargo, and the public sees figures once two 
     await review(rita);
     assert.deepEqual(unexpected, []);
     await takeBack(paula, pedro);
+    const phone = await scan("P-1", { clock: WRONG_CLOCK });
+    await sees(phone, chair.doNotShare);
     await release(paula, pedro);
+    await phone.clock.fastForward("01:00");
+    await phone.getByText(chair.doNotShare).first().waitFor({ state: "detached" });
     await sees(results, "Bo Best leads Ana Pena by 709 votes");
     await sees(results, "22, not 20", "released");
     await results.goto(`${night.pages}/#corrections`);

@@ -66,6 +66,8 @@ test("a chair sends a report and a photograph, and sees a review, a void and a r
   await voidReport();
   await shows(page, states.none);
   await revoke("a");
+  await page.reload();
+  await page.getByText(shared.cardRefused.split(" ☎")[0]).waitFor();
   await send(page, { first: "58" });
   await shows(page, states.refused);
   assert.deepEqual([...page.faults, ...other.faults], []);

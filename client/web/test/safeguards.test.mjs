@@ -48,11 +48,17 @@ function signIn() {
   );
 }
 
-async function reportLate() {
+/** A chair who has typed her sheet, but not sent it. */
+async function typeLate() {
   const phone = await visit(`/report#${/PRIVATE\S+/.exec(night.text("night/chairs/P-2.key"))}`);
   await phone.getByRole("link", { name: en.report.yes }).click();
   for (const [at, number] of ["1", "90"].entries()) await phone.locator("input.count").nth(at).fill(number);
   await button(phone, en.report.next).click();
+  await sees(phone, chair.afterClose);
+  return phone;
+}
+
+async function reportLate(phone) {
   await sees(phone, chair.afterCertification);
   await hold(phone, "report-after-certification");
   await phone.getByRole("button", { name: en.report.send }).click();
@@ -107,11 +113,13 @@ async function compareWithCommand(paula) {
 test("a first report after the certification counts only when two reviewers sign", async (context) => {
   try {
     night.send("submit", "P-1", [30, 20]);
-    for (const act of ["publish --all --reason open", "publish --unit P-1 --reason checked", "certify"])
+    for (const act of ["publish --all --reason open", "publish --unit P-1 --reason checked", "close --reason done"])
       night.tally(`${act} ${night.both("publisher")}`);
+    const phone = await typeLate();
+    night.tally(`certify ${night.both("publisher")}`);
     const [rita, ruth, paula] = await signIn();
     await compareWithCommand(paula);
-    await reportLate();
+    await reportLate(phone);
     assert.match(night.tally("results"), /Bo Best leads Ana Pena by 10 votes/);
     await countLateReport(rita, ruth);
     await until("the report counts", () => /Ana Pena leads Bo Best by 79 votes/.test(night.tally("results")));

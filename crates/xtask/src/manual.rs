@@ -15,7 +15,7 @@ const LONGEST: [(&str, usize); 38] = [
     ("docs/architecture.md", 1_850),
     ("docs/campaigns.md", 500),
     ("docs/ceremony.md", 1_250),
-    ("docs/chairs.md", 570),
+    ("docs/chairs.md", 580),
     ("docs/concepts.md", 800),
     ("docs/configuration.md", 900),
     ("docs/contests.md", 760),

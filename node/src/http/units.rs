@@ -154,6 +154,9 @@ pub(super) struct Sheet {
     /// Whether a correction counts only once reviewers take it: they have decided the figures, or these are verified
     /// and published.
     settled: bool,
+    /// True once publishers have closed the night; absent before.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    closed: bool,
     /// Whether publishers have certified the election's results.
     certified: bool,
     /// True while the figures are under embargo; absent otherwise.
@@ -198,6 +201,7 @@ pub(super) async fn sheet(
             rules: rules.of_unit(unit).to_string(),
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
+            closed: view.closed()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,
         }))

@@ -4,7 +4,9 @@ import { useContext, useLayoutEffect, useState } from "preact/hooks";
 import { ask } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { useRepeated } from "../shared/repeated.ts";
+import { formOf } from "./call.ts";
 import { say } from "./headquarters-words.ts";
+import { ASKS_MS } from "./line.ts";
 import type { OpenedCard } from "./opened-card.tsx";
 import { readerOf } from "./reader.ts";
 
@@ -19,9 +21,15 @@ export function WithCard({
   card: OpenedCard;
   children: ComponentChildren;
 }): JSX.Element {
+  const [hasEnded, setEnded] = useState(false);
+  const isEmbargoed = unit.embargoed === true && !hasEnded;
+  const look = async (): Promise<void> => {
+    if (isEmbargoed && !document.hidden) setEnded((await formOf(unit.unit)).embargoed !== true);
+  };
+  useRepeated(() => void look().catch(() => undefined), ASKS_MS, [isEmbargoed, unit.unit]);
   // Children read in their layout effects, which run before those of a parent and after those of an earlier sibling.
   return (
-    <Embargoed.Provider value={unit.embargoed === true}>
+    <Embargoed.Provider value={isEmbargoed}>
       <CardReader held={held} unit={unit} />
       {children}
     </Embargoed.Provider>
@@ -36,7 +44,6 @@ function CardReader({ held, unit }: Pick<OpenedCard, "held" | "unit">): null {
   return null;
 }
 
-/** Its sentence stays true after the release, of which an open page does not learn. */
 export function DoNotShare(): JSX.Element | null {
   return useContext(Embargoed) ? (
     <p class="again">

@@ -30,6 +30,9 @@ export const en = {
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
   needsReviewers:
     "Your precinct's report is confirmed, reviewers have decided on it, or the results are certified. What you send now replaces it only if reviewers agree.",
+  afterClose: "Headquarters has closed the night. You can still send your report, but it is marked as late.",
+  cardRefused:
+    "Headquarters does not accept this card now. It may have been replaced. Use your spare card, or call headquarters ☎.",
   afterCertification:
     "The results are certified. You get a receipt, but your report counts only if two reviewers agree.",
   reviewersDecide:
@@ -65,6 +68,8 @@ export const en = {
   keepReceipt: "Print or save the receipt",
   changes: (time: string) => `Differences from the figures recorded at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
+  countsInstead: (label: string, counts: string, sent: string) => `${label}: ${counts}. You sent ${sent}.`,
+  sameCounts: "The numbers that count are the same as yours.",
   keepFigure: (figure: string) => `Keep ${figure}`,
   changesNothing: (time: string) => `The figures recorded at ${time} are the same as these.`,
   notCompared: "This page cannot compare with the recorded figures right now. You can send all the same.",
@@ -135,6 +140,9 @@ export const es: typeof en = {
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   needsReviewers:
     "El reporte de su precinto está confirmado, los revisores ya decidieron sobre él, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  afterClose: "La sede ya cerró la noche. Aún puede enviar su reporte, pero se marca como tardío.",
+  cardRefused:
+    "La sede no acepta esta tarjeta ahora. Puede que la hayan reemplazado. Use su tarjeta de repuesto o llame a la sede ☎.",
   afterCertification:
     "Los resultados están certificados. Recibirá un comprobante, pero su reporte solo cuenta si dos revisores están de acuerdo.",
   reviewersDecide:
@@ -169,6 +177,8 @@ export const es: typeof en = {
   keepReceipt: "Imprimir o guardar el recibo",
   changes: (time) => `Diferencias con las cifras registradas (${time})`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,
+  countsInstead: (label, counts, sent) => `${label}: ${counts}. Usted envió ${sent}.`,
+  sameCounts: "Los números que cuentan son iguales a los suyos.",
   keepFigure: (figure) => `Dejar ${figure}`,
   changesNothing: (time) => `Las cifras registradas (${time}) son iguales a estas.`,
   notCompared: "Ahora esta página no puede comparar con las cifras registradas. Puede enviar de todos modos.",

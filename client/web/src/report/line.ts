@@ -1,5 +1,6 @@
 /** The state of a chair's call, with headquarters' messages. All parts of her page show the same state. */
 import { useRef, useState } from "preact/hooks";
+import { Refused } from "../shared/api.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import type { Held } from "../shared/report/storage.ts";
 import { type Call, ownCall, type Place } from "./call.ts";
@@ -10,6 +11,8 @@ export interface Line {
   place: Place;
   /** Null until a node has answered. */
   call: Call | null;
+  /** Whether the last node that answered did not accept the card. Only a majority can refuse a report. */
+  isRefused: boolean;
   /** Reads the state again. If no node answers, the last state stays. */
   refresh: () => Promise<void>;
 }
@@ -20,9 +23,14 @@ export const ASKS_MS = 30_000;
 /** Follows the state. It is also read at once when one of `on` changes. */
 export function useLine(held: Held, place: Place, on: readonly unknown[]): Line {
   const [call, setCall] = useState<Call | null>(null);
+  const [isRefused, setRefused] = useState(false);
   const isKnown = useRef(false);
   const read = async (): Promise<void> => {
-    const found = await ownCall(held, place);
+    const found = await ownCall(held, place).catch((error: unknown) => {
+      if (error instanceof Refused && error.status === 403) setRefused(true);
+      throw error;
+    });
+    setRefused(false);
     followLog(place, found.origin ?? "");
     isKnown.current = true;
     setCall(found);
@@ -34,5 +42,5 @@ export function useLine(held: Held, place: Place, on: readonly unknown[]): Line 
     await tellProgress(held, place);
   };
   useRepeated(() => void poll().catch(() => undefined), ASKS_MS, [held, place.genesis, place.unit, ...on]);
-  return { held, place, call, refresh: () => read().catch(() => undefined) };
+  return { held, place, call, isRefused, refresh: () => read().catch(() => undefined) };
 }

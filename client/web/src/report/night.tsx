@@ -3,7 +3,7 @@
  * known.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../shared/api.ts";
+import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
@@ -13,12 +13,13 @@ import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, useAddress } from "./address.ts";
+import { formOf } from "./call.ts";
 import { Changes } from "./correction.tsx";
 import { SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
 import { Entered } from "./entered.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
+import { Calling, ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
 import { type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
 import { headFor } from "./order.ts";
@@ -42,16 +43,13 @@ export function Night(card: OpenedCard) {
   return <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>;
 }
 
-/** Whether a report would wait for reviewers. A second entry or a certification may come while the page is open. */
-function useSettled(unit: SheetOfUnit, moments: readonly unknown[]): boolean {
-  const [isSettled, setSettled] = useState(unit.settled);
+/** The form as it is at these moments. A second entry, a close or a certification may come while the page is open. */
+function useCurrentForm(unit: SheetOfUnit, moments: readonly unknown[]): SheetOfUnit {
+  const [current, setCurrent] = useState(unit);
   useEffect(() => {
-    get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit.unit)}/sheet`, "no-cache").then(
-      ({ settled }) => setSettled(settled),
-      () => undefined,
-    );
-  }, [unit.unit, unit.settled, ...moments]);
-  return isSettled;
+    formOf(unit.unit).then(setCurrent, () => undefined);
+  }, [unit.unit, unit.settled, unit.closed, unit.certified, ...moments]);
+  return current;
 }
 
 function Chair(card: OpenedCard) {
@@ -72,7 +70,8 @@ function Chair(card: OpenedCard) {
     document.title = `${unit.name} – ${say.title}`;
   }, [unit.name]);
 
-  const isSettled = useSettled(unit, [step === null, address === addressOf("check"), reports[0]?.sent.state]);
+  const form = useCurrentForm(unit, [step === null, address === addressOf("check"), reports[0]?.sent.state]);
+  const isSettled = form.settled;
   const isEarly = Date.now() < opensAt;
   const [newest] = reports;
   const head = headFor(reports, unit.head);
@@ -112,18 +111,19 @@ function Chair(card: OpenedCard) {
   const notices = (
     <>
       {isPartnerWaiting && <Says what="again">{own.secretaryWaits}</Says>}
+      {line.isRefused && newest?.sent.state !== "refused" && (
+        <Says what="again">
+          <Calling text={own.cardRefused} telephone={rules.telephone} />
+        </Says>
+      )}
       <FromHeadquarters line={line} />
     </>
   );
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <OtherElection card={card} />;
   if (step !== null) {
-    const warning =
-      isSettled || unit.certified ? (
-        <Says what="again">{isSettled ? needsReviewers : own.certified}</Says>
-      ) : (
-        isEarly && <SendEarly unit={unit} />
-      );
+    const late = isSettled ? needsReviewers : form.certified ? own.certified : form.closed && own.afterClose;
+    const warning = late ? <Says what="again">{late}</Says> : isEarly && <SendEarly unit={unit} />;
     const header = (
       <>
         {placeLine}

@@ -98,6 +98,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       </button>
     </p>
   );
+  const photograph = <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />;
   const asksPhotograph =
     receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
   return (
@@ -115,11 +116,17 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       {asksPhotograph && (
         <section class={`next quiet ${isHers ? "later" : ""}`}>
           <h2>{isHers ? own.photographIfRight : say.photograph}</h2>
-          <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />
+          {photograph}
         </section>
       )}
       <OwnFigures report={report} room={{ rules, size }} marks={review.marks}>
         {!isHers && correction}
+        {state === "verified" && !asksPhotograph && (
+          <details class="quiet photograph">
+            <summary>{own.morePhotographs}</summary>
+            {photograph}
+          </details>
+        )}
       </OwnFigures>
     </>
   );

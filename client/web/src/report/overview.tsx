@@ -7,6 +7,7 @@ import { useReported } from "../shared/report/reported.ts";
 import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
+import { Overruled } from "./correction.tsx";
 import { PractiseFirst } from "./early.tsx";
 import { Entered } from "./entered.tsx";
 import { say } from "./headquarters-words.ts";
@@ -145,6 +146,9 @@ export function Own({ card, room, line, isSettled, report, isKept, isCallLater, 
         room={room}
         correct={correct}
       >
+        {["rival", "declined", "replaced"].includes(state) && (
+          <Overruled report={report} unit={card.unit} room={room} />
+        )}
         {isCallOpen(line) && isReceived && <p>{say.sentSinceCall}</p>}
         <ExpectedCall line={line} />
         {hasEntered && line.call !== null && <Entered call={line.call} unit={card.unit.unit} />}

@@ -118,7 +118,7 @@ export const en = {
       review: ["Received. Under review.", "Compare the numbers below with the paper sheet. If you find a mistake, correct the report. If not, headquarters decides and may call you."],
       same: ["Received. The same numbers count already.", "Another report of your precinct came first, with the same numbers."],
       rival: ["Received, but another report counts.", "Another report of your precinct has other numbers, so it is under review. Headquarters compares them and may call you. Have the paper sheet at hand."],
-      declined: ["Received, but reviewers kept other numbers.", "“Correct the report” shows the differences. If you disagree, call headquarters ☎."],
+      declined: ["Received, but reviewers kept other numbers.", "If you disagree, call headquarters ☎."],
       replaced: ["Received, and corrected since.", "A later report or a correction by reviewers counts now. If you do not know of it, call headquarters ☎."],
       none: ["Received, but it does not count.", "Headquarters has taken this report out of the results. Call headquarters ☎."],
     },

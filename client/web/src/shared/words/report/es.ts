@@ -116,7 +116,7 @@ export const es: Words = {
       review: ["Recibido. En revisión.", "Compare los números de abajo con la hoja de papel. Si encuentra un error, corrija el reporte. Si no, decide la sede, y es posible que le llame."],
       same: ["Recibido. Los mismos números ya cuentan.", "Antes llegó otro reporte de su precinto con los mismos números."],
       rival: ["Recibido, pero cuenta otro reporte.", "Otro reporte de su precinto tiene otros números, así que está en revisión. La sede los compara, y es posible que le llame. Tenga a mano la hoja de papel."],
-      declined: ["Recibido, pero los revisores dejaron otros números.", "“Corregir el reporte” muestra las diferencias. Si no está de acuerdo, llame a la sede ☎."],
+      declined: ["Recibido, pero los revisores dejaron otros números.", "Si no está de acuerdo, llame a la sede ☎."],
       replaced: ["Recibido, y corregido después.", "Ahora cuenta un reporte más reciente o una corrección de los revisores. Si usted no sabe nada de eso, llame a la sede ☎."],
       none: ["Recibido, pero no cuenta.", "La sede quitó este reporte de los resultados. Llame a la sede ☎."],
     },
