@@ -27,7 +27,8 @@ const FIRST = 20;
 
 export function DisputesPage({ totals, areas }: { totals: Totals; areas: readonly Area[] }): JSX.Element {
   const [typed, setTyped] = useState("");
-  const found = useKnown<Disputes>(pathOf("disputes"), totals);
+  // A dispute is about a whole sheet, so every contest shows the list of the whole election.
+  const found = useKnown<Disputes>(pathOf("disputes", null), totals);
   return (
     <div class="disputes">
       <h1>{disputeWords.title}</h1>
