@@ -50,6 +50,7 @@ export const en = {
   seeEffect: "See the effect",
   back: "← Back, without signing",
   corrected: "Corrected figures",
+  spareCard: "spare card",
   countsAfter: "counts after this decision",
   confirmEach: "Confirm each point",
   countAnyway: "I have seen this. The figures marked “counts after this decision” should count anyway.",

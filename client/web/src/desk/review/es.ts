@@ -47,6 +47,7 @@ export const es: ReviewWords = {
   seeEffect: "Ver el efecto",
   back: "← Volver sin firmar",
   corrected: "Cifras corregidas",
+  spareCard: "tarjeta de repuesto",
   countsAfter: "vale tras esta decisión",
   confirmEach: "Confirme cada punto",
   countAnyway: "Lo he visto. Aun así deben contar las cifras de la columna «vale tras esta decisión».",

@@ -14,6 +14,8 @@ export interface SheetRecord {
   figures: Figures;
   note: string;
   isCurrent: boolean;
+  /** Whether the precinct's spare card has signed it. */
+  isOfSpare: boolean;
   /** Whether reviewers have chosen other figures since. The ledger compares it again with each new report. */
   isDeclined: boolean;
   /** The names of the figures that it repeats from the report that it corrects, although others count by now. */
@@ -40,7 +42,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
   const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
   const choices = unit.trail.filter(({ note }) => chooses(note) && !isOfOtherUnit(note, unit.result.unit));
   const chosenAt = choices.at(-1)?.leaf_index ?? 0;
-  return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at }) => {
+  return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at, signers }) => {
     const figures = figuresOf(note);
     const superseded = supersededBy(note);
     const replaced = figuresOf(unit.trail.find(({ leaf_hash: other }) => other === superseded)?.note ?? "");
@@ -52,6 +54,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
       figures,
       note,
       isCurrent: index === unit.figures_leaf,
+      isOfSpare: signers.some((name) => name.endsWith(`/${unit.result.unit}/b`)),
       isDeclined: index < chosenAt && differing.some((name) => figures[name] !== "-"),
       outdated: differing.filter((name) => figures[name] === replaced[name]),
     };

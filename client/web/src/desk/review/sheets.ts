@@ -46,6 +46,7 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
       title: twins.length > 0 ? `${reviewed.place.name} · ${recordTitle(record)}` : recordTitle(record),
       notes: [
         minute(record.at),
+        record.isOfSpare && say.spareCard,
         record === same ? say.countsAfter : record.isCurrent && atDesk.current,
         record.isDeclined && atDesk.declined,
       ].filter((note) => note !== false),

@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { Says } from "../../shared/frame.tsx";
+import { listed } from "../../shared/words/forms.ts";
 import { words } from "../../shared/words/index.ts";
 import { label as translated } from "../../shared/words/labels.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
@@ -112,7 +113,7 @@ const shown = (total: string): string =>
 function apart({ parts }: Rules, names: readonly string[]): [contest: string, names: string] {
   const contest = parts.map((part) => part.contest?.name ?? "").find((name) => names[0]?.startsWith(`${name}: `));
   const own = names.map((name) => translated(contest === undefined ? name : name.replace(`${contest}: `, "")));
-  return [contest ?? "", own.join(" = ")];
+  return [contest ?? "", listed(own, words.and)];
 }
 
 function leadChange(rules: Rules, { area, before, after }: Effect["leads"][number]): string {
