@@ -179,7 +179,7 @@ test("the room sorts its people, and says when the last report is expected", asy
   machines = { nodes: 3, answer: 2, record: true };
   forecast = { ...forecast, last_in_seconds: null, quiet_seconds: 550 };
   await sam.getByRole("alert").getByText("1 of 3 machines is not responding.").waitFor();
-  await sam.getByText("No report for 9 minutes.").waitFor();
+  await sam.getByText("No further precinct has reported for 9 minutes.").waitFor();
   await hold(sam, "desk-forecast");
   forecast = { ...forecast, quiet_seconds: undefined, last_with_them_seconds: null };
   machines = { nodes: 3, answer: 1, record: false };

@@ -53,7 +53,7 @@ export const room = {
   allReported: "Every precinct has reported.",
   paceUnknown: "Too few reports came recently to say when the last one will be here.",
   noneReported: "A forecast appears after the first reports.",
-  quiet: (seconds: number) => `No report for ${Math.floor(seconds / 60)} minutes`,
+  quiet: (seconds: number) => `No further precinct has reported for ${Math.floor(seconds / 60)} minutes`,
   next,
   verdicts: { good: "✓ Good", late: "! Too slow", unattended: "! Unattended" },
   waiting: (items: string) => `${items} waiting`,

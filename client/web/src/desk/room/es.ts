@@ -59,7 +59,7 @@ export const room: RoomWords = {
   allReported: "Todos los precintos han reportado.",
   paceUnknown: "Últimamente llegaron muy pocos reportes para decir cuándo llegará el último.",
   noneReported: "Tras los primeros reportes aparece un pronóstico.",
-  quiet: (seconds) => `Ningún reporte desde hace ${Math.floor(seconds / 60)} minutos`,
+  quiet: (seconds) => `Ningún precinto más ha reportado desde hace ${Math.floor(seconds / 60)} minutos`,
   next,
   verdicts: { good: "✓ Bien", late: "! Muy lenta", unattended: "! Sin atender" },
   waiting: (items) => `${items} en espera`,
