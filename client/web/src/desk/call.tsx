@@ -99,6 +99,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const { current, head, isOnLine } = line;
   const { desk, item, does, ended } = current;
   const entry = useEntry(current, unit, (leaf, isRival) => {
+    if (isRival && !unit.isOvertaken && changes?.length === 0) return current.told(say.countsAlready(unit.name));
     const tellCode = isOnLine ? say.readCode : say.callWithCode(numbersOf(item)[0]?.phone ?? null);
     ended(leaf, `${(isRival ? say.besideReport : say.photoReported)(unit.name)} ${tellCode}`);
   });
@@ -210,7 +211,7 @@ function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const mayRefer =
     desk.me?.role === "supervisor" && unit.head !== null && !hasSignature(item) && (step === "dial" || step === "code");
   const typedChanges = (changes ?? []).filter(({ name }) => (cells[name] ?? "") !== "");
-  const hasSent = isSecond && reported !== null && isSentSince(item, reported);
+  const hasSent = isSecond && reported !== null && isSentSince(item, unit, reported);
   const talks = {
     dial: () => <Greeting {...line} isFirst={!isSecond} hasSent={hasSent} />,
     code: () => (

@@ -77,7 +77,7 @@ export const en = {
   ownReport: {
     ask: "We have the report from your page. Is everything in it right?",
     sent: (time: string) =>
-      `She has sent a report herself at ${time}, after this call came in. It is recorded. If she has nothing to change, end the call: the figures from the telephone are then dropped.`,
+      `Her own report of ${time} was recorded while this call was open. If she has nothing to change, end the call: the figures from the telephone are then dropped.`,
     end: "Her report is right: end the call",
   },
   toSignButton: "goes to the button",
@@ -131,7 +131,7 @@ export const en = {
   alsoOpen: (items: string) => `Also open for this precinct: ${items}.`,
   codeLater: "Ask for the code later",
   placeFirst: "Find the precinct first",
-  came: (seconds: number) => `came in ${minutes(seconds)} min ago`,
+  came: (seconds: number) => (seconds < 60 ? "came in just now" : `came in ${Math.floor(seconds / 60)} min ago`),
   steps: "Steps of a call",
   /** The operator's question for a figure, by its column. */
   asks: {
@@ -183,8 +183,9 @@ export const en = {
   secondReads: "Saved, and passed on to a second reader.",
   notRecordedYet: "Not recorded yet. This page keeps trying; leave it open.",
   refusedByFew: "A node does not accept this, and too few others have answered. Correct it and sign again, or wait:",
+  countsAlready: (place: string) => `${place}: a report with the same figures counts already. She is done.`,
   besideReport: (place: string) =>
-    `${place}: her figures are recorded, but the earlier ones still count. Tell her that reviewers compare both.`,
+    `${place}: her figures are recorded, but the earlier ones still count. Tell her that reviewers compare both if they differ.`,
   asksReviewers: (time: string) =>
     `The figures of ${time} are checked. Tell her that these changes count only if reviewers take them:`,
   callOvertaken:
@@ -408,7 +409,7 @@ export const en = {
   readThis: "Read this aloud. Sign if she agrees.",
   restUnchanged: "All other figures stay as headquarters has them now.",
   sayCallBack:
-    "“Thank you. Your report is not recorded yet. A second person calls you soon and takes the figures once more. Then you get a code.”",
+    "“Thank you. These figures are not recorded yet. A second person calls you soon and takes them once more. Then you get a code.”",
   saySettled:
     "“Thank you. We have what we need. Your report is recorded when the first operator has signed too. Then we call you with its code, and your page shows it.”",
   endCall: "End the call",

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use ledger::{Fault, Tables};
+use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 
 use crate::chairs::phone_list::ChairView;
@@ -36,6 +37,9 @@ pub struct ItemView {
     /// from another reading only after the chair has confirmed them.
     #[serde(default)]
     pub last_signed_by: Option<PersonNumber>,
+    /// The leaf hash, in hexadecimal, of the report that this signed report corrects. Empty if it is a first report.
+    #[serde(default)]
+    pub corrects: Option<String>,
     /// How many other people have read it.
     pub read_by_others: usize,
     /// The names of the figures that others have read differently.
@@ -165,6 +169,7 @@ impl<T: Tables> Headquarters<'_, T> {
             listener,
             read: own,
             last_signed_by: signed.map(|reading| reading.by),
+            corrects: signed.and_then(|reading| corrected_by(reading.note.as_deref()?)),
             read_by_others: sheet.readings.len().saturating_sub(usize::from(own)),
             differs_in: differences
                 .iter()
@@ -234,6 +239,15 @@ impl<T: Tables> Headquarters<'_, T> {
             },
         })
     }
+}
+
+/// The value of [`ItemView::corrects`] for a signed note; `None` if it is no report.
+fn corrected_by(note: &str) -> Option<String> {
+    let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(note.as_bytes()) else {
+        return None;
+    };
+    let hash = report.supersedes.map(|hash| hash.as_hash().to_hex());
+    Some(hash.unwrap_or_default())
 }
 
 /// What was typed for an item, as far as this person may see it. The next person continues a call where it stopped, but
