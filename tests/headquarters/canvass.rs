@@ -8,7 +8,9 @@ use crate::slips::Night;
 
 /// Hilltop's report is voided, and its paper arrives.
 pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
-    assert!(!before_certifying(night).await.contains("paper"));
+    let shown = before_certifying(night).await;
+    assert!(shown.contains("no paper sheet has been typed"), "{shown}");
+    assert!(!shown.contains("with paper"), "{shown}");
     night.done("void 4 --reason lost registrars --yes").await;
     let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail reviewers --yes");
     let unreadable = type_paper(night, json!("-")).await;
