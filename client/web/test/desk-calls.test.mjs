@@ -292,6 +292,40 @@ test(
   },
 );
 
+test("a report that was signed before the call and arrives after it needs no review", NIGHTLY, async () => {
+  const [ana, jo] = await twoOperators();
+  const phone = await open(browser, kept.chair);
+  const correct = async (first) => {
+    await button(phone, en.report.corrected).click();
+    await send(phone, { first });
+  };
+  const recorded = async () => {
+    await phone.locator(".panel .code").waitFor();
+    await cluster.settle();
+    return figuresOf(own);
+  };
+  await correct("57");
+  const figures = await recorded();
+  await correct("58");
+  await recorded();
+  await phone.context().setOffline(true);
+  await correct("57");
+  await ring(ana, own);
+  await type(ana, figures);
+  for (const name of [say.signChange, say.endCall]) await button(ana, name).click();
+  await ana.getByText(say.secondCalls).waitFor();
+  await phone.context().setOffline(false);
+  await recorded();
+
+  await next(jo, "calls");
+  await button(jo, say.ownReport.end).waitFor();
+  for (const name of [say.hasFigures, say.dictatesAll]) await button(jo, name).click();
+  await gridIsReady(jo);
+  await type(jo, figures);
+  await button(jo, say.signAndRecord).click();
+  await jo.getByText(say.countsAlready("")).waitFor();
+});
+
 test("a call cannot be left for later without a number", async () => {
   const ana = await operatorAt(1);
   await button(ana, say.takeCall).click();
