@@ -49,12 +49,12 @@ impl<T: Tables> View<'_, T> {
         Ok(certified::newest(self.tables)?.is_some())
     }
 
-    /// The units whose current figures were recorded after the night was first closed, also by reviewers.
+    /// The units whose current figures began to count after the night was first closed, also by a review.
     pub fn late_units(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units = Vec::new();
         if let Some(closed) = rows::CLOSED.get(self.tables)? {
             for (unit, sheet) in rows::SHEETS.all(self.tables)? {
-                if sheet.head.as_ref().is_some_and(|it| it.figures > closed) {
+                if sheet.head.as_ref().is_some_and(|it| it.head.index > closed) {
                     units.push(unit);
                 }
             }

@@ -483,6 +483,40 @@ fn close_names_the_reports_that_came_after_the_first_close() {
 }
 
 #[test]
+fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
+    let mut night = Night::reported();
+    let mut report = night.fixture.night.reports[0].clone();
+    report.worksheet = night.fixture.night.reports[1].worksheet.clone();
+    let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {
+        panic!("no report");
+    };
+    rival.header = night.fixture.header("rival");
+    let chair = Person::For(report.unit.clone(), caucus::Slot::A);
+    let note = night.fixture.sign(&Leaf::Submission(rival), &[chair]);
+    let command = Command::note(UnixMillis::new(2), note.bytes());
+    let (_, changes) = ledger::apply(&night.state, &command).unwrap();
+    night.state.absorb(changes);
+    let close = night.close(None);
+    night.sign(&close, Role::Publisher);
+
+    let unit = View::new(&night.state).unit(&report.unit).unwrap().unwrap();
+    let Gate { header, reason, .. } = night.gate(Scope::All);
+    let take = Leaf::Review(Review {
+        header,
+        unit: report.unit,
+        of: unit.head.unwrap().hash,
+        decision: Decision::Take(unit.rivals[0].leaf.hash),
+        findings: Vec::new(),
+        reason,
+    });
+    night.sign(&take, Role::Reviewer);
+    let again = night.close(None);
+    let mut warnings = night.effect(&again).warnings.into_iter();
+    let late = warnings.find(|it| it.code == "late_reports").unwrap();
+    assert_eq!(late.names, [unit.unit.name]);
+}
+
+#[test]
 fn desks_have_a_text_for_every_code() {
     let texts = include_str!("../../../../client/web/src/desk/act-warnings/en.ts");
     let lacks =
