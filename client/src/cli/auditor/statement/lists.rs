@@ -122,7 +122,7 @@ fn cause(change: &UnitChange) -> &'static str {
     let recanvass = change
         .before
         .head
-        .map_or("Sheet adopted without a report", |_| "Recanvass");
+        .map_or("First figures, decided by reviewers", |_| "Recanvass");
     let causes = [
         (UnitEvent::Voided, "Report voided"),
         (UnitEvent::Recounted, "Recount"),
