@@ -5,12 +5,20 @@ import type { Item } from "./session.ts";
 import { say } from "./words.ts";
 
 /** `reason` is what the operator says after the word. */
-export function Dial({ item, reason }: { item: Item; reason: string }) {
+export function Dial({
+  item,
+  reason,
+  withoutNumber = say.noNumber,
+}: {
+  item: Item;
+  reason: string;
+  withoutNumber?: string;
+}) {
   const [first, ...others] = numbersOf(item);
   return (
     <div class="dial">
       {first === undefined ? (
-        <p class="again">{say.noNumber}</p>
+        <p class="again">{withoutNumber}</p>
       ) : (
         <p class="spoken">
           {say.dial}{" "}

@@ -227,7 +227,7 @@ export const en = {
   sheetSays: (figure: string) => `${figure}: I checked, the sheet really says this`,
   sheetSaysAll: "I checked: the sheet really says this",
   chairAsked: (figures: string) =>
-    `The chair is called${figures === "" ? "" : ` and asked for: ${figures}`}. Her answer comes back to this queue.`,
+    `The question goes to the operators and to the chair's page${figures === "" ? "" : `: ${figures}`}. Her answer comes back to this queue.`,
   chairSaid: (figure: string, answer: string) => `The chair says: ${figure} ${answer}.`,
   asksCell: (figure: string) => `“${figure}: which number is on your sheet?”`,
   herAnswer: "Her answer",
@@ -388,6 +388,9 @@ export const en = {
   step: { dial: "Call", code: "Code", figures: "Figures", back: "Read back and sign", done: "End" },
   compareAndSign: "Compare and sign",
   dial: "Call",
+  questionWithoutNumber:
+    "There is no number to call. Her page shows the question; her answer or number appears here. If none comes, choose “I can't finish this” and close the call: the work goes on without her answer.",
+  sheWrote: "She wrote on her page:",
   noNumber: "There is no number to call. Ask a supervisor.",
   otherNumbers: "Other numbers",
   greeting: "This is headquarters.",

@@ -36,12 +36,13 @@ export function Question({ current: { item, does, told }, asked: { by, text, que
   return (
     <Station {...head} task={say.tasks.answer}
       source={<>
-        <div class="talk over"><Dial item={item} reason={say.questionReason} /></div>
+        <div class="talk over"><Dial item={item} reason={say.questionReason} withoutNumber={say.questionWithoutNumber} /></div>
         {images.length > 0 && <Pictures album={album} row={rowOf(rules, cells[0] ?? null)} />}
       </>}
       sheet={
         <form class="talk" onSubmit={(event) => { event.preventDefault(); setProblem(null); void answer(); }}>
           {cells.length === 0 && <p class="say">“{text}” <small>{by}</small></p>}
+          {(item.asked ?? []).map((written) => <p key={written} class="again">{say.sheWrote} <q dir="auto">{written}</q></p>)}
           {cells.map((name, place) => (
             <div key={name}>
               <p class="say"><label for={`answer-${place}`}>{say.asksCell(labelOf(name))}</label></p>
