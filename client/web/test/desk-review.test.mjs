@@ -407,6 +407,30 @@ test("a question to the chair is a call, and the review waits for her answer", N
   await rita.getByText(/the tenth is a slip/).waitFor();
 });
 
+test("a chair answers a reviewer's question on her page", NIGHTLY, async () => {
+  const [rita, sam] = await Promise.all([reviewer(0), sitDown(browser, desks.supervisor, "desk 9")]);
+  await emptyQueue(sam);
+  await openSheet(rita, own);
+  await askChair(rita, "How many people came?");
+  await cluster.settle();
+  const phone = await open(browser, kept.chair);
+  await phone.getByText(chair.howToAnswer).waitFor();
+  await phone.locator("summary", { hasText: en.report.help }).click();
+  await phone.getByLabel(chair.answer).fill("eighty");
+  await button(phone, chair.sendAnswer).click();
+  await phone.getByText(chair.answerComes).waitFor();
+  await hold(phone, "report-answer");
+  await next(sam, "calls");
+  await sam.getByText(`${say.sheWrote} eighty`).waitFor();
+  await hold(sam, "desk-written-answer");
+  await sam.getByLabel(say.herAnswer).fill("eighty");
+  await button(sam, say.saveAnswer).click();
+  await button(sam, say.hasFigures).waitFor();
+  await leave(sam, say.settled);
+  await button(rita, (await unitSeen(own)).result.name).click();
+  await rita.getByText(/eighty/).waitFor();
+});
+
 /** Records a call, during which the chair sends other figures. Returns her page. */
 async function overtakeCall() {
   const [ana, jo] = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));

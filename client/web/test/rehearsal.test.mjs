@@ -42,6 +42,18 @@ const alter = (page, path, change) =>
     route.fulfill({ json: { ...(await (await fetch(new URL(path, kept.board))).json()), ...change } }),
   );
 
+/** The spare card reports, and the page of the first card says before the signature that it would not count. */
+async function warnsOfSpare(page) {
+  const spare = await scan("b");
+  await send(spare, { first: "59" });
+  await spare.locator(".panel .code").waitFor();
+  await spare.context().close();
+  await voidReport();
+  await button(page, say.corrected).click();
+  await page.getByText(shared.spareInUse).waitFor();
+  await page.goBack();
+}
+
 test("a chair sends a report and a photograph, and sees a review, a void and a revoked card", async () => {
   await voidReport();
   const page = await scan("a");
@@ -65,11 +77,13 @@ test("a chair sends a report and a photograph, and sees a review, a void and a r
 
   await voidReport();
   await shows(page, states.none);
+  await warnsOfSpare(page);
   await revoke("a");
   await page.reload();
   await page.getByText(shared.cardRefused.split(" ☎")[0]).waitFor();
   await send(page, { first: "58" });
   await shows(page, states.refused);
+  await page.getByText(shared.signAgain.split(" ☎")[0]).waitFor();
   assert.deepEqual([...page.faults, ...other.faults], []);
 });
 

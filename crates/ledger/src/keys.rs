@@ -160,11 +160,7 @@ pub(crate) fn is_suspended<T: Tables>(
         slot,
     };
     let row = rows::KEYS.shared(tables, &signer.key)?;
-    let tenure = row
-        .as_ref()
-        .and_then(|row| row.grant(&place))
-        .map(|grant| grant.tenure);
-    Ok(tenure == Some(Tenure::Suspended))
+    Ok(row.is_some_and(|row| row.is_suspended(&place)))
 }
 
 /// The name of the key for a unit's slot.

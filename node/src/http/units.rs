@@ -154,6 +154,9 @@ pub(super) struct Sheet {
     /// Whether a correction counts only once reviewers take it: they have decided the figures, or these are verified
     /// and published.
     settled: bool,
+    /// The ids of the chair's keys whose reports count only if reviewers take them, because her spare card has been used.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    suspended: Vec<String>,
     /// True once publishers have closed the night; absent before.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     closed: bool,
@@ -201,6 +204,11 @@ pub(super) async fn sheet(
             rules: rules.of_unit(unit).to_string(),
             head: view.head(&id)?.map(HeadJson::from),
             settled: view.is_settled(unit)?,
+            suspended: (view
+                .suspended_keys(&id)?
+                .iter()
+                .map(|key| key.id.to_string()))
+            .collect(),
             closed: view.closed()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,

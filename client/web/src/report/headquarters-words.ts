@@ -30,6 +30,13 @@ export const en = {
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
   needsReviewers:
     "Your precinct's report is confirmed, reviewers have decided on it, or the results are certified. What you send now replaces it only if reviewers agree.",
+  spareInUse:
+    "Your precinct's spare card has been used. What you send with this card counts only if reviewers agree. Use the spare card if you have it.",
+  signAgain:
+    "The card that signed this report is no longer valid. Open your spare or new card, choose “Correct the report”, and send again. Without a card, call headquarters ☎.",
+  howToAnswer: "Wait for a call. Or open “Ask headquarters” below, and write your answer or leave your number.",
+  answer: "Write your answer",
+  sendAnswer: "Send the answer",
   afterClose: "Headquarters has closed the night. You can still send your report, but it is marked as late.",
   cardRefused:
     "Headquarters does not accept this card now. It may have been replaced. Use your spare card, or call headquarters ☎.",
@@ -82,8 +89,8 @@ export const en = {
   question: "Or write a question",
   questionHint: "The answer appears on this page, or headquarters calls you.",
   askQuestion: "Send the question",
-  youAsk: "You ask:",
-  answerComes: "Nobody has answered yet.",
+  youAsk: "You wrote:",
+  answerComes: "Headquarters has not replied yet.",
   readyOffline:
     "Ready without a network: this browser has your card and your sheet. Use the same browser on the night.",
   notOpen: (opens: string) =>
@@ -140,6 +147,13 @@ export const es: typeof en = {
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   needsReviewers:
     "El reporte de su precinto está confirmado, los revisores ya decidieron sobre él, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  spareInUse:
+    "Ya se usó la tarjeta de repuesto de su precinto. Lo que envíe con esta tarjeta solo cuenta si los revisores están de acuerdo. Use la de repuesto si la tiene.",
+  signAgain:
+    "La tarjeta que firmó este reporte ya no es válida. Abra su tarjeta de repuesto o la nueva, elija “Corregir el reporte” y envíe otra vez. Si no tiene tarjeta, llame a la sede ☎.",
+  howToAnswer: "Espere una llamada. O abra “Preguntar a la sede” abajo, y escriba su respuesta o deje su número.",
+  answer: "Escriba su respuesta",
+  sendAnswer: "Enviar la respuesta",
   afterClose: "La sede ya cerró la noche. Aún puede enviar su reporte, pero se marca como tardío.",
   cardRefused:
     "La sede no acepta esta tarjeta ahora. Puede que la hayan reemplazado. Use su tarjeta de repuesto o llame a la sede ☎.",
@@ -191,7 +205,7 @@ export const es: typeof en = {
   question: "O escriba una pregunta",
   questionHint: "La respuesta aparece en esta página, o la sede le llama.",
   askQuestion: "Enviar la pregunta",
-  youAsk: "Usted pregunta:",
+  youAsk: "Usted escribió:",
   answerComes: "Todavía no hay respuesta.",
   readyOffline: "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche.",
   notOpen: (opens) =>

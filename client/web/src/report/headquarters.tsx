@@ -63,6 +63,20 @@ export function Telephone({ line: { held, place, call, refresh } }: { line: Line
     setSending(true);
     void look().finally(() => setSending(false));
   };
+  const callForm = (
+    <form onSubmit={(event) => { event.preventDefault(); wish({ call: { phone, caller } }); }}>
+      <p>{say.pageIsFaster}</p>
+      <p><label for="phone">{say.phone}</label><input id="phone" type="tel" required autocomplete="tel" value={phone} onInput={({ currentTarget }) => setPhone(currentTarget.value)} /></p>
+      <p><label for="caller">{say.callerName}</label><input id="caller" required autocomplete="name" value={caller} onInput={({ currentTarget }) => setCaller(currentTarget.value)} /></p>
+      {problem !== null && <Says what={problem === say.callNotAsked ? "wait" : "again"}>{problem}</Says>}
+      <button type="submit">{say.callMe}</button>
+      {isSending && <p role="status">{own.sending}</p>}
+    </form>
+  );
+  // Headquarters may have no number for its question.
+  if (call?.waits === true && call.questions.length > 0 && call.signatures === 0) {
+    return <><Question isAnswer ask={(question) => wish({ answer: { question } })} />{callForm}</>;
+  }
   if (call?.waits === true) {
     return (
       <>
@@ -70,21 +84,14 @@ export function Telephone({ line: { held, place, call, refresh } }: { line: Line
         <p role="status"><strong>{stateOf(call)}</strong></p>
         <CallWord word={call.word} />
         {!(call.signatures > 1) && <><p>{call.signatures === 1 ? own.secondCall : own.callSteps}</p><p>{say.pageIsFaster}</p></>}
-        {!(call.signatures > 0) && <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>}
+        {!(call.signatures > 0) && call.ahead !== null && <button class="plain" type="button" onClick={() => wish("no_call")}>{say.noCall}</button>}
         <Question ask={(question) => wish({ answer: { question } })} />
       </>
     );
   }
   return (
     <>
-      <form onSubmit={(event) => { event.preventDefault(); wish({ call: { phone, caller } }); }}>
-        <p>{say.pageIsFaster}</p>
-        <p><label for="phone">{say.phone}</label><input id="phone" type="tel" required autocomplete="tel" value={phone} onInput={({ currentTarget }) => setPhone(currentTarget.value)} /></p>
-        <p><label for="caller">{say.callerName}</label><input id="caller" required autocomplete="name" value={caller} onInput={({ currentTarget }) => setCaller(currentTarget.value)} /></p>
-        {problem !== null && <Says what={problem === say.callNotAsked ? "wait" : "again"}>{problem}</Says>}
-        <button type="submit">{say.callMe}</button>
-        {isSending && <p role="status">{own.sending}</p>}
-      </form>
+      {callForm}
       <Question ask={(question) => wish({ answer: { question } })} />
     </>
   );
@@ -93,17 +100,17 @@ export function Telephone({ line: { held, place, call, refresh } }: { line: Line
 /** The longest question that headquarters accepts, in characters. An accented letter takes two bytes. */
 const LONGEST_QUESTION = 500;
 
-/** A form for a question. The answer appears on this page. */
-function Question({ ask }: { ask: (question: string) => void }) {
+/** A form for a question, or for the answer to one from headquarters. A reply appears on this page. */
+function Question({ ask, isAnswer = false }: { ask: (question: string) => void; isAnswer?: boolean }) {
   const [question, setQuestion] = useState("");
   return (
     <form onSubmit={(event) => { event.preventDefault(); ask(question.trim()); setQuestion(""); }}>
       <p>
-        <label for="question">{own.question}</label>
+        <label for="question">{isAnswer ? own.answer : own.question}</label>
         <textarea id="question" required rows={3} maxLength={LONGEST_QUESTION} value={question} onInput={({ currentTarget }) => setQuestion(currentTarget.value)} />
-        <small>{own.questionHint}</small>
+        {!isAnswer && <small>{own.questionHint}</small>}
       </p>
-      <button class="second" type="submit">{own.askQuestion}</button>
+      <button class="second" type="submit">{isAnswer ? own.sendAnswer : own.askQuestion}</button>
     </form>
   );
 }

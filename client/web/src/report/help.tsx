@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { Says } from "../shared/frame.tsx";
 import { words } from "../shared/words/report/index.ts";
 import { CallWord } from "./call-word.tsx";
+import { say } from "./headquarters-words.ts";
 import type { Line } from "./line.ts";
 import { useLoaded } from "./loaded.ts";
 import { readMessages } from "./progress.ts";
@@ -41,7 +42,7 @@ export function FromHeadquarters({ line: { held, place, call } }: { line: Line }
     <>
       {parts !== null && <><parts.Messages held={held} place={place} unread={call?.messages ?? []} /><parts.Asked asked={call?.asked ?? []} /></>}
       {call?.questions.map((question) => <Says key={question} what="again"><strong>{words.report.headquartersAsks}</strong> {question}</Says>)}
-      {call !== null && call.questions.length > 0 && <CallWord word={call.word} />}
+      {call !== null && call.questions.length > 0 && <><p>{say.howToAnswer}</p><CallWord word={call.word} /></>}
     </>
   );
 }

@@ -3,6 +3,7 @@
  * known.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
+import { hex } from "../../../verifier/src/bytes.ts";
 import type { SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
@@ -122,8 +123,14 @@ function Chair(card: OpenedCard) {
   const telephone = <Headquarters line={line} label={say.help} telephone={rules.telephone} />;
   if (isOther) return <OtherElection card={card} />;
   if (step !== null) {
-    const late = isSettled ? needsReviewers : form.certified ? own.certified : form.closed && own.afterClose;
-    const warning = late ? <Says what="again">{late}</Says> : isEarly && <SendEarly unit={unit} />;
+    const isSuspended = form.suspended?.includes(hex(held.id)) === true;
+    const [caution] = [
+      isSuspended && own.spareInUse,
+      isSettled && needsReviewers,
+      form.certified && own.certified,
+      form.closed && own.afterClose,
+    ].filter(Boolean);
+    const warning = caution ? <Says what="again">{caution}</Says> : isEarly && <SendEarly unit={unit} />;
     const header = (
       <>
         {placeLine}
@@ -151,7 +158,7 @@ function Chair(card: OpenedCard) {
           isOvertaken={isOvertaken}
           warning={
             <>
-              {isReplacing && !isSettled && <p>{say.correction}</p>}
+              {isReplacing && !isSettled && !isSuspended && <p>{say.correction}</p>}
               {warning}
             </>
           }

@@ -90,6 +90,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
   const [title, next = ""] = say.states[state];
   const receipt = receiptOf(report);
   const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
+  const isRevoked = sent.state === "refused" && sent.code === "revoked_key";
   const isHers = review.isOwn || state === "refused";
   const correction = (
     <p>
@@ -108,9 +109,9 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       </Panel>
       {review.why}
       <p>
-        <Calling text={instead ?? next} telephone={rules.telephone} />
+        <Calling text={isRevoked ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
       </p>
-      <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
+      {!isRevoked && <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />}
       {isHers && correction}
       {children}
       {asksPhotograph && (

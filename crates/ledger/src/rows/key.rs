@@ -153,6 +153,12 @@ impl KeyRow {
         }
     }
 
+    /// Whether its reports in this place are recorded as rivals.
+    pub(crate) fn is_suspended(&self, place: &Place) -> bool {
+        self.grant(place)
+            .is_some_and(|grant| grant.tenure == Tenure::Suspended)
+    }
+
     /// Whether the key may sign in this place now.
     pub(crate) fn is_active(&self, place: &Place) -> bool {
         self.revoked.is_none()

@@ -384,6 +384,17 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(active.map(|(_, row)| row.vkey.text).collect())
     }
 
+    /// The chair's keys whose reports count only if reviewers take them, because the unit's spare key has been used.
+    pub fn suspended_keys(&self, unit: &UnitId) -> Result<Vec<KeyReference>, Fault> {
+        let slot = Slot::A;
+        let name = keys::slot_name(self.tables, unit, slot)?;
+        let unit = unit.clone();
+        let place = Place::Slot { unit, slot };
+        let named = rows::keys_named(self.tables, &name)?.into_iter();
+        let suspended = named.filter(|(_, row)| row.is_suspended(&place));
+        Ok(suspended.map(|(key, _)| key).collect())
+    }
+
     /// The keys of this name that may sign now.
     pub fn keys_in_force(&self, name: &str) -> Result<Vec<KeyReference>, Fault> {
         let named = rows::keys_named(self.tables, name)?.into_iter();
