@@ -8,9 +8,7 @@ use crate::slips::Night;
 
 /// Hilltop's report is voided, and its paper arrives.
 pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
-    let shown = before_certifying(night).await;
-    assert!(shown.contains("no paper sheet has been typed"), "{shown}");
-    assert!(!shown.contains("with paper"), "{shown}");
+    warns_that_no_paper_is_typed(night).await;
     night.done("void 4 --reason lost registrars --yes").await;
     let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail reviewers --yes");
     let unreadable = type_paper(night, json!("-")).await;
@@ -50,6 +48,12 @@ async fn type_paper(night: &Night, hall: Value) -> Value {
         .done("attest paper.json --channel paper operator-1 --yes")
         .await;
     night.done("canvass --state only-paper").await.json["units"][0]["entry"].clone()
+}
+
+async fn warns_that_no_paper_is_typed(night: &Night) {
+    let shown = before_certifying(night).await;
+    assert!(shown.contains("no paper sheet has been typed"), "{shown}");
+    assert!(!shown.contains("with paper"), "{shown}");
 }
 
 async fn before_certifying(night: &Night) -> String {

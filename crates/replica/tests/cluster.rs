@@ -223,7 +223,7 @@ fn owner(ordinal: u64, genesis: &str) -> Owner {
     }
 }
 
-async fn nodes(genesis: &str) -> Vec<Node> {
+fn nodes(genesis: &str) -> Vec<Node> {
     let authority = Authority::new();
     let mut members = BTreeMap::new();
     for (ordinal, address) in (1..).zip(ports::free(3).unwrap()) {
@@ -302,7 +302,7 @@ fn root(node: &Node) -> (u64, merkle::Hash) {
 async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     let fixture = Fixture::new(Night::small(80), 3, 1);
     let genesis = note::b64::encode_hash(&fixture.genesis());
-    let mut nodes = nodes(&genesis).await;
+    let mut nodes = nodes(&genesis);
     let founding = found(&mut nodes, &fixture).await;
 
     let mut reports = fixture.night.reports.iter().map(|report| {
