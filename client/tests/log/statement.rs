@@ -173,7 +173,7 @@ fn statement_has_times_in_zone_of_flag_or_archive() {
     let signed = i64::try_from(fixture.header("any").time.get()).unwrap();
     let signed = jiff::Timestamp::from_second(signed).unwrap();
     let signed = signed.in_tz("America/Chicago").unwrap();
-    let signed = signed.strftime("Certified on %A, %B %-d, %Y, %-I:%M %p");
+    let signed = signed.strftime("Certified as of %A, %B %-d, %Y, %-I:%M %p");
     assert!(text.contains(&signed.to_string()), "{text}");
 
     std::fs::write(flagged.path().join("time-zone"), "Asia/Tokyo\n").unwrap();

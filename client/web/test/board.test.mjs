@@ -174,7 +174,7 @@ test("status says why the lead can change", () => {
 test("status of certified results names what was open, and that the lead can change only after a correction", () => {
   const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000 };
   const expected =
-    /^Certified on February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
+    /^Certified as of February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
   assert.match(status(night([1, 2, 0], { certified, official: "certified" }), outlook("bo best", false)), expected);
   const corrected = night([1, 2, 0], { certified, official: "corrected" });
   assert.match(status(corrected, null), /corrected after their certification on February 9, 2020 \(.+\)\.$/);

@@ -64,7 +64,7 @@ test("results are certified when two publishers have signed the totals", async (
   await checkStatement();
   for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(), options);
-    await page.getByText(/^(Certified on|Resultados certificados el) .+ \d{4} \(.+\)\./).waitFor();
+    await page.getByText(/^(Certified as of|Resultados certificados al) .+ \d{4} \(.+\)\./).waitFor();
     assert.doesNotMatch(await page.locator("body").innerText(), /not certified|can still change|no están certificados|puede cambiar/);
     await hold(page, name);
     await page.context().close();

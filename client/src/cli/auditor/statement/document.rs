@@ -82,7 +82,8 @@ impl<'v> Document<'v> {
             Some(_) if self.is_outdated() => {
                 "DRAFT: figures changed before the certification was recorded.".to_owned()
             }
-            Some(it) => format!("Certified on {}.", in_words(it.signed, self.zone)),
+            // The note has the time of its first signature.
+            Some(it) => format!("Certified as of {}.", in_words(it.signed, self.zone)),
         }
     }
 

@@ -57,7 +57,7 @@ export const en = {
   precinctNoun: ["precinct", "precincts"],
   unbounded: (units: string) => `The number of voters is unknown for ${units} of them.`,
   decided: "No precinct that is missing or under review can change this.",
-  certifiedOn: (day: string) => `Certified on ${day}.`,
+  certifiedOn: (day: string) => `Certified as of ${day}.`,
   neverReported: (units: number) => `${one(units, "precinct has", "precincts have")} not reported.`,
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,
   afterCertifying: "after the certification",

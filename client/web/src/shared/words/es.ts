@@ -56,7 +56,7 @@ export const es: Words = {
   precinctNoun: ["precinto", "precintos"],
   unbounded: (units) => `No se conoce el número de votantes de ${units} de ellos.`,
   decided: "Ningún precinto que falta o está en revisión puede cambiar esto.",
-  certifiedOn: (day) => `Resultados certificados el ${day}.`,
+  certifiedOn: (day) => `Resultados certificados al ${day}.`,
   neverReported: (units) => `${one(units, "precinto no ha", "precintos no han")} reportado.`,
   stillInReview: (units) => `${units === 1 ? "Se incluye" : "Se incluyen"} ${precincts(units)} en revisión.`,
   afterCertifying: "después de la certificación",
