@@ -301,7 +301,7 @@ fn effect(event: &str) -> String {
         "asked" => "question to the chair",
         "held_by_review" => "put under review",
         "promoted" => "another report counts",
-        "recanvassed" => "sheet checked",
+        "recanvassed" => "figures from reviewers",
         "recounted" => "votes counted again",
         "adopted" => "its figures count",
         "released" => "published",
