@@ -35,9 +35,10 @@ export function Greeting({
   hasSent?: boolean;
 }) {
   const secondReason = hasSent ? say.ownReport.ask : say.secondReason;
+  const withoutNumber = (current.item.asked ?? []).length > 0 ? say.replyInWriting : say.noNumber;
   return (
     <>
-      <Dial item={current.item} reason={isFirst ? say.howHelp : secondReason} />
+      <Dial item={current.item} reason={isFirst ? say.howHelp : secondReason} withoutNumber={withoutNumber} />
       <div class="row">
         <button type="button" data-next="" onClick={answered}>
           {isFirst || hasSent ? say.hasFigures : say.hasAnswered}

@@ -390,6 +390,7 @@ export const en = {
   dial: "Call",
   questionWithoutNumber:
     "There is no number to call. Her page shows the question; her answer or number appears here. If none comes, choose “I can't finish this” and close the call: the work goes on without her answer.",
+  replyInWriting: "There is no number to call. Reply to her below.",
   sheWrote: "She wrote on her page:",
   noNumber: "There is no number to call. Ask a supervisor.",
   otherNumbers: "Other numbers",

@@ -389,6 +389,7 @@ export const es: DeskWords = {
   dial: "Llame al",
   questionWithoutNumber:
     "No hay ningún número al que llamar. Su página muestra la pregunta; su respuesta o su número aparece aquí. Si no llega, elija «No puedo terminar esto» y cierre la llamada: el trabajo sigue sin su respuesta.",
+  replyInWriting: "No hay ningún número al que llamar. Respóndale abajo.",
   sheWrote: "Escribió en su página:",
   noNumber: "No hay ningún número al que llamar. Pregunte a un supervisor.",
   otherNumbers: "Otros números",

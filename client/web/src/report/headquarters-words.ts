@@ -33,7 +33,7 @@ export const en = {
   spareInUse:
     "Your precinct's spare card has been used. What you send with this card counts only if reviewers agree. Use the spare card if you have it.",
   signAgain:
-    "The card that signed this report is no longer valid. Open your spare or new card, choose “Correct the report”, and send again. Without a card, call headquarters ☎.",
+    "The card that signed this report is no longer valid. With your spare or new card open, choose “Correct the report” and send again. Without a card, call headquarters ☎.",
   howToAnswer: "Wait for a call. Or open “Ask headquarters” below, and write your answer or leave your number.",
   answer: "Write your answer",
   sendAnswer: "Send the answer",
@@ -150,7 +150,7 @@ export const es: typeof en = {
   spareInUse:
     "Ya se usó la tarjeta de repuesto de su precinto. Lo que envíe con esta tarjeta solo cuenta si los revisores están de acuerdo. Use la de repuesto si la tiene.",
   signAgain:
-    "La tarjeta que firmó este reporte ya no es válida. Abra su tarjeta de repuesto o la nueva, elija “Corregir el reporte” y envíe otra vez. Si no tiene tarjeta, llame a la sede ☎.",
+    "La tarjeta que firmó este reporte ya no es válida. Con su tarjeta de repuesto o la nueva abierta, elija “Corregir el reporte” y envíe otra vez. Si no tiene tarjeta, llame a la sede ☎.",
   howToAnswer: "Espere una llamada. O abra “Preguntar a la sede” abajo, y escriba su respuesta o deje su número.",
   answer: "Escriba su respuesta",
   sendAnswer: "Enviar la respuesta",
