@@ -20,6 +20,7 @@ const entry = (index, type = "submission", unit = "P-1") => ({
   leaf_index: index,
   leaf_hash: String(index).repeat(64),
   note: `unit ${unit}\nattendees ${index}\n`,
+  signers: [`night/${unit}/${index === 4 ? "b" : "a"}`],
 });
 const unitWith = (...trail) => ({ trail, result: { unit: "P-1" } });
 
@@ -30,6 +31,10 @@ test("recordsOf leaves out reports that no review can take", () => {
   assert.deepEqual(
     records.map(({ figures }) => figures.attendees),
     ["3", "4", "5"],
+  );
+  assert.deepEqual(
+    records.map(({ isOfSpare }) => isOfSpare),
+    [false, true, false],
   );
 });
 
