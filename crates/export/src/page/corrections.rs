@@ -25,6 +25,8 @@ struct FigureChange {
     kind: ChangeKind,
     is_recount: bool,
     is_first: bool,
+    /// False if the leaf is about another unit with the same counts.
+    is_own_leaf: bool,
     unit: UnitId,
     cells: Vec<Difference>,
 }
@@ -120,6 +122,7 @@ impl CorrectionLog {
             kind,
             is_recount: change.deeds.contains(&UnitEvent::Recounted),
             is_first: before.is_none() && change.after.head.is_some(),
+            is_own_leaf: change.deeds != [UnitEvent::Compared],
             unit: change.unit.clone(),
             cells: cells.unwrap_or_default(),
         }));
@@ -175,7 +178,7 @@ impl FigureChange {
         let county = unit.and_then(|unit| roster.county(unit.county()?));
         let is_released = view.released(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
-        let reason = if is_released || self.kind == ChangeKind::Withheld {
+        let reason = if self.is_own_leaf && (is_released || self.kind == ChangeKind::Withheld) {
             view.public_reason_of(self.leaf)?
         } else {
             None
