@@ -77,6 +77,7 @@ test("what a report is worth follows from the current one and those beside it", 
   assert.equal(standing("bb", 21, { ...current, standing: "held" }), "rival");
   assert.equal(standing("bb", 21), "declined");
   assert.equal(standing("cc", 22), "same");
+  assert.equal(standing("cc", 22, { ...current, standing: "held" }), "review");
   assert.equal(standing("dd", 5), "replaced");
   assert.equal(standing("ee", 6), "none");
   assert.equal(standing("ff", 10), "replaced", "its own correction is the current report");

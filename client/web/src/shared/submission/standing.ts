@@ -31,7 +31,8 @@ export function standingIn(current: Current | null, { leaf, index }: Recorded): 
   const beside = current.beside.find(({ leaf_hash: other }) => other === leaf)?.standing;
   if (beside === undefined || beside === "superseded") return current.index > index ? "replaced" : null;
   if (beside === "differs") return current.standing === "held" ? "rival" : "declined";
-  return beside === "agrees" ? "same" : "none";
+  if (beside === "agrees") return current.standing === "held" ? "review" : "same";
+  return "none";
 }
 
 /**
