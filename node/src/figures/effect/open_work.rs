@@ -95,7 +95,7 @@ impl<T: Tables> Warnings<'_, T> {
         let units = late.iter().filter_map(|id| roster.unit(id));
         let units = units.filter(|unit| !roster.is_test_line(unit));
         let names = units.map(|unit| unit.name.clone()).collect();
-        let text = "these precincts got figures after the night was closed, which count and may have changed the outcome";
+        let text = "the figures that count for these precincts came or were chosen after the night was closed, and may have changed the outcome";
         self.add_first(Code::LateReports, names, text);
         Ok(())
     }

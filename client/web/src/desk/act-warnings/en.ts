@@ -51,7 +51,7 @@ export const en = {
     early_reports: ({ count, names }: Values) =>
       `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
     late_reports: ({ count, names }: Values) =>
-      `Precincts that got figures after the night was first closed: ${count} (${names}). These count, and may have changed the outcome.`,
+      `Precincts whose figures came or were chosen after the first close: ${count} (${names}). These count, and may have changed the outcome.`,
     rivals_waiting: ({ count, names }: Values) =>
       `Reports that wait for reviewers and do not count: ${count}. ${names}`,
     decisions_waiting: ({ count }: Values) =>

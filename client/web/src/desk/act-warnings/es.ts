@@ -43,7 +43,7 @@ export const es: typeof en = {
     early_reports: ({ count, names }) =>
       `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
     late_reports: ({ count, names }) =>
-      `Precintos con cifras posteriores al primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
+      `Precintos cuyas cifras llegaron o se eligieron tras el primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
     rivals_waiting: ({ count, names }) => `Reportes que esperan a los revisores y no cuentan: ${count}. ${names}`,
     decisions_waiting: ({ count }) => `${counted(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
     disputes_open: ({ count }) =>
