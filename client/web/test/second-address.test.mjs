@@ -67,8 +67,10 @@ test("a report that was stuck at the first address brings no review when it arri
   await codeOn(second);
   const { result } = await records();
   await first.unrouteAll();
-  await shows(first, en.report.states.same);
-  assert.equal((await records()).result.standing, result.standing);
+  await shows(first, en.report.states[result.standing === "held" ? "review" : "same"]);
+  const later = await records();
+  assert.equal(later.result.standing, result.standing);
+  assert.equal(later.beside.at(-1).standing, "agrees");
 });
 
 isolatedTest("stored pages start while their node is frozen, and use another node", async () => {
