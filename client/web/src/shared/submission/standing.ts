@@ -12,10 +12,18 @@ export const STANDINGS = ["counts", "verified", "review", "same", "rival", "decl
 export type Standing = (typeof STANDINGS)[number];
 
 /** The report that a correction has to name. */
-export interface Head { leaf_hash: string; seq: number }
+export interface Head {
+  leaf_hash: string;
+  seq: number;
+}
 
 /** A report or a secretary's entry on record. `leaf` is its leaf's hash, `index` its position in the log. */
-export interface Recorded { unit: string; leaf: string; index: number; isEntry: boolean }
+export interface Recorded {
+  unit: string;
+  leaf: string;
+  index: number;
+  isEntry: boolean;
+}
 
 type Current = components["schemas"]["Standing"];
 
@@ -53,20 +61,34 @@ export function entryStandingIn(current: Current | null, { index }: Recorded): S
  * The standing on which a majority of the nodes agrees; null without a majority. `head` is the current report according
  * to the same nodes.
  */
-export async function standingOf(report: Recorded, quorum: number): Promise<{ standing: Standing; head: Head | null } | null> {
+export async function standingOf(
+  report: Recorded,
+  quorum: number,
+): Promise<{ standing: Standing; head: Head | null } | null> {
   const asked = members().map(async (node) => {
-    const answer = await fetch(`${node}/v1/units/${encodeURIComponent(report.unit)}/head`, { signal: AbortSignal.timeout(PATIENCE_MS) });
+    const answer = await fetch(`${node}/v1/units/${encodeURIComponent(report.unit)}/head`, {
+      signal: AbortSignal.timeout(PATIENCE_MS),
+    });
     if (!answer.ok && answer.status !== 404) throw new Error(answer.statusText);
     const current = answer.ok ? ((await answer.json()) as Current) : null;
     return { node, standing: (report.isEntry ? entryStandingIn : standingIn)(current, report), head: current };
   });
   const answers: Awaited<(typeof asked)[number]>[] = [];
   // The answer that completes a majority ends the wait, because a dead machine answers only with a timeout.
-  return Promise.any(asked.map(async (one) => {
-    const { standing, head } = await one;
-    answers.push(await one);
-    const alike = answers.filter((other) => other.standing === standing && other.head?.leaf_hash === head?.leaf_hash);
-    if (standing === null || !isMajority(alike.map(({ node }) => node), quorum)) throw new Error("no majority yet");
-    return { standing, head: head === null ? null : { leaf_hash: head.leaf_hash, seq: head.seq } };
-  })).catch(() => null);
+  return Promise.any(
+    asked.map(async (one) => {
+      const { standing, head } = await one;
+      answers.push(await one);
+      const alike = answers.filter((other) => other.standing === standing && other.head?.leaf_hash === head?.leaf_hash);
+      if (
+        standing === null ||
+        !isMajority(
+          alike.map(({ node }) => node),
+          quorum,
+        )
+      )
+        throw new Error("no majority yet");
+      return { standing, head: head === null ? null : { leaf_hash: head.leaf_hash, seq: head.seq } };
+    }),
+  ).catch(() => null);
 }
