@@ -389,7 +389,7 @@ export const en = {
   compareAndSign: "Compare and sign",
   dial: "Call",
   questionWithoutNumber:
-    "There is no number to call. Her page shows the question; her answer or number appears here. If none comes, choose “I can't finish this” and close the call: the work goes on without her answer.",
+    "There is no number to call. The chair's page shows the question. If she writes an answer or leaves a number there, you see it here. Otherwise choose “I can't finish this” and close the call. The review or photograph then no longer waits for her.",
   replyInWriting: "There is no number to call. Reply to her below.",
   sheWrote: "She wrote on her page:",
   noNumber: "There is no number to call. Ask a supervisor.",

@@ -388,7 +388,7 @@ export const es: DeskWords = {
   compareAndSign: "Comparar y firmar",
   dial: "Llame al",
   questionWithoutNumber:
-    "No hay ningún número al que llamar. Su página muestra la pregunta; su respuesta o su número aparece aquí. Si no llega, elija «No puedo terminar esto» y cierre la llamada: el trabajo sigue sin su respuesta.",
+    "No hay ningún número al que llamar. La página del presidente muestra la pregunta. Si allí escribe una respuesta o deja un número, usted lo ve aquí. Si no, elija «No puedo terminar esto» y cierre la llamada. La revisión o la foto deja entonces de esperar su respuesta.",
   replyInWriting: "No hay ningún número al que llamar. Respóndale abajo.",
   sheWrote: "Escribió en su página:",
   noNumber: "No hay ningún número al que llamar. Pregunte a un supervisor.",
