@@ -12,6 +12,7 @@ const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn
   export { numberIn, sheetOf } from "./desk/figures.ts"; export { parseRules } from "./shared/caucus/rules.ts";
   export { causesOf } from "./desk/review/causes.ts"; export { totalsOf } from "./desk/totals.tsx";
   export { twinsIn } from "./desk/review/twins.ts"; export { sortComments } from "./desk/review/comments.tsx";
+  export { standingsAfter } from "./desk/review/standings.ts";
   export { filtered, filterIn } from "./desk/sheets/filter.ts";`,
 );
 
@@ -156,4 +157,15 @@ test("sortComments folds what a decision has dealt with, and keeps a request tha
 test("filtered takes a number after a name as the precinct's own", () => {
   const rows = [1, 2, 12].map((number) => ({ name: `Ashbrook ${number}`, unit: `c01-${number}`, county: "Ashbrook" }));
   assert.deepEqual(desk.filtered(rows, desk.filterIn("?search=Ashbrook 1"), 0), [rows[0]]);
+});
+
+test("a decision names its own precinct's standing, and each other precinct that enters or leaves review", () => {
+  const unit = (id, before, after) => ({ unit: id, name: id, standing_before: before, standing_after: after });
+  const units = [unit("A", "verified", "held"), unit("B", "held", "received"), unit("C", "held", "held")];
+  assert.deepEqual(desk.standingsAfter([...units, unit("D", "held", "verified")], "D", true), [
+    "The precinct is no longer under review afterwards.",
+    "It is then listed as “Confirmed”.",
+    "Also under review afterwards, because the counts are then the same: A.",
+    "No longer under review afterwards, because the counts then differ: B.",
+  ]);
 });

@@ -157,6 +157,7 @@ export function Decide({ reviewed }: { reviewed: Reviewed }): JSX.Element {
         key={newestRecordOf(unit)}
         {...checks}
         rules={rules}
+        unit={place.unit}
         effect={effect}
         label={effect?.signers === 1 ? say.signAndRecord : say.propose}
         sign={sign}

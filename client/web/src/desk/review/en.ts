@@ -58,6 +58,9 @@ export const en = {
   staysInReview: "The precinct stays under review. Its next review can keep the figures anyway.",
   entersReview:
     "The precinct is under review afterwards: new figures are checked against the rules and every other record, also one that was passed over. Its next review can keep them anyway.",
+  isConfirmed: "It is then listed as “Confirmed”.",
+  othersEnter: (places: string) => `Also under review afterwards, because the counts are then the same: ${places}.`,
+  othersLeave: (places: string) => `No longer under review afterwards, because the counts then differ: ${places}.`,
   reasonGiven: "Another reviewer has signed this decision. Reason:",
   earlierComments: (comments: number) => `Comments from before the last decision: ${comments}`,
 };

@@ -55,6 +55,9 @@ export const es: ReviewWords = {
   staysInReview: "El precinto sigue en revisión. La próxima revisión puede mantener las cifras de todos modos.",
   entersReview:
     "El precinto queda en revisión: las cifras nuevas se comparan con las reglas y con los demás registros, también los descartados. La próxima revisión puede mantenerlas de todos modos.",
+  isConfirmed: "Después figura como «Confirmado».",
+  othersEnter: (places) => `También en revisión después, porque los conteos serán iguales: ${places}.`,
+  othersLeave: (places) => `Ya no en revisión después, porque los conteos serán distintos: ${places}.`,
   reasonGiven: "Otro revisor firmó esta decisión. Motivo:",
   earlierComments: (comments) => `Comentarios anteriores a la última decisión: ${comments}`,
 };

@@ -53,6 +53,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
         <Signing
           {...checked(reviewed, decision, shown)}
           rules={rules}
+          unit={reviewed.place.unit}
           effect={effect}
           label={say.agree}
           sign={sign}

@@ -15,6 +15,7 @@ import type { SheetRecord } from "./records.ts";
 import { type Checked, type Figures, headingOf, type Reviewed } from "./reviewed.ts";
 import { recordTitle, sheetsOf } from "./sheets.ts";
 import { SideBySide } from "./side-by-side.tsx";
+import { standingsAfter } from "./standings.ts";
 import { Step } from "./step.tsx";
 import { say as ofReview } from "./words.ts";
 
@@ -52,6 +53,8 @@ export function SigningPage({ reviewed, decision, shown, taken, children, ...ste
 
 interface Props extends Checked {
   rules: Rules;
+  /** The id of the precinct under review. */
+  unit: string;
   /** Null until a node has answered. */
   effect: Effect | null;
   label: string;
@@ -61,7 +64,8 @@ interface Props extends Checked {
   other: ComponentChildren;
 }
 
-export function Signing({ rules, changes, findings: own, refusal, effect, label, sign, children, other }: Props) {
+export function Signing(props: Props): JSX.Element {
+  const { rules, unit, changes, findings: own, refusal, effect, label, sign, children, other } = props;
   // The page has the broken rules in the reader's language, one by one.
   const warnings = (effect?.warnings ?? []).filter(({ code }) => code !== "breaks_rule" || own.length === 0);
   const findings = [...own, ...(effect?.refusal === "" ? warnings.filter(needsConfirming).map(sentenceOf) : [])];
@@ -78,7 +82,7 @@ export function Signing({ rules, changes, findings: own, refusal, effect, label,
   return (
     <>
       {refusal !== null && <Says what="wrong">{refusal}</Says>}
-      {refusal === null && <OnTotals rules={rules} effect={effect} hasNewFigures={changes.length > 0} />}
+      {refusal === null && <OnTotals rules={rules} unit={unit} effect={effect} hasNewFigures={changes.length > 0} />}
       {refusal === null && findings.length > 0 && (
         <fieldset>
           <legend>{ofReview.confirmEach}</legend>
@@ -121,15 +125,15 @@ function leadChange(rules: Rules, { area, before, after }: Effect["leads"][numbe
   return titled(contest || same, say.leadChanges(area, was, is));
 }
 
-function OnTotals({ rules, effect, hasNewFigures }: Pick<Props, "rules" | "effect"> & { hasNewFigures: boolean }) {
+type OnTotalsProps = Pick<Props, "rules" | "unit" | "effect"> & { hasNewFigures: boolean };
+
+function OnTotals({ rules, unit, effect, hasNewFigures }: OnTotalsProps) {
   if (effect === null) return <p role="status">{words.waitingForNode}</p>;
   const stop = stopIn(effect);
   if (stop !== undefined || effect.refusal !== "")
     return <Says what="wrong">{stop === undefined ? effect.refusal : sentenceOf(stop)}</Says>;
   const { totals, leads, units, after: night } = effect;
   const certified = effect.before?.certification === "corrected" ? say.restoresCertified : say.keepsCertified;
-  const entersReview = hasNewFigures ? ofReview.entersReview : say.isPutInReview;
-  const wasHeld = units[0]?.standing_before === "held";
   return (
     <section class="effect">
       <h3>{say.onTotals}</h3>
@@ -152,11 +156,9 @@ function OnTotals({ rules, effect, hasNewFigures }: Pick<Props, "rules" | "effec
         </Says>
       ))}
       {night?.certification === "certified" && <Says what="again">{certified}</Says>}
-      {units[0]?.standing_after === "held" ? (
-        <p>{wasHeld ? ofReview.staysInReview : entersReview}</p>
-      ) : (
-        wasHeld && <p>{say.leavesReview}</p>
-      )}
+      {standingsAfter(units, unit, hasNewFigures).map((sentence) => (
+        <p key={sentence}>{sentence}</p>
+      ))}
       {effect.warnings.map((one) => one.weight === "note" && <p key={one.code}>{sentenceOf(one)}</p>)}
     </section>
   );
