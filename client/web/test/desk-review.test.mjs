@@ -425,8 +425,8 @@ test("a chair answers a reviewer's question on her page", NIGHTLY, async () => {
   await hold(sam, "desk-written-answer");
   await sam.getByLabel(say.herAnswer).fill("eighty");
   await button(sam, say.saveAnswer).click();
-  await button(sam, say.hasFigures).waitFor();
-  await leave(sam, say.settled);
+  await sam.getByText(say.answered).waitFor();
+  await phone.getByText(say.thanksForAnswer).waitFor();
   await button(rita, (await unitSeen(own)).result.name).click();
   await rita.getByText(/eighty/).waitFor();
 });

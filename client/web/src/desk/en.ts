@@ -217,7 +217,8 @@ export const en = {
     E_viable_unrewarded: (group: string, _first: number, final: number) =>
       `${group} had ${final} people at the end and got no delegate. Check these figures.`,
   } as Partial<Record<string, (group: string, first: number, final: number, delegates: number) => string>>,
-  asksChair: (cells: string) => `A photograph of your sheet cannot be read here: ${cells}. What does the sheet say?`,
+  asksChair: (cells: string) =>
+    `We cannot read or find this in the photograph of your sheet: ${cells}. What does the sheet say?`,
   typeFirst: (figure: string) => `Type this figure first: ${figure}.`,
   otherLooks: "Saved, and passed back to the other reader.",
   photoReported: (place: string) => `${place} is reported.`,
@@ -391,6 +392,8 @@ export const en = {
   questionWithoutNumber:
     "There is no number to call. The chair's page shows the question. If she writes an answer or leaves a number there, you see it here. Otherwise choose “I can't finish this” and close the call. The review or photograph then no longer waits for her.",
   replyInWriting: "There is no number to call. Reply to her below.",
+  replyToAnswer: "Your reply, which appears on her page",
+  thanksForAnswer: "Thank you. We have your answer.",
   sheWrote: "She wrote on her page:",
   noNumber: "There is no number to call. Ask a supervisor.",
   otherNumbers: "Other numbers",

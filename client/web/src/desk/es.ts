@@ -218,7 +218,7 @@ export const es: DeskWords = {
     E_viable_unrewarded: (group, _first, final) =>
       `${group} tenía ${final} personas al final y no recibió ningún delegado. Compruebe estas cifras.`,
   },
-  asksChair: (cells) => `Una fotografía de su hoja no se puede leer aquí: ${cells}. ¿Qué dice la hoja?`,
+  asksChair: (cells) => `No podemos leer o encontrar esto en la foto de su hoja: ${cells}. ¿Qué dice la hoja?`,
   typeFirst: (figure) => `Escriba primero esta cifra: ${figure}.`,
   otherLooks: "Guardado y devuelto al otro lector.",
   photoReported: (place) => `${place} ya está reportado.`,
@@ -390,6 +390,8 @@ export const es: DeskWords = {
   questionWithoutNumber:
     "No hay ningún número al que llamar. La página del presidente muestra la pregunta. Si allí escribe una respuesta o deja un número, usted lo ve aquí. Si no, elija «No puedo terminar esto» y cierre la llamada. La revisión o la foto deja entonces de esperar su respuesta.",
   replyInWriting: "No hay ningún número al que llamar. Respóndale abajo.",
+  replyToAnswer: "Lo que usted le responde, que aparece en su página",
+  thanksForAnswer: "Gracias. Tenemos su respuesta.",
   sheWrote: "Escribió en su página:",
   noNumber: "No hay ningún número al que llamar. Pregunte a un supervisor.",
   otherNumbers: "Otros números",

@@ -16,7 +16,10 @@ const LONGEST = 1_000;
 
 interface Props { desk: Desk; to: Addressees; label: string; own: SigningKey | null; does: Does; sent: () => void }
 
-export function Compose({ desk: { election, genesis, time }, to, label, own, does, sent }: Props) {
+export const messageNote = ({ election, genesis, time }: Desk, to: Addressees, text: string, own: SigningKey): Promise<string> =>
+  signed(textOf("precinct-tally/message/v1", { election, genesis, time: time ?? Date.now(), to, text: text.trim() }), own);
+
+export function Compose({ desk, to, label, own, does, sent }: Props) {
   const id = useId();
   const [text, setText] = useState("");
   const [problem, setProblem] = useState<string | null>(null);
@@ -24,7 +27,7 @@ export function Compose({ desk: { election, genesis, time }, to, label, own, doe
   if (own === null) return <Says what="again">{say.noKey}</Says>;
   const send = async (): Promise<void> => {
     setProblem(null);
-    const note = await signed(textOf("precinct-tally/message/v1", { election, genesis, time: time ?? Date.now(), to, text: text.trim() }), own);
+    const note = await messageNote(desk, to, text, own);
     if ((await does({ tell_chairs: { note } }, setProblem)) === null) return;
     setText("");
     sent();
