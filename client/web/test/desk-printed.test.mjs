@@ -184,6 +184,14 @@ function asPage(paper, number) {
   return { ...paper, data };
 }
 
+isolatedTest("a chair who sends one page of a long sheet reads which page is missing", NIGHTLY, async () => {
+  const { page, file } = await reportedChair();
+  await file.setInputFiles(await shot(page, asPage(sheetOf(unit), 1)));
+  await button(page, chair.sendAnyway).click();
+  await page.getByText(chair.sentWithout(2)).waitFor();
+  assert.equal(await page.getByText(en.report.photographDone).count(), 0);
+});
+
 isolatedTest("the pages of a long sheet arrive together, and the desk turns to the typed one", NIGHTLY, async () => {
   const { page, file } = await reportedChair();
   const [first, second] = [1, 2].map((number) => asPage(sheetOf(unit), number));

@@ -115,16 +115,17 @@ function Question({ ask, isAnswer = false }: { ask: (question: string) => void; 
   );
 }
 
-type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: CheckedPage[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "of others" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
+type Sent = { kind: "not yet" } | { kind: "reading" } | { kind: "chosen"; pages: CheckedPage[] } | { kind: "sending"; percent: number; isKept: boolean } | { kind: "done" } | { kind: "lacks"; page: number } | { kind: "of others" } | { kind: "unreadable"; file: Unreadable } | { kind: "refused"; why: string };
 
 export function Photograph({ held, place }: { held: Held; place: Place }) {
   const [sent, setSent] = useState<Sent>({ kind: kept<boolean>(photographed(place)) === true ? "done" : "not yet" });
-  const go = async (pages: OnItsWay[]): Promise<void> => {
+  const go = async (pages: OnItsWay[], missing?: number): Promise<void> => {
     setSent({ kind: "sending", percent: 0, isKept: true });
     const images = pages.map(({ hash, bytes }) => ({ hash, media_type: "image/jpeg", bytes: bytes.length }));
     try {
       await send(pages, () => request({ photo: { images } }, held, place), (percent, isKept) => setSent({ kind: "sending", percent, isKept }));
       if (pages.every(({ isOfOthers }) => isOfOthers === true)) return setSent({ kind: "of others" });
+      if (missing !== undefined) return setSent({ kind: "lacks", page: missing });
       keep(photographed(place), true);
       setSent({ kind: "done" });
     } catch (error) {
@@ -148,8 +149,9 @@ export function Photograph({ held, place }: { held: Held; place: Place }) {
     <>
       {isDone ? <Says what="done">{say.photographDone}</Says> : <p>{say.photographHint}</p>}
       {sent.kind === "of others" && <Says what="again">{own.sentOtherSheet}</Says>}
+      {sent.kind === "lacks" && <Says what="again">{own.sentWithout(sent.page)}</Says>}
       {sent.kind === "reading" && <p role="status">{own.checkingPhotograph}</p>}
-      {sent.kind === "chosen" && <Preview pages={sent.pages} send={(pages) => void go(pages)} />}
+      {sent.kind === "chosen" && <Preview pages={sent.pages} send={(pages, missing) => void go(pages, missing)} />}
       {sent.kind === "sending" && <p role="status">{say.photographSending(sent.percent)} {sent.isKept ? say.photographGoesOn : say.noStorage}</p>}
       {sent.kind === "unreadable" && <Says what="wrong">{say.photographUnreadable[sent.file]}</Says>}
       {sent.kind === "refused" && <Says what="wrong">{sent.why}</Says>}

@@ -48,7 +48,13 @@ async function checkPage(photograph: Photograph, expected: Expected): Promise<Ch
   };
 }
 
-export function Preview({ pages, send }: { pages: readonly CheckedPage[]; send: (all: Photograph[]) => void }) {
+interface Props {
+  pages: readonly CheckedPage[];
+  /** `missing` is the first page of her sheet that is not among them. */
+  send: (all: Photograph[], missing: number | undefined) => void;
+}
+
+export function Preview({ pages, send }: Props) {
   const codes = pages.flatMap((page) => page.codes);
   const [missing] = missingPages(codes);
   const hasWarning = missing !== undefined || pages.some(({ warnings }) => warnings.length > 0);
@@ -65,7 +71,12 @@ export function Preview({ pages, send }: { pages: readonly CheckedPage[]; send: 
       <button
         class={hasWarning ? "second" : ""}
         type="button"
-        onClick={() => send(pages.map(({ photograph }) => photograph))}
+        onClick={() =>
+          send(
+            pages.map(({ photograph }) => photograph),
+            missing,
+          )
+        }
       >
         {hasWarning ? say.sendAnyway : say.sendPhotograph}
       </button>

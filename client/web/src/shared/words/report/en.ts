@@ -116,7 +116,7 @@ export const en = {
       counts: ["Received. Your report counts.", "Headquarters has your numbers. Your precinct is listed as “Reported once”."],
       verified: ["Confirmed", "Your report counts. You are done. Thank you."],
       review: ["Received. Under review.", "Compare the numbers below with the paper sheet. If you find a mistake, correct the report. If not, headquarters decides and may call you."],
-      same: ["Received. Your numbers count.", "They are on record twice: from you, and from another report or from reviewers."],
+      same: ["Received. Your numbers count.", "Another report has the same numbers, or reviewers have accepted yours."],
       rival: ["Received, but another report counts.", "Another report of your precinct has other numbers, so it is under review. Headquarters compares them and may call you. Have the paper sheet at hand."],
       declined: ["Received, but reviewers kept other numbers.", "If you disagree, call headquarters ☎."],
       replaced: ["Received, and corrected since.", "A later report or a correction by reviewers counts now. If you do not know of it, call headquarters ☎."],
@@ -158,7 +158,7 @@ export const en = {
     camera: "Take a photograph",
     cameraAgain: "Take another one",
     gallery: "Choose a photograph or PDF",
-    photographDone: "Headquarters has the photograph. Keep the paper sheet.",
+    photographDone: "Headquarters has the photograph. If your sheet has more pages, send them too. Keep the paper sheet.",
     photographUnreadable: {
       heic: "This browser cannot show HEIC photographs. Take a new photograph with the camera, or open this page in Safari.",
       pdf: "This PDF is not made of plain photographs, so writing could be lost. Take a photograph of the paper sheet with the camera.",

@@ -114,7 +114,7 @@ export const es: Words = {
       counts: ["Recibido. Su reporte cuenta.", "La sede tiene sus números. Su precinto figura como «Reportado una vez»."],
       verified: ["Confirmado", "Su reporte cuenta. Ya terminó. Gracias."],
       review: ["Recibido. En revisión.", "Compare los números de abajo con la hoja de papel. Si encuentra un error, corrija el reporte. Si no, decide la sede, y es posible que le llame."],
-      same: ["Recibido. Sus números cuentan.", "Están registrados dos veces: por usted, y por otro reporte o por los revisores."],
+      same: ["Recibido. Sus números cuentan.", "Otro reporte tiene los mismos números, o los revisores aceptaron los suyos."],
       rival: ["Recibido, pero cuenta otro reporte.", "Otro reporte de su precinto tiene otros números, así que está en revisión. La sede los compara, y es posible que le llame. Tenga a mano la hoja de papel."],
       declined: ["Recibido, pero los revisores dejaron otros números.", "Si no está de acuerdo, llame a la sede ☎."],
       replaced: ["Recibido, y corregido después.", "Ahora cuenta un reporte más reciente o una corrección de los revisores. Si usted no sabe nada de eso, llame a la sede ☎."],
@@ -155,7 +155,7 @@ export const es: Words = {
     camera: "Tomar una foto",
     cameraAgain: "Tomar otra foto",
     gallery: "Elegir una foto o un PDF",
-    photographDone: "La sede tiene la foto. Guarde la hoja de papel.",
+    photographDone: "La sede tiene la foto. Si su hoja tiene más páginas, envíelas también. Guarde la hoja de papel.",
     photographUnreadable: {
       heic: "Este navegador no puede mostrar fotos HEIC. Tome otra foto con la cámara, o abra esta página en Safari.",
       pdf: "Este PDF no está hecho de fotos simples, y se podría perder lo escrito. Tome una foto de la hoja de papel con la cámara.",
