@@ -90,7 +90,6 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
   const [title, next = ""] = say.states[state];
   const receipt = receiptOf(report);
   const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
-  const isRevoked = sent.state === "refused" && sent.code === "revoked_key";
   const isHers = review.isOwn || state === "refused";
   const correction = (
     <p>
@@ -109,9 +108,9 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       </Panel>
       {review.why}
       <p>
-        <Calling text={isRevoked ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
+        <Calling text={isRevoked(sent) ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
       </p>
-      {!isRevoked && <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />}
+      <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {isHers && correction}
       {children}
       {asksPhotograph && (
@@ -133,8 +132,12 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
   );
 }
 
+export const isRevoked = (sent: Sent): boolean => sent.state === "refused" && sent.code === "revoked_key";
+
 /** Why there is no receipt, and what closing the page would do. */
 export function Unrecorded({ sent, isKept, telephone }: { sent: Sent; isKept: boolean; telephone: string | null }) {
+  // Each page has its own advice for a revoked card. That of the nodes fits only the chair.
+  if (isRevoked(sent)) return null;
   const refusal = sent.state === "refused" ? sent.reason : sent.state === "waiting" ? (sent.refusal ?? null) : null;
   return (
     <>

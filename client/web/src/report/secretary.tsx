@@ -26,7 +26,7 @@ import {
   WeakerKey,
 } from "./opened-card.tsx";
 import { nextEntry } from "./order.ts";
-import { LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
+import { isRevoked, LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
@@ -129,9 +129,7 @@ const ENTRY_LOOK = { ...LOOK, unknown: LOOK.sending, none: LOOK.unknown, rival: 
 
 function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean; room: Room }) {
   const [state, receipt] = [stateOf(entry), receiptOf(entry)];
-  // The nodes' advice for a revoked card is to open the spare, which is the chair's.
-  const isRevoked = entry.sent.state === "refused" && entry.sent.code === "revoked_key";
-  const [title, next = ""] = isRevoked ? say.revoked : { ...words.report.states, ...say.states }[state];
+  const [title, next = ""] = isRevoked(entry.sent) ? say.revoked : { ...words.report.states, ...say.states }[state];
   const { telephone } = room.rules;
   return (
     <>
@@ -141,9 +139,9 @@ function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean;
       <p>
         <Calling text={next} telephone={telephone} />
       </p>
-      {!isRevoked && <Unrecorded sent={entry.sent} isKept={isKept} telephone={telephone} />}
+      <Unrecorded sent={entry.sent} isKept={isKept} telephone={telephone} />
       <OwnFigures report={entry} room={room}>
-        {!isRevoked && (
+        {!isRevoked(entry.sent) && (
           <p>
             <button class="second" type="button" onClick={() => go(addressOf("check"))}>
               {say.correct}
