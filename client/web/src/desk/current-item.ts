@@ -1,6 +1,6 @@
 /** The current item, and what its view can do with it. */
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../shared/api.ts";
+import { formOf, type SheetOfUnit } from "../shared/api.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import { REFRESH_MS } from "./act-effect.ts";
 import type { SigningKey } from "./keys.ts";
@@ -84,7 +84,7 @@ export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
   const wanted = useRef(id);
   wanted.current = id;
   const read = async (unit: string): Promise<SheetOfUnit> => {
-    const latest = await get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit)}/sheet`);
+    const latest = await formOf(unit);
     if (wanted.current === unit)
       setKnown((before) => ({ first: before?.first.unit === unit ? before.first : latest, latest }));
     return latest;

@@ -1,6 +1,6 @@
-/** What a chair's page requests from headquarters: her form, the state of her call, and her wishes. */
+/** What a chair's page requests from headquarters: the state of her call, and her wishes. */
 import { base64, utf8 } from "../../../verifier/src/bytes.ts";
-import { ask, get, type SheetOfUnit } from "../shared/api.ts";
+import { ask } from "../shared/api.ts";
 import type { components } from "../schema.d.ts";
 import { signed, textOf } from "../shared/report/note.ts";
 import type { Held } from "../shared/report/storage.ts";
@@ -8,8 +8,6 @@ import type { Held } from "../shared/report/storage.ts";
 export interface Place { election: string; genesis: string; unit: string }
 export type Call = components["schemas"]["Call"];
 export type Wish = components["schemas"]["Wish"];
-
-export const formOf = (unit: string): Promise<SheetOfUnit> => get(`/v1/units/${encodeURIComponent(unit)}/sheet`, "no-cache");
 
 /** Reads the state of the chair's call. Nodes show it only to her, so she signs the request. */
 export async function ownCall(held: Held, { election, genesis, unit }: Place): Promise<Call> {

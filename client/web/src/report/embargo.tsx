@@ -1,10 +1,9 @@
 /** What an embargo changes on the pages of chairs and secretaries. */
 import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext, useLayoutEffect, useState } from "preact/hooks";
-import { ask } from "../shared/api.ts";
+import { ask, formOf } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { useRepeated } from "../shared/repeated.ts";
-import { formOf } from "./call.ts";
 import { say } from "./headquarters-words.ts";
 import { ASKS_MS } from "./line.ts";
 import type { OpenedCard } from "./opened-card.tsx";
@@ -24,7 +23,7 @@ export function WithCard({
   const [hasEnded, setEnded] = useState(false);
   const isEmbargoed = unit.embargoed === true && !hasEnded;
   const look = async (): Promise<void> => {
-    if (isEmbargoed && !document.hidden) setEnded((await formOf(unit.unit)).embargoed !== true);
+    if (isEmbargoed && !document.hidden) setEnded((await formOf(unit.unit, "no-cache")).embargoed !== true);
   };
   useRepeated(() => void look().catch(() => undefined), ASKS_MS, [isEmbargoed, unit.unit]);
   // Children read in their layout effects, which run before those of a parent and after those of an earlier sibling.

@@ -6,7 +6,7 @@ import { render } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
-import { type CardOwner, Refused, type SheetOfUnit, get } from "../shared/api.ts";
+import { type CardOwner, Refused, type SheetOfUnit, formOf, get } from "../shared/api.ts";
 import { type NodeStatus } from "../shared/submission/nodes.ts";
 import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
@@ -83,7 +83,7 @@ function App() {
     const names = [name, ...SLOTS.map((slot) => name.slice(0, -1) + slot)];
     setUnit(names.map((one) => kept<SheetOfUnit>(one)).find((known) => known !== null) ?? null);
     let isAnswered = false;
-    const ask = (): void => void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`).then(
+    const ask = (): void => void formOf(id).then(
       (found) => {
         isAnswered = true;
         const isOwn = held?.name.split("/")[0] === found.election;

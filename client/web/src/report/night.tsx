@@ -4,7 +4,7 @@
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hex } from "../../../verifier/src/bytes.ts";
-import type { SheetOfUnit } from "../shared/api.ts";
+import { formOf, type SheetOfUnit } from "../shared/api.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
@@ -14,7 +14,6 @@ import { useReported } from "../shared/report/reported.ts";
 import { words } from "../shared/words/report/index.ts";
 import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, useAddress } from "./address.ts";
-import { formOf } from "./call.ts";
 import { Changes } from "./correction.tsx";
 import { SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
@@ -48,7 +47,7 @@ export function Night(card: OpenedCard) {
 function useCurrentForm(unit: SheetOfUnit, moments: readonly unknown[]): SheetOfUnit {
   const [current, setCurrent] = useState(unit);
   useEffect(() => {
-    formOf(unit.unit).then(setCurrent, () => undefined);
+    formOf(unit.unit, "no-cache").then(setCurrent, () => undefined);
   }, [unit.unit, unit.settled, unit.closed, unit.certified, ...moments]);
   return current;
 }

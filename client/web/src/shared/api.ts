@@ -61,6 +61,9 @@ export async function ask(path: string, asked: Asked): Promise<Response> {
 /** Requests JSON. With `no-cache` the browser uses no copy, not even one that is a second old. */
 export const get = async <T>(path: string, cache: RequestCache = "default"): Promise<T> => (await ask(path, { headers: { accept: "application/json" }, cache })).json() as Promise<T>;
 
+/** A precinct's form, with its current report. */
+export const formOf = (unit: string, cache?: RequestCache): Promise<SheetOfUnit> => get(`/v1/units/${encodeURIComponent(unit)}/sheet`, cache);
+
 /** Converts a hash from base64, which signed notes use, to hexadecimal digits. */
 export const hexOf = (hash: string): string => Array.from(atob(hash), (one) => one.charCodeAt(0).toString(16).padStart(2, "0")).join("");
 

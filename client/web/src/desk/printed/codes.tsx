@@ -1,6 +1,6 @@
 /** What the codes on an item's photographs say. They are hints: only a person gives an item another precinct. */
 import { useEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../../shared/api.ts";
+import { formOf, type SheetOfUnit } from "../../shared/api.ts";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { Says } from "../../shared/frame.tsx";
 import { isOfElection, mismatchOf, missingPages, type SheetCode } from "../../shared/sheet/code.ts";
@@ -23,7 +23,7 @@ export function useOtherPrecincts(album: Album): Precinct[] {
   const [known, setKnown] = useState<ReadonlyMap<string, Precinct>>(new Map());
   useEffect(() => {
     for (const unit of units.filter((one) => !known.has(one))) {
-      void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(unit)}/sheet`).then(
+      void formOf(unit).then(
         (precinct) => setKnown((all) => new Map(all).set(unit, precinct)),
         () => undefined,
       );

@@ -1,6 +1,6 @@
 /** What the publishers' pages share. */
 import { useEffect, useState } from "preact/hooks";
-import { get, type SheetOfUnit } from "../../shared/api.ts";
+import { formOf, type SheetOfUnit } from "../../shared/api.ts";
 import type { Area, Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
@@ -51,7 +51,7 @@ export function useName(scope: Scope, counties: readonly Area[]): string {
   const id = scope.of === "unit" ? scope.id : null;
   useEffect(() => {
     setUnit(null);
-    if (id !== null) void get<SheetOfUnit>(`/v1/units/${encodeURIComponent(id)}/sheet`).then(setUnit, () => undefined);
+    if (id !== null) void formOf(id).then(setUnit, () => undefined);
   }, [id]);
   if (scope.of === "all") return say.everything;
   if (scope.of === "county") return say.countyOf(counties.find((county) => county.id === scope.id)?.name ?? "…");
