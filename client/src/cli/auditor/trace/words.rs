@@ -1,7 +1,7 @@
 //! A precinct's trace in words for people.
 
 use caucus::Slot;
-use ledger::PaperState;
+use ledger::{PaperState, UnitEvent};
 use note::UnixSeconds;
 use proto::v1;
 use receipt::{Election, Leaf};
@@ -277,7 +277,7 @@ fn entry(entry: &v1::TrailEntry, own: &str, wording: &Wording) -> String {
     let reason = note.as_ref().and_then(Leaf::reason);
     let reason = reason.map(|reason| format!("\"{reason}\""));
     let effects = entry.effects.iter().map(|it| effect(it));
-    let said: Vec<String> = effects.chain(reason).collect();
+    let said: Vec<&str> = effects.chain(reason.as_deref()).collect();
     let at = match entry.claimed_time {
         0 => String::new(),
         seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
@@ -290,26 +290,39 @@ fn entry(entry: &v1::TrailEntry, own: &str, wording: &Wording) -> String {
 }
 
 /// What a leaf did to the precinct, from the name of the ledger's event.
-fn effect(event: &str) -> String {
-    let words = match event {
-        "rival" => "recorded beside the report that counts",
-        "superseded" => "arrived after its own correction",
-        "stray" => "arrived after the precinct was closed or merged",
-        "attested" => "compared with the report",
-        "accepted" => "findings accepted",
-        "taken" => "another record's figures count",
-        "asked" => "question to the chair",
-        "held_by_review" => "put under review",
-        "promoted" => "another report counts",
-        "recanvassed" => "figures from reviewers",
-        "recounted" => "votes counted again",
-        "adopted" => "its figures count",
-        "released" => "published",
-        "doubted" => "signed by a stolen key",
-        "compared" => "compared with a precinct that has the same figures",
-        other => other,
-    };
-    words.to_owned()
+fn effect(name: &str) -> &str {
+    match UnitEvent::ALL.iter().find(|event| event.as_str() == name) {
+        Some(UnitEvent::Rival) => "recorded beside the report that counts",
+        Some(UnitEvent::Superseded) => "arrived after its own correction",
+        Some(UnitEvent::Stray) => "arrived after the precinct was closed or merged",
+        Some(UnitEvent::Attested) => "compared with the report",
+        Some(UnitEvent::Accepted) => "findings accepted",
+        Some(UnitEvent::Taken) => "another record's figures count",
+        Some(UnitEvent::Asked) => "question to the chair",
+        Some(UnitEvent::HeldByReview) => "put under review",
+        Some(UnitEvent::Promoted) => "another report counts",
+        Some(UnitEvent::Recanvassed) => "figures from reviewers",
+        Some(UnitEvent::Recounted) => "votes counted again",
+        Some(UnitEvent::Adopted) => "its figures count",
+        Some(UnitEvent::Released) => "published",
+        Some(UnitEvent::Doubted) => "signed by a stolen key",
+        Some(UnitEvent::Joined) => "another precinct was merged into it",
+        Some(UnitEvent::Compared) => "compared with a precinct that has the same figures",
+        Some(
+            UnitEvent::Reported
+            | UnitEvent::Corrected
+            | UnitEvent::Voided
+            | UnitEvent::Disputed
+            | UnitEvent::Answered
+            | UnitEvent::Withheld
+            | UnitEvent::Enrolled
+            | UnitEvent::Revoked
+            | UnitEvent::Added
+            | UnitEvent::Closed
+            | UnitEvent::Merged,
+        )
+        | None => name,
+    }
 }
 
 /// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
@@ -374,6 +387,17 @@ fn recomputed_delegates(unit: &v1::UnitResult, row: &v1::GroupResult) -> Option<
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn effect_words_every_event_and_keeps_that_of_a_later_release() {
+        for event in UnitEvent::ALL {
+            assert!(!effect(event.as_str()).contains('_'), "{event:?}");
+        }
+        assert_eq!(
+            ["released", "new_act"].map(effect),
+            ["published", "new_act"]
+        );
+    }
 
     #[test]
     fn signer_names_people_and_keeps_other_keys() {
