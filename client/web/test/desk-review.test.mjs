@@ -138,9 +138,9 @@ async function answerQuestion(unit, question, answer, meanwhile = () => undefine
 async function returnOvertaken(page) {
   await page.getByText(/got a new record at .+ cannot be signed any more/).waitFor();
   assert.equal(await page.locator("[data-signs]").count(), 0);
+  assert.equal(await page.getByText(review.countsAfter).count(), 0);
   await hold(page, "desk-review-overtaken");
   await button(page, say.decideAgain).click();
-  await button(page, say.reject).click();
   await page.getByText(say.disagreed).waitFor();
 }
 

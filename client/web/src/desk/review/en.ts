@@ -61,7 +61,9 @@ export const en = {
   isConfirmed: "It is then listed as “Confirmed”.",
   othersEnter: (places: string) => `Also under review afterwards, because the counts are then the same: ${places}.`,
   othersLeave: (places: string) => `No longer under review afterwards, because the counts then differ: ${places}.`,
-  reasonGiven: "Another reviewer has signed this decision. Reason:",
+  tieOf: (names: string) => `a tie of ${names}`,
+  lapsed: "This decision can no longer be signed",
+  reasonGiven: "This decision has its first signature. Reason:",
   earlierComments: (comments: number) => `Comments from before the last decision: ${comments}`,
 };
 

@@ -58,6 +58,8 @@ export const es: ReviewWords = {
   isConfirmed: "Después figura como «Confirmado».",
   othersEnter: (places) => `También en revisión después, porque los conteos serán iguales: ${places}.`,
   othersLeave: (places) => `Ya no en revisión después, porque los conteos serán distintos: ${places}.`,
-  reasonGiven: "Otro revisor firmó esta decisión. Motivo:",
+  tieOf: (names) => `un empate de ${names}`,
+  lapsed: "Esta decisión ya no se puede firmar",
+  reasonGiven: "Esta decisión tiene su primera firma. Motivo:",
   earlierComments: (comments) => `Comentarios anteriores a la última decisión: ${comments}`,
 };

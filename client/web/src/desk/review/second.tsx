@@ -8,7 +8,10 @@ import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { say } from "../words.ts";
 import { checked, type Reviewed } from "./reviewed.ts";
+import { sheetsOf } from "./sheets.ts";
+import { SideBySide } from "./side-by-side.tsx";
 import { Signing, SigningPage } from "./signing.tsx";
+import { Step } from "./step.tsx";
 import { TextField } from "./text-field.tsx";
 import { say as ofReview } from "./words.ts";
 
@@ -28,9 +31,9 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   const stop = stopIn(effect);
   const taken = records.find(({ leaf }) => leaf === hexOf(lineOf("takes") ?? ""));
   const shown = lineOf("adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
-  const disagree = async (): Promise<void> => {
-    if (why === null || why.trim() === "") return tell(say.reasonMissing);
-    if ((await does({ disagree: { item: item.id, why } }, tell)) !== null) told(say.disagreed);
+  const disagree = async (reason: string): Promise<void> => {
+    if (reason.trim() === "") return tell(say.reasonMissing);
+    if ((await does({ disagree: { item: item.id, why: reason } }, tell)) !== null) told(say.disagreed);
   };
   const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
   const lede = (
@@ -38,17 +41,24 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
       {ofReview.reasonGiven} <q>{lineOf("reason")}</q>
     </>
   );
+  // A record that the decision takes may have been replaced, so no figures are marked as those that would count.
+  if (stop !== undefined || (decision === "take" && taken === undefined)) {
+    const footer = !item.read && (
+      <button type="button" onClick={() => void disagree(say.overtakenReason)}>
+        {say.decideAgain}
+      </button>
+    );
+    return (
+      <Step reviewed={reviewed} title={ofReview.lapsed} lede={lede} footer={footer || undefined}>
+        {stop !== undefined && <Problem what="again" text={sentenceOf(stop)} />}
+        <SideBySide rules={rules} sheets={sheetsOf(reviewed)} />
+      </Step>
+    );
+  }
   return (
     <SigningPage reviewed={reviewed} decision={decision} shown={shown} taken={taken} lede={lede}>
       {item.read ? (
         <p>{say.waitsForReviewer}</p>
-      ) : why === null && stop !== undefined ? (
-        <>
-          <Problem what="again" text={sentenceOf(stop)} />
-          <button type="button" onClick={() => setWhy(say.overtakenReason)}>
-            {say.decideAgain}
-          </button>
-        </>
       ) : why === null ? (
         <Signing
           {...checked(reviewed, decision, shown)}
@@ -67,7 +77,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
         <>
           <TextField id="why" label={say.whyNot} maxLength={200} value={why} change={setWhy} />
           <div class="row">
-            <button type="button" onClick={() => void disagree()}>
+            <button type="button" onClick={() => void disagree(why)}>
               {say.reject}
             </button>
             <button class="second" type="button" onClick={() => setWhy(null)}>

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Rules } from "../../shared/caucus/rules.ts";
 import { Says } from "../../shared/frame.tsx";
 import { listed } from "../../shared/words/forms.ts";
-import { words } from "../../shared/words/index.ts";
+import { minute, words } from "../../shared/words/index.ts";
 import { label as translated } from "../../shared/words/labels.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
 import { needsConfirming, sentenceOf } from "../act-warnings/sentence.ts";
@@ -37,7 +37,11 @@ export function SigningPage({ reviewed, decision, shown, taken, children, ...ste
   // Without a report every figure is new, and the table has them all.
   const changes = isChosen && unit.head !== null ? changesOf(rules, report.figures, shown.figures) : [];
   return (
-    <Step {...step} reviewed={reviewed} title={taken === undefined ? heading : `${heading} ${recordTitle(taken)}`}>
+    <Step
+      {...step}
+      reviewed={reviewed}
+      title={taken === undefined ? heading : `${heading} ${recordTitle(taken)}, ${minute(taken.at)}`}
+    >
       {changes.length > 0 && (
         <ul class="changed-figures">
           {changes.map(({ name, label, was, is }) => (
@@ -122,7 +126,11 @@ function apart({ parts }: Rules, names: readonly string[]): [contest: string, na
 
 function leadChange(rules: Rules, { area, before, after }: Effect["leads"][number]): string {
   const [[contest, was], [same, is]] = [apart(rules, before), apart(rules, after)];
-  return titled(contest || same, say.leadChanges(area, was, is));
+  const { seats, threshold } = (rules.parts.find((part) => part.contest?.name === (contest || same)) ?? rules).method;
+  // With seats or a threshold, the nodes mark ties in the names.
+  const lead = (names: readonly string[], text: string): string =>
+    seats === 1 && threshold === null && names.length > 1 ? ofReview.tieOf(text) : text;
+  return titled(contest || same, say.leadChanges(area, lead(before, was), lead(after, is)));
 }
 
 type OnTotalsProps = Pick<Props, "rules" | "unit" | "effect"> & { hasNewFigures: boolean };
