@@ -1,4 +1,5 @@
 // Actions of publishers at their desks.
+import assert from "node:assert/strict";
 import { say as atDesk, button } from "./desks.mjs";
 import { load } from "./load.mjs";
 
@@ -59,4 +60,9 @@ export async function signSecond(page) {
   await confirmPoints(page);
   await button(page, publish.signToo).click();
   await page.locator(".publisher-overview p.done").waitFor();
+  const [counted, listed] = await page.evaluate(() => [
+    Number(/· (\d+) to sign/.exec(document.body.textContent)?.[1] ?? 0),
+    document.querySelectorAll(".signature-request").length,
+  ]);
+  assert.ok(counted <= listed, `the bar counts ${counted} signatures, the page lists ${listed}`);
 }

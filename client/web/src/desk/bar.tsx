@@ -5,6 +5,7 @@ import { words } from "../shared/words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
 import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";
+import { useWaiting } from "./publish/waiting.ts";
 import { say as readiness } from "./readiness/words.ts";
 import { isLate } from "./room/queues.ts";
 import type { Desk, Me, Queue } from "./session.ts";
@@ -40,6 +41,7 @@ export function Bar({
   choose: (view: View) => void;
   children: ComponentChildren;
 }) {
+  const waiting = useWaiting(desk);
   const names = {
     ...say.queues,
     room: say.board,
@@ -47,7 +49,7 @@ export function Bar({
     paper: paper.tab,
     readiness: readiness.title,
     sheets: say.sheets.title,
-    publish: say.publishing(together(desk.proposals).filter(({ first }) => first.number !== me.number).length),
+    publish: say.publishing(together(waiting).filter(({ first }) => first.number !== me.number).length),
   };
   const late = desk.queues.filter((one) => isLate(one) && !viewsOf(me).includes(one.queue));
   return (

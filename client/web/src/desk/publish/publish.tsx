@@ -16,6 +16,7 @@ import { Overview } from "./overview.tsx";
 import { Waiting } from "./proposal.tsx";
 import type { Page, Publisher } from "./publisher.tsx";
 import { Scans } from "./scans.tsx";
+import { markRecorded, useWaiting } from "./waiting.ts";
 import { say } from "./words.ts";
 
 export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "does">) {
@@ -25,9 +26,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   const [done, setDone] = useState<Outcome | null>(null);
   const [warning, warn] = useState<string | null>(null);
   const { current: dropped } = useRef(new Set<string>());
-  // A recorded proposal stays in the nodes' list for a moment, and must not be offered again.
-  const { current: recorded } = useRef(new Set<string>());
-  const waiting = desk.proposals.filter(({ note }) => !recorded.has(note));
+  const waiting = useWaiting(desk);
   const ownNotes = waiting.filter(({ number }) => number === desk.me?.number).map(({ note }) => note);
   useEnded(ownNotes, (note, isRecorded) => {
     warn(isRecorded ? null : dropped.has(note) ? say.takenBack : say.ownRemoved);
@@ -57,7 +56,7 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
   // A late answer must not close a page that was opened meanwhile.
   const leave = (): void => setPage((current) => (current === page ? null : current));
   const tell = (sentence: string, notes: readonly string[]): void => {
-    for (const note of notes) recorded.add(note);
+    markRecorded(notes);
     setDone({ sentence, note: notes[0] ?? "" });
     warn(null);
     leave();
