@@ -45,6 +45,21 @@ async function effectWithoutKey(act) {
 
 const lines = (page, contest, text) => page.locator(".contest-lines", { hasText: contest }).getByText(text).waitFor();
 
+/** A requested review of a settled precinct is open work, but changes no outlook. */
+async function showsNoOutlookForRequestedReview(page) {
+  const requested = { code: "under_review", weight: "confirm", count: 1, names: [], time: 0, text: "" };
+  await page.route("**/v1/headquarters/effect?*", async (route) =>
+    route.fulfill({ json: { ...(await (await route.fetch()).json()), warnings: [requested] } }),
+  );
+  const outlooks = [];
+  page.on("request", (request) => request.url().includes("/v1/outlook") && outlooks.push(request.url()));
+  await toOverview(page);
+  await page.getByText("precinct is under review, or a review was requested").waitFor();
+  await hold(page, "contests-requested-review");
+  assert.deepEqual(outlooks, []);
+  await page.unrouteAll({ behavior: "wait" });
+}
+
 test("publishers see every contest before they sign, and a campaign disputes two contests at once", async () => {
   night.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
   night.send("submit", "P-2", [40, 5, 35, 0, 30, 10, 0, 1, 38, 1]);
@@ -65,6 +80,7 @@ test("publishers see every contest before they sign, and a campaign disputes two
   await begin(page, "hold", { precinct: "South", search: "P-2" });
   await lines(page, "Governor", say.leadChanges("Elm leads Ash by 19 votes.", "Ash leads Elm by 11 votes."));
   await hold(page, "contests-hold");
+  await showsNoOutlookForRequestedReview(page);
 
   writeFileSync(night.path("ours.csv"), "id,Governor Ash,Yes,Governor rejected,Yew\nP-1,50,28,0,\nP-2,5,11,0,37\n");
   check("compare ours.csv --contest levy", ["South, Alder (P-2): Shall", "Yes, Votes: published 10, yours 11"]);

@@ -145,7 +145,7 @@ export const en = {
   stillOpen: "Still open",
   nothingOpen: "No work is open.",
   list: "List",
-  notListed: (units: number) => `A supervisor can name ${units} more.`,
+  notListed: (units: number) => `Not listed here: ${units}. A supervisor can name them.`,
   decided: "Precincts that are missing or under review cannot change who leads.",
   undecided: (contests: readonly string[]) =>
     `Open precincts could change the outcome${

@@ -155,7 +155,7 @@ export const es: PublishWords = {
   stillOpen: "Sigue pendiente",
   nothingOpen: "No queda nada pendiente.",
   list: "Lista",
-  notListed: (units) => `Un supervisor puede nombrar ${units} más.`,
+  notListed: (units) => `No figuran aquí: ${units}. Un supervisor puede nombrarlos.`,
   decided: "Los precintos que faltan o están en revisión no pueden cambiar quién va primero.",
   undecided: (contests) =>
     `Los precintos pendientes podrían cambiar el resultado${

@@ -14,6 +14,8 @@ export interface Night {
   isCertified: boolean;
   /** The unfinished work of which the nodes would warn before a close. */
   openWork: readonly Warning[];
+  /** Precincts that are under review, published or not. A requested review is not among them. */
+  underReview: number;
   next: Kind | null;
 }
 
@@ -37,6 +39,7 @@ export function useNight({ election, genesis }: Desk, now: Totals): Night | null
     isOutdated,
     isCertified,
     openWork: effect.warnings.filter(({ code }) => !NO_WORK.includes(code)),
+    underReview: effect.before?.under_review ?? 0,
     next: hasResults(now) ? afterRelease : "publish",
   };
 }

@@ -15,7 +15,7 @@ import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
 
 export function OpenWork({ night, publisher: { now, proposals, open } }: { night: Night; publisher: Publisher }) {
-  const { isClosed, isOutdated, isCertified, next } = night;
+  const { isClosed, isOutdated, isCertified, underReview, next } = night;
   const missing = now.whole.progress.not_reported;
   const work = [...(missing > 0 ? [pointOf("unreported", missing)] : []), ...night.openWork];
   const unchecked = now.paper == null ? null : now.paper.units - now.paper.checked;
@@ -40,9 +40,7 @@ export function OpenWork({ night, publisher: { now, proposals, open } }: { night
           </li>
         ))}
       </ul>
-      {!isCertified && work.some(({ code }) => code === "unreported" || code === "under_review") && (
-        <Prospect totals={now} />
-      )}
+      {!isCertified && missing + underReview > 0 && <Prospect totals={now} open={missing + underReview} />}
       {isCertified ? (
         <p>
           <b>{say.isCertified[now.official] ?? say.isCertified.certified}</b> {say.statement}
@@ -70,7 +68,7 @@ function withBoldCount(sentence: string) {
 }
 
 /** Whether the open precincts matter, as the nodes compute it from everything on record. */
-function Prospect({ totals }: { totals: Totals }) {
+function Prospect({ totals, open }: { totals: Totals; open: number }) {
   /** The names of the undecided contests. The only count of an election has an empty name. */
   const [undecided, setUndecided] = useState<readonly string[] | null>(null);
   const look = async (): Promise<void> => {
@@ -84,7 +82,7 @@ function Prospect({ totals }: { totals: Totals }) {
     );
     setUndecided(found.flat());
   };
-  useRepeated(() => void look().catch(() => setUndecided(null)), 3 * REFRESH_MS);
+  useRepeated(() => void look().catch(() => setUndecided(null)), 3 * REFRESH_MS, [open]);
   if (undecided === null) return null;
   if (undecided.length === 0) return <p class="soft">{say.decided}</p>;
   return <Says what="again">{say.undecided(undecided.filter(Boolean))}</Says>;
