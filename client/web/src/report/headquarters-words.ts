@@ -59,7 +59,7 @@ export const en = {
   recordedNext:
     "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
   recordedUnread: "You need not send it again. Its numbers appear here once this page has read them.",
-  figuresThatCount: (time: string) => `The numbers that count (${time})`,
+  figuresThatCount: (time: string) => `The numbers that count, signed at ${time}`,
   reviewOfOwn: "The numbers of the report do not fit together.",
   /** The reasons for a review that her own numbers do not show, by the codes of their findings. */
   reviewFor: table({
@@ -73,12 +73,12 @@ export const en = {
   photographIfRight: "If the paper says the same, photograph it",
   morePhotographs: "Send a photograph of the sheet",
   keepReceipt: "Print or save the receipt",
-  changes: (time: string) => `Differences from the figures recorded at ${time}`,
+  changes: (time: string) => `Differences from the recorded figures, signed at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
   countsInstead: (label: string, counts: string, sent: string) => `${label}: ${counts}. You sent ${sent}.`,
   sameCounts: "The numbers that count are the same as yours.",
   keepFigure: (figure: string) => `Keep ${figure}`,
-  changesNothing: (time: string) => `The figures recorded at ${time} are the same as these.`,
+  changesNothing: (time: string) => `The recorded figures, signed at ${time}, are the same as these.`,
   notCompared: "This page cannot compare with the recorded figures right now. You can send all the same.",
   checkEntered: "Check the figures that were recorded",
   sending: "Sending your request …",
@@ -177,7 +177,7 @@ export const es: typeof en = {
   recordedNext:
     "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",
   recordedUnread: "No hace falta enviarlo de nuevo. Sus números aparecen aquí cuando esta página los haya leído.",
-  figuresThatCount: (time) => `Los números que cuentan (${time})`,
+  figuresThatCount: (time) => `Los números que cuentan, firmados a las ${time}`,
   reviewOfOwn: "Los números del reporte no cuadran.",
   reviewFor: {
     E_attest_differs: "Su secretario u otra persona leyó otros números en la hoja de papel.",
@@ -190,12 +190,12 @@ export const es: typeof en = {
   photographIfRight: "Si el papel dice lo mismo, tómele una foto",
   morePhotographs: "Enviar una foto de la hoja",
   keepReceipt: "Imprimir o guardar el recibo",
-  changes: (time) => `Diferencias con las cifras registradas (${time})`,
+  changes: (time) => `Diferencias con las cifras registradas, firmadas a las ${time}`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,
   countsInstead: (label, counts, sent) => `${label}: ${counts}. Usted envió ${sent}.`,
   sameCounts: "Los números que cuentan son iguales a los suyos.",
   keepFigure: (figure) => `Dejar ${figure}`,
-  changesNothing: (time) => `Las cifras registradas (${time}) son iguales a estas.`,
+  changesNothing: (time) => `Las cifras registradas, firmadas a las ${time}, son iguales a estas.`,
   notCompared: "Ahora esta página no puede comparar con las cifras registradas. Puede enviar de todos modos.",
   checkEntered: "Comprobar las cifras registradas",
   sending: "Enviando su petición …",
