@@ -184,12 +184,33 @@ function asPage(paper, number) {
   return { ...paper, data };
 }
 
-isolatedTest("a chair who sends one page of a long sheet reads which page is missing", NIGHTLY, async () => {
+/** An operator who has the photograph of the chair's precinct. */
+async function operatorWithOwnSheet() {
+  const desk = await operator();
+  for (await next(desk, "photos"); (await unitOf(desk)) !== unit; await next(desk, "photos")) {
+    await leave(desk, say.settled);
+    await desk.getByText(say.closed).waitFor();
+  }
+  return desk;
+}
+
+isolatedTest("a missing page is named, and a photograph that is moved keeps its first precinct", NIGHTLY, async () => {
   const { page, file } = await reportedChair();
   await file.setInputFiles(await shot(page, asPage(sheetOf(unit), 1)));
   await button(page, chair.sendAnyway).click();
   await page.getByText(chair.sentWithout(2)).waitFor();
   assert.equal(await page.getByText(en.report.photographDone).count(), 0);
+
+  const desk = await operatorWithOwnSheet();
+  const all = await units();
+  const [own, other] = [all.find((one) => one.unit === unit), all.find((one) => one.unit !== unit)];
+  await button(desk, say.elsewhere).click();
+  await desk.getByLabel(say.precinct, { exact: true }).fill(other.name);
+  await desk
+    .locator(".entry .plainly button", { hasText: `${other.name} ·` })
+    .first()
+    .click();
+  await desk.getByText(say.firstFiledUnder(own.name)).waitFor();
 });
 
 isolatedTest("the pages of a long sheet arrive together, and the desk turns to the typed one", NIGHTLY, async () => {
@@ -203,11 +224,7 @@ isolatedTest("the pages of a long sheet arrive together, and the desk turns to t
   await button(page, chair.sendPhotograph).click();
   await page.getByText(en.report.photographDone).waitFor();
 
-  const desk = await operator();
-  for (await next(desk, "photos"); (await unitOf(desk)) !== unit; await next(desk, "photos")) {
-    await leave(desk, say.settled);
-    await desk.getByText(say.closed).waitFor();
-  }
+  const desk = await operatorWithOwnSheet();
   const shows = (number) => desk.getByRole("img", { name: say.image(number, 2) }).waitFor();
   await shows(2);
   await desk.locator(".grid input.count").last().focus();

@@ -428,7 +428,8 @@ export const en = {
   doubtIt: "I doubt it: ask a supervisor",
 
   unplaced: "Photograph without a precinct",
-  fromChair: (time: string) => `photograph sent by the chair at ${time}`,
+  fromChair: (time: string) => `photograph sent from a chair's page at ${time}`,
+  firstFiledUnder: (place: string) => `This photograph was first filed under ${place}.`,
   fromMail: (time: string) => `photograph sent by mail at ${time}`,
   photoDone: "Check my figures",
   willAsk: (figures: string) => `The chair will be called about: ${figures}.`,

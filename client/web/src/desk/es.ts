@@ -425,7 +425,8 @@ export const es: DeskWords = {
   doubtIt: "Lo dudo: preguntar a un supervisor",
 
   unplaced: "Fotografía sin precinto",
-  fromChair: (time) => `fotografía enviada por el presidente a las ${time}`,
+  fromChair: (time) => `fotografía enviada desde la página de un presidente a las ${time}`,
+  firstFiledUnder: (place) => `Esta foto se asignó primero a ${place}.`,
   fromMail: (time) => `fotografía enviada por correo a las ${time}`,
   photoDone: "Comprobar mis cifras",
   willAsk: (figures) => `Se llamará al presidente por: ${figures}.`,

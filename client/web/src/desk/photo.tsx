@@ -44,6 +44,12 @@ export function Photo({ current }: { current: CurrentItem }) {
   const { isElsewhere, change, choose } = useElsewhere(current);
   useNext([isElsewhere]);
   const mail = item.matter.photo?.mail ?? null;
+  // The second reader must know if another precinct's chair has sent it.
+  const move = async (to: string): Promise<void> => {
+    if (mail === null && unit !== null && to !== unit.unit)
+      await does({ add_note: { item: item.id, text: say.firstFiledUnder(unit.name) } });
+    choose(to);
+  };
   const at = item.sheets.findIndex(({ id }) => id === item.id);
   const about = [
     (mail === null ? say.fromChair : say.fromMail)(time(new Date(item.came))),
@@ -85,7 +91,7 @@ export function Photo({ current }: { current: CurrentItem }) {
           sheet: (
             <div class="talk">
               {hasOthers && <Says what="again">{say.otherSheets}</Says>}
-              <FindPlace choose={choose} proposed={proposed} />
+              <FindPlace choose={(to) => void move(to)} proposed={proposed} />
             </div>
           ),
         })}

@@ -18,8 +18,9 @@ export const en = {
   sentSinceCall: "If headquarters calls to take your figures again, say that you have sent them from this page.",
   otherCounts: "Other figures count",
   beingSigned: "Both operators have your figures. They are recorded once this page shows a code.",
-  entered: "Headquarters has recorded your report from your call or photograph. Write this code on the paper sheet:",
-  othersCount: "The report from your call or photograph is not the one that counts.",
+  entered:
+    "Headquarters has recorded your precinct's report from a call or a photograph. Write this code on the paper sheet:",
+  othersCount: "The report from the call or photograph is not the one that counts.",
   reviewOpen: "Reviewers still check your precinct.",
   noReviewOpen: "No review is open. If the figures that count are wrong, call headquarters.",
   seePrecinct: "See your precinct in the results",
@@ -135,8 +136,9 @@ export const es: typeof en = {
   sentSinceCall: "Si la sede llama para tomar sus cifras otra vez, diga que ya las envió desde esta página.",
   otherCounts: "Cuentan otras cifras",
   beingSigned: "Los dos operadores tienen sus cifras. Están registradas cuando esta página muestre un código.",
-  entered: "La sede registró su reporte a partir de su llamada o su foto. Escriba este código en la hoja de papel:",
-  othersCount: "El reporte de su llamada o su foto no es el que cuenta.",
+  entered:
+    "La sede registró el reporte de su precinto a partir de una llamada o una foto. Escriba este código en la hoja de papel:",
+  othersCount: "El reporte de la llamada o la foto no es el que cuenta.",
   reviewOpen: "Los revisores aún comprueban su precinto.",
   noReviewOpen: "No hay ninguna revisión abierta. Si las cifras que cuentan están mal, llame a la sede.",
   seePrecinct: "Ver su precinto en los resultados",
