@@ -135,13 +135,13 @@ async function answerQuestion(unit, question, answer, meanwhile = () => undefine
   await sam.context().close();
 }
 
-async function returnOvertaken(page) {
+async function leaveOvertaken(page, choice, outcome) {
   await page.getByText(/got a new record at .+ cannot be signed any more/).waitFor();
   assert.equal(await page.locator("[data-signs]").count(), 0);
   assert.equal(await page.getByText(review.countsAfter).count(), 0);
   await hold(page, "desk-review-overtaken");
-  await button(page, say.decideAgain).click();
-  await page.getByText(say.disagreed).waitFor();
+  await button(page, choice).click();
+  await page.getByText(outcome).waitFor();
 }
 
 /** Lets the nodes say that another precinct has the same counts. */
@@ -359,7 +359,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   const operators = await Promise.all([0, 1].map((one) => sitDown(browser, desks.operators[one], `desk ${one + 1}`)));
   await emptyQueue(operators[0]);
   await callIn(operators, own, attendees + 2, 0, /This changes the report of/);
-  await returnOvertaken(ruth);
+  await leaveOvertaken(ruth, say.nothingToCorrect, say.closed);
   await openSheet(rita, own);
   await proposePeople(rita, attendees + 1);
   await next(ruth, "review");
@@ -393,7 +393,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await hold(phone, "report-overruled");
   await cluster.settle();
   await next(ruth, "review");
-  await returnOvertaken(ruth);
+  await leaveOvertaken(ruth, say.decideAgain, review.returned);
 });
 
 test("a question to the chair is a call, and the review waits for her answer", NIGHTLY, async () => {

@@ -62,6 +62,7 @@ export const en = {
   othersEnter: (places: string) => `Also under review afterwards, because the counts are then the same: ${places}.`,
   othersLeave: (places: string) => `No longer under review afterwards, because the counts then differ: ${places}.`,
   tieOf: (names: string) => `a tie of ${names}`,
+  returned: "Returned. It waits for a new decision.",
   lapsed: "This decision can no longer be signed",
   reasonGiven: "This decision has its first signature. Reason:",
   earlierComments: (comments: number) => `Comments from before the last decision: ${comments}`,

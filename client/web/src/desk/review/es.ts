@@ -59,6 +59,7 @@ export const es: ReviewWords = {
   othersEnter: (places) => `También en revisión después, porque los conteos serán iguales: ${places}.`,
   othersLeave: (places) => `Ya no en revisión después, porque los conteos serán distintos: ${places}.`,
   tieOf: (names) => `un empate de ${names}`,
+  returned: "Devuelto. Espera una nueva decisión.",
   lapsed: "Esta decisión ya no se puede firmar",
   reasonGiven: "Esta decisión tiene su primera firma. Motivo:",
   earlierComments: (comments) => `Comentarios anteriores a la última decisión: ${comments}`,

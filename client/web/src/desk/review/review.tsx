@@ -130,7 +130,7 @@ export function Review({ current }: { current: CurrentItem }) {
     ) : note === null ? (
       <Decide key={unit.figures_leaf} reviewed={reviewed} />
     ) : (
-      <Second key={unit.figures_leaf} reviewed={reviewed} note={note} />
+      <Second key={newestRecordOf(unit)} reviewed={reviewed} note={note} />
     );
   return page(step, rowOf(rules, at ?? differingIn(rules, records)[0]?.name ?? null));
 }

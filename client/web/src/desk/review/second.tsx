@@ -18,6 +18,9 @@ import { say as ofReview } from "./words.ts";
 export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {
   const {
     current: { item, own, does, told },
+    unit,
+    place,
+    requests,
     rules,
     records,
     report,
@@ -31,9 +34,16 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   const stop = stopIn(effect);
   const taken = records.find(({ leaf }) => leaf === hexOf(lineOf("takes") ?? ""));
   const shown = lineOf("adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
-  const disagree = async (reason: string): Promise<void> => {
+  const reject = async (reason: string): Promise<boolean> =>
+    (await does({ disagree: { item: item.id, why: reason } }, tell)) !== null;
+  const disagree = async (reason: string, outcome: string): Promise<void> => {
     if (reason.trim() === "") return tell(say.reasonMissing);
-    if ((await does({ disagree: { item: item.id, why: reason } }, tell)) !== null) told(say.disagreed);
+    if (await reject(reason)) told(outcome);
+  };
+  // An item with a signature cannot be ended, so it is returned and taken again first.
+  const close = async (): Promise<void> => {
+    const seen = (await reject(say.overtakenReason)) ? await does({ review: { unit: place.unit } }) : null;
+    if (seen?.item?.id === item.id) await does({ end: { item: item.id, ending: "settled" } });
   };
   const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
   const lede = (
@@ -43,10 +53,19 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   );
   // A record that the decision takes may have been replaced, so no figures are marked as those that would count.
   if (stop !== undefined || (decision === "take" && taken === undefined)) {
+    const isSettled = unit.head !== null && unit.result.standing !== "held" && requests.length === 0;
     const footer = !item.read && (
-      <button type="button" onClick={() => void disagree(say.overtakenReason)}>
-        {say.decideAgain}
-      </button>
+      <>
+        <button type="button" onClick={() => void disagree(say.overtakenReason, ofReview.returned)}>
+          {say.decideAgain}
+        </button>
+        {isSettled && (
+          <button class="second" type="button" onClick={() => void close()}>
+            {say.nothingToCorrect}
+          </button>
+        )}
+        {isSettled && <small>{say.hasLeftReview(place.name)}</small>}
+      </>
     );
     return (
       <Step reviewed={reviewed} title={ofReview.lapsed} lede={lede} footer={footer || undefined}>
@@ -63,7 +82,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
         <Signing
           {...checked(reviewed, decision, shown)}
           rules={rules}
-          unit={reviewed.place.unit}
+          unit={place.unit}
           effect={effect}
           label={say.agree}
           sign={sign}
@@ -77,7 +96,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
         <>
           <TextField id="why" label={say.whyNot} maxLength={200} value={why} change={setWhy} />
           <div class="row">
-            <button type="button" onClick={() => void disagree(why)}>
+            <button type="button" onClick={() => void disagree(why, say.disagreed)}>
               {say.reject}
             </button>
             <button class="second" type="button" onClick={() => setWhy(null)}>
