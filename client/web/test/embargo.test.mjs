@@ -233,6 +233,7 @@ async function release(paula, pedro) {
   for (const kind of ["close", "hold"]) {
     await begin(paula, kind);
     await sees(paula, warning("totals_guessable"), kind);
+    assert.equal(await paula.getByText(/that the results page does not show/).count(), Number(kind === "close"));
   }
   await begin(paula, "publish");
   await paula.getByLabel(publish.liftHolds("North")).check();

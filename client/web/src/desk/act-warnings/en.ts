@@ -66,7 +66,7 @@ export const en = {
     stays_public: ({ names }: Values) => `Still public, because they were shown by name: ${names}.`,
     stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
     hold_not_secret: (_: Values) =>
-      "This affects the results page and the feeds only. Anybody can still read withheld figures from the nodes.",
+      "This hides figures only on the results page and in the feeds. Anybody can still read withheld figures from the nodes.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,
     no_paper: (_: Values) => "No paper sheet has been typed to check the reports.",
     // The page adds this itself.

@@ -57,7 +57,7 @@ export const es: typeof en = {
     stays_public: ({ names }) => `Siguen siendo públicos, porque se mostraron por su nombre: ${names}.`,
     stays_withheld: ({ names }) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
     hold_not_secret: () =>
-      "Esto solo afecta a la página de resultados y a los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
+      "Esto solo oculta cifras en la página de resultados y en los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,
     no_warnings: () => "Este nodo usa una versión anterior, que no envía avisos.",
     no_paper: () => "No se ha transcrito ninguna hoja de papel para cotejar los reportes.",

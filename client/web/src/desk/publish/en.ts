@@ -88,8 +88,11 @@ export const en = {
   noLongerWaits: "You have signed nothing: that proposal is no longer waiting.",
   cannotConfirm: "No node can confirm that this proposal is still waiting. Try again in a moment.",
   unseenRecord: "Nothing was signed: a hold or a new record has just arrived. Look at the figures again, then sign.",
-  figuresAreLive:
-    "The figures below are those of this moment, not of the first signature. Later reports and corrections are published too.",
+  figuresAreLive: "The figures below are those of this moment. They may have changed since the first signature.",
+  laterToo: "Later reports and corrections are published too.",
+  includesUnshown: (units: number) =>
+    `These results include ${one(units, "precinct", "precincts")} that the results page does not show.`,
+  besidesNamed: "besides those withheld by name",
   except: (what: string, names: string) => `${what}, except ${names}`,
   reasonMissing: "Type a reason first.",
   removes: (what: string) => `Remove the signed proposal “${what}”?`,
@@ -163,7 +166,8 @@ export const en = {
   confirmEach: "Confirm each point",
   confirmFirst: "Confirm each point first.",
   consequence: {
-    close: "The totals of this moment are written into the log. Later reports are marked as late.",
+    close:
+      "The second signature writes the totals into the log, with every report that has come by then. Later reports are marked as late.",
     certify: "If a figure or a name changes afterwards, the results page says “Corrected since certification”.",
   },
   atOnce: "It takes effect at once.",

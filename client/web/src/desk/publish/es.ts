@@ -96,8 +96,11 @@ export const es: PublishWords = {
   cannotConfirm: "Ningún nodo confirma que esta propuesta siga en espera. Inténtelo de nuevo en un momento.",
   unseenRecord:
     "No se firmó nada: acaba de llegar una retención o un registro nuevo. Revise las cifras otra vez y luego firme.",
-  figuresAreLive:
-    "Las cifras de abajo son las de este momento, no las de la primera firma. También se publican los reportes y correcciones posteriores.",
+  figuresAreLive: "Las cifras de abajo son las de este momento. Pueden haber cambiado desde la primera firma.",
+  laterToo: "También se publican los reportes y correcciones posteriores.",
+  includesUnshown: (units) =>
+    `Estos resultados incluyen ${one(units, "precinto", "precintos")} que la página de resultados no muestra.`,
+  besidesNamed: "además de los retenidos por nombre",
   except: (what, names) => `${what}, excepto ${names}`,
   reasonMissing: "Escriba primero un motivo.",
   removes: (what) => `¿Quitar la propuesta firmada «${what}»?`,
@@ -173,7 +176,8 @@ export const es: PublishWords = {
   confirmEach: "Confirme cada punto",
   confirmFirst: "Primero confirme cada punto.",
   consequence: {
-    close: "Los totales de este momento quedan en el registro. Los reportes posteriores se marcan como tardíos.",
+    close:
+      "La segunda firma deja los totales en el registro, con todos los reportes que hayan llegado hasta entonces. Los reportes posteriores se marcan como tardíos.",
     certify:
       "Si después cambia una cifra o un nombre, la página de resultados dice que se corrigieron tras la certificación.",
   },

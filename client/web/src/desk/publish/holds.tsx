@@ -37,7 +37,8 @@ export function Holds({ publisher: { desk, now, proposals, open } }: { publisher
                 {place}
                 <br />
                 <small>
-                  {say.keepsBack(units)} {reason && "· "}
+                  {say.keepsBack(units)}
+                  {scope === "all" && withheld.length > 1 && `, ${say.besidesNamed}`} {reason && "· "}
                   {reason && <q>{reason}</q>}
                 </small>
               </span>

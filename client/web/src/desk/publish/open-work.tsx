@@ -14,10 +14,13 @@ import type { Publisher } from "./publisher.tsx";
 import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
 
+const ACCEPTED_BY_CERTIFYING = ["late_reports", "early_reports"];
+
 export function OpenWork({ night, publisher: { now, proposals, open } }: { night: Night; publisher: Publisher }) {
   const { isClosed, isOutdated, isCertified, underReview, next } = night;
   const missing = now.whole.progress.not_reported;
-  const work = [...(missing > 0 ? [pointOf("unreported", missing)] : []), ...night.openWork];
+  const warned = night.openWork.filter(({ code }) => !(isCertified && ACCEPTED_BY_CERTIFYING.includes(code)));
+  const work = [...(missing > 0 ? [pointOf("unreported", missing)] : []), ...warned];
   const unchecked = now.paper == null ? null : now.paper.units - now.paper.checked;
   const paper =
     unchecked === null ? [pointOf("no_paper")] : unchecked > 0 ? [pointOf("paper_unchecked", unchecked)] : [];

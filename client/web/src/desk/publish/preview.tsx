@@ -26,10 +26,12 @@ export function Preview({ kind, effect, now, figures }: Props) {
   const stop = stopIn(effect);
   if (effect !== null && stop !== undefined) return <Says what="again">{warningIn(stop, effect)}</Says>;
   if (effect === null || figures === null) return <p role="status">{words.waitingForNode}</p>;
+  const unshown = now.whole.progress.unpublished;
   const covered = exceptionsIn(effect, true);
   return (
     <>
       {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
+      {kind === "close" && unshown > 0 && <p>{say.includesUnshown(unshown)}</p>}
       {hasScope(kind) ? (
         <Change now={now} next={figures} />
       ) : (

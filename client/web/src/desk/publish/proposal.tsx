@@ -86,7 +86,11 @@ export function Waiting({ opened, publisher }: { opened: Proposed; publisher: Pu
         {say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))}{" "}
         {act.kind !== "certify" && say.because(act.reason)}
       </p>
-      {!hasLapsed && act.kind === "publish" && <p class="soft">{say.figuresAreLive}</p>}
+      {!hasLapsed && act.kind !== "certify" && (
+        <p class="soft">
+          {say.figuresAreLive} {act.kind === "publish" && say.laterToo}
+        </p>
+      )}
       <Preview kind={act.kind} effect={effect} now={shown} figures={figures} />
       {points}
       <Problem what="again" text={hasLapsed ? null : problem} />
