@@ -25,7 +25,7 @@ const LOOKS_MS = 5_000;
 
 function stateOf({ signatures, ahead, wait_seconds: seconds }: Call): string {
   if (signatures > 1) return own.beingSigned;
-  return ahead === null ? say.callingNow : say.inQueue(ahead + 1, seconds === null ? null : Math.ceil(seconds / 60));
+  return ahead === null ? say.callingNow : say.inQueue(ahead + 1, seconds === null ? null : Math.max(1, Math.ceil(seconds / 60)));
 }
 
 export function Telephone({ line: { held, place, call, refresh } }: { line: Line }) {

@@ -60,7 +60,11 @@ export const room = {
   oldest: (seconds: number) => `The oldest for ${duration(seconds)}.`,
   staff: (isReview: boolean, all: number, free: number) => {
     const role = isReview ? "reviewer" : "operator";
-    return all === 0 ? `No ${role}` : `${all} ${role}${all === 1 ? "" : "s"} · ${free === 0 ? "none" : free} free`;
+    return all === 0
+      ? isReview
+        ? "No reviewer"
+        : "No operator is assigned"
+      : `${all} ${role}${all === 1 ? "" : "s"} · ${free === 0 ? "none" : free} free`;
   },
   behind: "Counties that are furthest behind",
   haveReported: "Reported",

@@ -67,7 +67,7 @@ export const room: RoomWords = {
   staff: (isReview, all, free) => {
     const role = isReview ? "revisor" : "operador";
     return all === 0
-      ? `Ningún ${role}`
+      ? `Ningún ${role}${isReview ? "" : " asignado"}`
       : `${all} ${role}${all === 1 ? "" : "es"} · ${free === 0 ? "nadie" : free} ${free > 1 ? "libres" : "libre"}`;
   },
   behind: "Condados más atrasados",

@@ -149,7 +149,7 @@ export const en = {
     callingNow: "Headquarters is working on your call now.",
     callWord: "A caller from headquarters says this word first:",
     noCallWord: "Hang up if the caller does not know it.",
-    inQueue: (place: number, minutes: number | null) => `You are number ${place} in the queue${minutes === null ? "" : `, about ${one(minutes, "minute", "minutes")}`}.`,
+    inQueue: (place: number, minutes: number | null) => `You are number ${place} in the queue${minutes === null ? "" : `. It may take about ${one(minutes, "minute", "minutes")}`}.`,
     headquartersAsks: "Headquarters asks:",
     photograph: "Last step: photograph the paper sheet",
     photographHint: "Lay the sheet flat. All of it must be in the picture. A second person compares it with your numbers.",

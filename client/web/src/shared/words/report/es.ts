@@ -146,7 +146,7 @@ export const es: Words = {
     callingNow: "La sede está atendiendo su llamada ahora.",
     callWord: "La persona que llama de la sede dice primero esta palabra:",
     noCallWord: "Si no la sabe, cuelgue.",
-    inQueue: (place, minutes) => `Usted es el número ${place} de la fila${minutes === null ? "" : `: espere unos ${one(minutes, "minuto", "minutos")}`}.`,
+    inQueue: (place, minutes) => `Usted es el número ${place} de la fila${minutes === null ? "" : `. Puede tardar unos ${one(minutes, "minuto", "minutos")}`}.`,
     headquartersAsks: "La sede pregunta:",
     photograph: "Último paso: tome una foto de la hoja de papel",
     photographHint: "Ponga la hoja sobre una mesa. Debe verse completa. Otra persona la compara con sus números.",
