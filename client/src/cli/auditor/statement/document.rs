@@ -216,7 +216,10 @@ impl<'v> Document<'v> {
 fn coverage(all: Progress, public: Progress) -> String {
     let unpublished = match public.unpublished {
         0 => String::new(),
-        count => format!(" Not published: {} of them.", with_commas(&count)),
+        count => format!(
+            " Not published when the totals were taken: {} of them.",
+            with_commas(&count)
+        ),
     };
     let impossible = match all.impossible {
         0 => String::new(),
