@@ -23,7 +23,7 @@ export function sentencesOf(unit: Unit): Sentence[] {
 function groupsOf(cells: readonly string[], { result, contests = [] }: Unit): string {
   const rows = [...result.groups.map(({ group, name }) => ({ id: group, name })), ...contests];
   const named = rows.filter(({ id }) => cells.some((cell) => cell.startsWith(`${id} `)));
-  return [...new Set(named.map(({ name }) => label(name)))].join(", ");
+  return [...new Set(named.map(({ name }) => label(name).replace("?: ", "? ")))].join(", ");
 }
 
 /** The findings that keep the unit under review. */

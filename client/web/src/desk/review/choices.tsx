@@ -8,7 +8,7 @@ import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
 import { choiceLabel, Overview } from "./overview.tsx";
-import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
+import { differencesIn, isWhole, type SheetRecord, saysTheSame, uncountedIn } from "./records.ts";
 import { Referral } from "./referral.tsx";
 import { headingOf, type Reviewed, startOf } from "./reviewed.ts";
 import { twinsIn } from "./twins.ts";
@@ -25,7 +25,7 @@ interface Props {
 }
 
 export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
-  const { unit, rules, records, isUnsigned } = reviewed;
+  const { unit, rules, records, report, isUnsigned } = reviewed;
   const hasReport = unit.head !== null;
   const [difference] = differencesIn(rules, records);
   const isLate = uncountedIn(unit, records) !== undefined;
@@ -35,8 +35,10 @@ export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
   const mustChoose = difference !== undefined && (hasReport || isLate);
   const adopted = hasReport || mustChoose ? undefined : records.find((record) => record === startOf(reviewed));
   const choiceOf = (record: SheetRecord): JSX.Element | false => {
-    if (record.isCurrent) return isOpen && button(choiceLabel(records, record), () => choose("accept"));
-    if (!mustChoose || !isWhole(record)) return false;
+    if (!record.isCurrent && (!mustChoose || !isWhole(record))) return false;
+    // Taking a record with the report's figures would end the chair's receipt, and would settle no finding.
+    if (record.isCurrent || (hasReport && saysTheSame(report, record)))
+      return isOpen && button(choiceLabel(records, record), () => choose("accept"));
     return button(choiceLabel(records, record), () => (hasReport ? choose({ take: record.leaf }) : adopt(record)));
   };
   const ask = button(atDesk.ask, () => choose("ask", hasTwin ? say.sameCountsQuestion : difference), hasTwin);

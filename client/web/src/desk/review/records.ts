@@ -1,6 +1,6 @@
 /** The records of a sheet, and where they differ. */
 import type { Unit } from "../../shared/api.ts";
-import type { Rules } from "../../shared/caucus/rules.ts";
+import { type Rules, tiesIn } from "../../shared/caucus/rules.ts";
 import { linesOf, valueIn } from "../../shared/lines.ts";
 import { type Figure, figuresOn } from "../figures.ts";
 import { type Figures, figuresOf, isOfOtherUnit, supersededBy } from "../notes.ts";
@@ -78,6 +78,16 @@ export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], nam
 
 /** Whether every figure of a record could be read. */
 export const isWhole = ({ figures }: SheetRecord): boolean => !Object.values(figures).includes("-");
+
+type Content = Pick<SheetRecord, "figures" | "note">;
+
+/** Whether a record has the report's figures, and no other game of chance. A second entry records none. */
+export function saysTheSame(report: Content, record: Content): boolean {
+  const ties = tiesIn(record.note);
+  const hasOtherTies = ties.length > 0 && JSON.stringify(ties) !== JSON.stringify(tiesIn(report.note));
+  const names = Object.keys({ ...report.figures, ...record.figures });
+  return !hasOtherTies && names.every((name) => (report.figures[name] ?? "0") === (record.figures[name] ?? "0"));
+}
 
 export const differingIn = (rules: Rules, records: readonly SheetRecord[]): Figure[] =>
   figuresOn(rules).filter(({ name }) => isDisputed(records, name));

@@ -145,7 +145,7 @@ export const en = {
     report: "reported after the close",
     correction: "corrected its report",
     void: "had a report taken out by two registrars",
-    take: "has other figures now, which reviewers chose from its records",
+    take: "has the figures that reviewers chose among its records",
     adopt: "was corrected by two reviewers",
     counted: "has its first figures, which two reviewers accepted",
     recount: "has the figures of a recount now",

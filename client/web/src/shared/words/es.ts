@@ -143,7 +143,7 @@ export const es: Words = {
     report: "reportó después del cierre",
     correction: "corrigió su reporte",
     void: "tuvo un reporte anulado por dos registradores",
-    take: "tiene ahora otras cifras, que los revisores eligieron entre sus registros",
+    take: "tiene las cifras que los revisores eligieron entre sus registros",
     adopt: "fue corregido por dos revisores",
     counted: "tiene sus primeras cifras, que dos revisores dieron por válidas",
     recount: "tiene ahora las cifras de un recuento",
