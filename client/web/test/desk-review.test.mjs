@@ -632,6 +632,10 @@ test("a publisher is told of a correction that waits for its second signature", 
   const paula = await sitDown(browser, desks.publishers[0], "desk 7");
   await begin(paula, "close");
   await paula.getByText(warning("decisions_waiting", { count: 1 })).waitFor();
+  await paula
+    .locator(".signing-page")
+    .getByText(/could change the outcome|cannot change who leads/)
+    .waitFor();
   await hold(paula, "desk-close-waiting");
 });
 

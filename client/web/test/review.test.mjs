@@ -8,7 +8,7 @@ Object.assign(globalThis, { location: new URL("http://localhost/"), document: { 
 globalThis.navigator ??= { language: "en-US" };
 const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn, ...desk } = await load(
   `export { naming } from "./desk/act-effect.ts"; export * from "./desk/act-warnings/sentence.ts";
-  export { recordsOf, newestRecordOf } from "./desk/review/records.ts";
+  export { recordsOf, newestRecordOf, saysTheSame } from "./desk/review/records.ts";
   export { numberIn, sheetOf } from "./desk/figures.ts"; export { parseRules } from "./shared/caucus/rules.ts";
   export { causesOf } from "./desk/review/causes.ts"; export { totalsOf } from "./desk/totals.tsx";
   export { twinsIn } from "./desk/review/twins.ts"; export { sortComments } from "./desk/review/comments.tsx";
@@ -74,7 +74,7 @@ test("sentenceOf shows the nodes' text for an unknown code, and an unknown weigh
     time: 0,
     text: "the nodes' words",
   };
-  assert.equal(sentenceOf(warning), "1,200 photographs are not typed yet.");
+  assert.equal(sentenceOf(warning), "1,200 photographs wait for a first or second reader.");
   const lead = { ...warning, code: "changes_leader", names: ["Renew the library levy?: No"] };
   assert.equal(sentenceOf(lead), "This changes the outcome. New: “Renew the library levy? No”.");
   assert.equal(sentenceOf({ ...warning, code: "of_a_later_release" }), "the nodes' words");
@@ -168,4 +168,11 @@ test("a decision names its own precinct's standing, and each other precinct that
     "Also under review afterwards, because the counts are then the same: A.",
     "No longer under review afterwards, because the counts then differ: B.",
   ]);
+});
+
+test("a record says the same as the report unless a figure or a game of chance differs", () => {
+  const report = { figures: { attendees: "9", "ash first": "9" }, note: "tie award ash,elm ash coin\n" };
+  const same = (figures, note = "") => desk.saysTheSame(report, { figures: { ...report.figures, ...figures }, note });
+  assert.deepEqual([same({}), same({ "elm first": "0" }), same({}, report.note)], [true, true, true]);
+  assert.deepEqual([same({ attendees: "8" }), same({}, "tie award ash,elm elm coin\n")], [false, false]);
 });

@@ -59,7 +59,8 @@ export const en = {
     disputes_open: ({ count }: Values) => `${counted(count, "precinct has", "precincts have")} an unanswered dispute.`,
     calls_open: ({ count }: Values) =>
       `${counted(count, "call is open or waits", "calls are open or wait")} for a second operator.`,
-    photographs_open: ({ count }: Values) => `${counted(count, "photograph is", "photographs are")} not typed yet.`,
+    photographs_open: ({ count }: Values) =>
+      `${counted(count, "photograph waits", "photographs wait")} for a first or second reader.`,
     few_keys: ({ names }: Values) => `Fewer than two keys will be left for this role: ${names}.`,
     no_reader: (_: Values) => "No reader will be left, and the backup service needs one under the embargo.",
     other_key_stays: ({ names }: Values) => `Another key stays valid beside the new one: ${names}.`,

@@ -50,7 +50,7 @@ export const es: typeof en = {
       `${counted(count, "precinto tiene", "precintos tienen")} una impugnación sin respuesta.`,
     calls_open: ({ count }) =>
       `${counted(count, "llamada está abierta o espera", "llamadas están abiertas o esperan")} al segundo operador.`,
-    photographs_open: ({ count }) => `${counted(count, "foto está", "fotos están")} sin transcribir.`,
+    photographs_open: ({ count }) => `${counted(count, "foto espera", "fotos esperan")} su primera o segunda lectura.`,
     few_keys: ({ names }) => `Quedarán menos de dos claves para esta función: ${names}.`,
     no_reader: () => "No quedará ningún lector, y el servicio de copias necesita uno bajo el embargo.",
     other_key_stays: ({ names }) => `Otra clave sigue siendo válida junto a la nueva: ${names}.`,

@@ -33,6 +33,7 @@ export const en = {
   noFigures: "No votes are shown.",
   beingChecked: (names: string) =>
     `The figures of ${names} cannot be right, and they decide who leads. Ask the reviewers to check them first.`,
+  headlineAfterwards: (headline: string) => `Afterwards: ${headline}`,
   leadChanges: (now: string, afterwards: string) => `Now: ${now} Afterwards: ${afterwards}`,
   changes: "On the results page",
   now: "now",

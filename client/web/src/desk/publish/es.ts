@@ -34,6 +34,7 @@ export const es: PublishWords = {
   noFigures: "No se muestran votos.",
   beingChecked: (names) =>
     `Las cifras de ${names} no pueden ser correctas y deciden quién va primero. Pida a los revisores que las comprueben primero.`,
+  headlineAfterwards: (headline) => `Después: ${headline}`,
   leadChanges: (now, afterwards) => `Ahora: ${now} Después: ${afterwards}`,
   changes: "En la página de resultados",
   now: "ahora",

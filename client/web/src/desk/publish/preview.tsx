@@ -11,6 +11,7 @@ import { hasScope, type Kind } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
 import { Headline, labelOf, partsOf } from "./contests.tsx";
 import { exceptionsIn, namesOf, warningIn } from "./effect.tsx";
+import { Prospect } from "./prospect.tsx";
 import { say } from "./words.ts";
 
 interface Props {
@@ -27,6 +28,7 @@ export function Preview({ kind, effect, now, figures }: Props) {
   if (effect !== null && stop !== undefined) return <Says what="again">{warningIn(stop, effect)}</Says>;
   if (effect === null || figures === null) return <p role="status">{words.waitingForNode}</p>;
   const unshown = now.whole.progress.unpublished;
+  const open = now.whole.progress.not_reported + (effect.before?.under_review ?? 0);
   const covered = exceptionsIn(effect, true);
   return (
     <>
@@ -41,6 +43,7 @@ export function Preview({ kind, effect, now, figures }: Props) {
       )}
       <National totals={figures} before={hasScope(kind) ? now : figures} />
       {figures.whole.progress.impossible > 0 && <Impossible units={figures.whole.progress.impossible} />}
+      {!hasScope(kind) && open > 0 && <Prospect totals={now} open={open} />}
       {kind === "certify" && figures.paper != null && <CanvassLines />}
     </>
   );
@@ -71,7 +74,7 @@ function Change({ now, next }: Pair) {
       {parts.every(isSame) && <Says what="again">{say.changesNothing}</Says>}
       {parts.length > 1 && <p>{precinctsOf({ now, next })}</p>}
       {parts.map((part) => (
-        <PartChange key={part.next.contest} {...part} />
+        <PartChange key={part.next.contest} {...part} said={parts.length > 1 ? precinctsOf({ now, next }) : ""} />
       ))}
     </>
   );
@@ -86,7 +89,9 @@ function precinctsOf({ now, next }: Pair): string {
   return say.precincts(count(before), count(after), count(after + next.whole.progress.unpublished));
 }
 
-function PartChange({ now, next }: Pair) {
+/** `said` is the sentence about all precincts, which a contest does not repeat. */
+function PartChange({ now, next, said }: Pair & { said: string }) {
+  const precincts = precinctsOf({ now, next });
   const others = inReadingOrder(next);
   const deciding = others.pop();
   if (deciding === undefined) return null;
@@ -99,7 +104,7 @@ function PartChange({ now, next }: Pair) {
   ];
   return (
     <>
-      <Headline totals={next} before={now} precincts={precinctsOf({ now, next })} />
+      <Headline totals={next} before={now} precincts={precincts === said ? "" : precincts} />
       {hasResults(ranked) && <Table heading={say.changes} ranked={ranked} columns={columns} />}
     </>
   );
