@@ -126,7 +126,7 @@ isolatedTest("a supervisor sees the room, moves people, and lets a desk in", asy
   const names = (buttons) => buttons.map((text) => text.replace(/ .*/, ""));
   assert.deepEqual(names(await ana.locator(".bar button").allTextContents()), names(bar), "the order of her buttons has changed");
   await sam.getByLabel(say.moveMany).fill("99");
-  await sam.getByText(/; 1 stays on Calls/).waitFor();
+  await sam.getByText(/; 1 stays assigned to Calls/).waitFor();
   await sam.getByRole("button", { name: say.move, exact: true }).click();
   await sam.getByText(say.room.staysLast(say.queues.calls)).waitFor();
   await sam.getByRole("button", { name: say.dismiss }).click();

@@ -13,6 +13,9 @@ import type { Person } from "./queues.ts";
 
 const other = (queue: Queue): "calls" | "photos" => (queue === "photos" ? "calls" : "photos");
 
+/** Publishers sign acts, and take no items from a queue. */
+const takesItems = ({ role }: Person): boolean => role !== "publisher";
+
 interface Props extends Pick<RoomProps, "desk" | "does" | "confirm" | "show"> { items: readonly OpenItem[] }
 
 export function People({ desk, items, does, confirm, show }: Props) {
@@ -26,7 +29,7 @@ export function People({ desk, items, does, confirm, show }: Props) {
         {!person.proven && <small> {say.unproven}</small>}</>
     ) },
     { head: say.room.now, value: (person) => rank(person), cell: (person) => <Now person={person} item={itemOf(person)} show={show} /> },
-    { head: say.done, value: ({ ended }) => ended, isNumber: true, cell: ({ ended }) => count(ended) },
+    { head: say.done, value: ({ ended }) => ended, isNumber: true, cell: (person) => (takesItems(person) ? count(person.ended) : "") },
     { head: null, cell: (person) => <Action person={person} does={does} /> },
   ];
   const shown = people.find(({ number }) => number === chosen);
@@ -35,7 +38,7 @@ export function People({ desk, items, does, confirm, show }: Props) {
     <>
       <h2>{say.room.people}</h2>
       {shown !== undefined && <About person={shown} does={does} confirm={confirm} />}
-      <Sorted label={say.room.people} columns={columns} rows={people} keyOf={({ number }) => number} sort={sort} change={setSort} isUrgent={({ station, item, locked_seconds: locked }) => locked !== null || (station !== null && item === null)} />
+      <Sorted label={say.room.people} columns={columns} rows={people} keyOf={({ number }) => number} sort={sort} change={setSort} isUrgent={(person) => person.locked_seconds !== null || (person.station !== null && person.item === null && takesItems(person))} />
       <Move desk={desk} does={does} />
       {gone.length > 0 && (
         <details>
@@ -55,10 +58,12 @@ function rank({ station, item, for_seconds: seconds, locked_seconds: locked }: P
   return group * 1e9 - (seconds ?? 0);
 }
 
-function Now({ person: { station, item: held, for_seconds: seconds, locked_seconds: locked }, item, show }: { person: Person; item: OpenItem | undefined; show: (unit: string) => void }) {
+function Now({ person, item, show }: { person: Person; item: OpenItem | undefined; show: (unit: string) => void }) {
+  const { station, item: held, for_seconds: seconds, locked_seconds: locked } = person;
   const since = say.minutes(seconds ?? 0);
   if (locked !== null) return <strong>{say.pinLocked(locked)}</strong>;
   if (station === null) return <span class="soft">{say.away}</span>;
+  if (!takesItems(person)) return <>{say.room.signedIn}</>;
   if (held === null) return <strong class="free">{say.room.freeFor(since)}</strong>;
   if (item === undefined) return <>{since}</>;
   const { unit } = item;
