@@ -373,6 +373,7 @@ export const en = {
   enterNeverSigns: "Enter never signs. Click, or press the space bar.",
   signAndRecord: "Sign and record",
   changeFigure: "Change a figure",
+  agreedAgainstReport: "Both entries agree, but the report has other figures. Sign to put the precinct under review.",
   agreed: "Both entries agree. Sign to record them.",
   notTheSame: "The other person's report has other figures than this sheet. Ask a supervisor.",
   neither: "Neither: type another",

@@ -371,6 +371,8 @@ export const es: DeskWords = {
   enterNeverSigns: "Enter nunca firma. Haga clic o pulse la barra espaciadora.",
   signAndRecord: "Firmar y registrar",
   changeFigure: "Cambiar una cifra",
+  agreedAgainstReport:
+    "Las dos entradas coinciden, pero el reporte tiene otras cifras. Firme para poner el precinto en revisión.",
   agreed: "Las dos entradas coinciden. Firme para registrarlas.",
   notTheSame: "El reporte de la otra persona tiene otras cifras que esta hoja. Pregunte a un supervisor.",
   neither: "Ninguna: escribir otra",

@@ -155,6 +155,8 @@ function Read({
     );
     if (asked !== null) told(say.chairAsked(named));
   };
+  const againstReport = () =>
+    reported === null ? [] : changesOf(rules, cellsFrom(rules, reported.sheet), cellsFrom(rules, entry.sheet()));
   /** Compares the figures with the report or the other reader's, and goes to the next step. It signs nothing. */
   const check = async (): Promise<void> => {
     const open = unfinished(cells, rules);
@@ -163,7 +165,7 @@ function Read({
     if (unread.length > 0) return askChair();
     if (item.read_by_others === 0) {
       if (reported === null) return setStep("report");
-      const differing = changesOf(rules, cellsFrom(rules, reported.sheet), cellsFrom(rules, entry.sheet()));
+      const differing = againstReport();
       // The chair's report counts as the other entry.
       if (differing.length === 0) return setStep("attest");
       setFromReport(
@@ -228,7 +230,9 @@ function Read({
   const outcome =
     step === "attest"
       ? item.read_by_others > 0
-        ? say.agreed
+        ? againstReport().length > 0
+          ? say.agreedAgainstReport
+          : say.agreed
         : say.agreesWithReport
       : item.to_sign !== null
         ? say.agreed
