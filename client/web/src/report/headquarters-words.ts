@@ -38,6 +38,7 @@ export const en = {
   howToAnswer: "Wait for a call. Or open “Ask headquarters” below, and write your answer or leave your number.",
   answer: "Write your answer",
   sendAnswer: "Send the answer",
+  isClosed: "Headquarters has closed the night. A report that came after that is marked as late.",
   afterClose: "Headquarters has closed the night. You can still send your report, but it is marked as late.",
   cardRefused:
     "Headquarters does not accept this card now. It may have been replaced. Use your spare card, or call headquarters ☎.",
@@ -157,6 +158,7 @@ export const es: typeof en = {
   howToAnswer: "Espere una llamada. O abra “Preguntar a la sede” abajo, y escriba su respuesta o deje su número.",
   answer: "Escriba su respuesta",
   sendAnswer: "Enviar la respuesta",
+  isClosed: "La sede cerró la noche. Un reporte que llegó después se marca como tardío.",
   afterClose: "La sede ya cerró la noche. Aún puede enviar su reporte, pero se marca como tardío.",
   cardRefused:
     "La sede no acepta esta tarjeta ahora. Puede que la hayan reemplazado. Use su tarjeta de repuesto o llame a la sede ☎.",

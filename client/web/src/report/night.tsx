@@ -192,6 +192,7 @@ function Chair(card: OpenedCard) {
       ) : (
         withoutOwn
       )}
+      {newest !== undefined && form.closed && <p class="soft">{own.isClosed}</p>}
       {telephone}
       {newest === undefined && (
         <>

@@ -110,6 +110,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       <p>
         <Calling text={isRevoked(sent) ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
       </p>
+      {receipt !== null && <p class="soft">{own.mayLag}</p>}
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {isHers && correction}
       {children}
@@ -169,7 +170,6 @@ export function OwnFigures({
     <>
       <h2>{say.yourNumbers}</h2>
       <p class="soft">{say.signedAt(time(new Date(report.at)))}</p>
-      {receipt !== null && <p class="soft">{own.mayLag}</p>}
       <SentFigures rules={rules} sheet={sheetIn(report.note, rules, size)} marks={marks} />
       {children}
       {receipt !== null && (

@@ -117,13 +117,13 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
           <p>
             <Calling text={reported === null ? say.recordedUnread : (next ?? "")} telephone={room.rules.telephone} />
           </p>
+          <p class="soft">{say.mayLag}</p>
         </>
       )}
       {children}
       {reported !== null && sheet !== null && (
         <>
           <h2>{say.figuresThatCount(time(new Date(reported.signedMs)))}</h2>
-          <p class="soft">{say.mayLag}</p>
           <SentFigures rules={room.rules} sheet={sheet} marks={review.marks} />
           {entered === null && instead === null && <DoNotShare />}
         </>

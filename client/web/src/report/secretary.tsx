@@ -139,6 +139,7 @@ function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean;
       <p>
         <Calling text={next} telephone={telephone} />
       </p>
+      {receipt !== null && <p class="soft">{shared.mayLag}</p>}
       <Unrecorded sent={entry.sent} isKept={isKept} telephone={telephone} />
       <OwnFigures report={entry} room={room}>
         {!isRevoked(entry.sent) && (

@@ -14,8 +14,8 @@ import { type Held, type Report, type Sent, type Waiting, reports } from "../sha
  */
 const PAUSE_MS = 4_000;
 
-/** The time between two checks whether a report counts. It doubles each time, up to a minute. */
-const [FIRST_LOOK_MS, LAST_LOOK_MS] = [4_000, 60_000];
+/** The time between two checks whether a report counts. It doubles each time, and most while the page is hidden. */
+const [FIRST_LOOK_MS, VISIBLE_LOOK_MS, HIDDEN_LOOK_MS] = [4_000, 16_000, 60_000];
 
 /**
  * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
@@ -56,7 +56,7 @@ class Looks {
   isDue({ leaf }: Report): boolean {
     const { at, pause } = this.due.get(leaf) ?? { at: 0, pause: FIRST_LOOK_MS };
     if (performance.now() < at) return false;
-    this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, LAST_LOOK_MS) });
+    this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, document.hidden ? HIDDEN_LOOK_MS : VISIBLE_LOOK_MS) });
     return true;
   }
 
