@@ -22,7 +22,8 @@ export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does:
   };
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => button.current?.focus(), []);
-  const now = waiting - later;
+  const [isListEmpty, setListEmpty] = useState(false);
+  const now = queue === "review" && isListEmpty ? 0 : waiting - later;
   return (
     <div class="view idle">
       <h1 tabIndex={-1}>{say.queues[queue]}</h1>
@@ -44,7 +45,7 @@ export function Waiting({ desk, queue, does }: { desk: Desk; queue: Queue; does:
           </ActButton>
         )}
       </div>
-      {queue === "review" && <ReviewList desk={desk} does={does} />}
+      {queue === "review" && <ReviewList desk={desk} does={does} waiting={waiting} tell={setListEmpty} />}
     </div>
   );
 }

@@ -66,10 +66,25 @@ export async function nextReview(desk: Desk, does: Does): Promise<Desk | null> {
   return does({ next: { queue: "review" } });
 }
 
-export function ReviewList({ desk, does }: { desk: Desk; does: Does }) {
+interface Props {
+  desk: Desk;
+  does: Does;
+  /** How many reviews wait by the desk's count, which is read at another moment than the list. */
+  waiting: number;
+  /** Called with whether the list is empty. */
+  tell: (isEmpty: boolean) => void;
+}
+
+export function ReviewList({ desk, does, waiting, tell }: Props) {
   const [list, setList] = useState<Awaited<ReturnType<typeof listed>> | null>(null);
-  useRepeated(() => void listed(desk).then(setList, () => undefined), REFRESH_MS, [
+  const look = async (): Promise<void> => {
+    const found = await listed(desk);
+    setList(found);
+    tell(found.reviews.length === 0);
+  };
+  useRepeated(() => void look().catch(() => undefined), REFRESH_MS, [
     Object.keys(desk.uncounted ?? {}).join(),
+    waiting,
   ]);
   if (list === null) return <p role="status">{words.waitingForNode}</p>;
   const { reviews, isRanked } = list;
