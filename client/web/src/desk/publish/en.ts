@@ -131,6 +131,7 @@ export const en = {
     missing: (units: string) => `${units} still to report`,
     allReported: "Every precinct has reported",
     closed: "Closed",
+    closedWithChanges: "Closed; the log has the new totals",
     changed: "Again: the results have changed",
     noPaper: "No sheet is typed",
     checked: (checked: string, all: string) => `${checked} of ${all} sheets checked`,

@@ -141,6 +141,7 @@ export const es: PublishWords = {
     missing: (units) => `${units} sin reportar`,
     allReported: "Todos los precintos reportaron",
     closed: "Cerrada",
+    closedWithChanges: "Cerrada; el registro tiene los totales nuevos",
     changed: "Otra vez: los resultados cambiaron",
     noPaper: "Ninguna hoja transcrita",
     checked: (checked, all) => `${checked} de ${all} hojas cotejadas`,

@@ -11,6 +11,8 @@ export function Steps({ night, totals }: { night: Night; totals: Totals }) {
   const { steps } = say;
   const shown = unpublished > 0 ? steps.notShown(count(unpublished)) : steps.allShown;
   const open = missing > 0 ? steps.missing(count(missing)) : steps.allReported;
+  // A hold also writes the totals into the log, and then no second close is needed.
+  const closed = totals.official === "corrected" ? steps.closedWithChanges : steps.closed;
   const uncertified = totals.official === "corrected" ? steps.changed : steps.needsTwo;
   const all = [
     {
@@ -23,7 +25,7 @@ export function Steps({ night, totals }: { night: Night; totals: Totals }) {
       id: "close",
       name: say.kinds.close,
       isDone: night.isClosed && !night.isOutdated,
-      state: night.isOutdated ? steps.changed : night.isClosed ? steps.closed : open,
+      state: night.isOutdated ? steps.changed : night.isClosed ? closed : open,
     },
     {
       id: "paper",

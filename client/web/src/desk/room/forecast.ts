@@ -26,7 +26,8 @@ export function forecastIn(forecast: Forecast, now: number, say: RoomWords): str
   const quiet = quietSeconds(forecast);
   if (quiet !== null) return `${say.quiet(quiet)}.`;
   if (last === null) return say.paceUnknown;
-  const at = (seconds: number): string => minute(new Date(now + seconds * 1000));
+  // It is rounded up, because the current minute would read as a time that has passed.
+  const at = (seconds: number): string => minute(new Date(Math.ceil((now / 1000 + seconds) / 60) * 60_000));
   // More people are only suggested if they save at least a minute.
   return earlier === null || at(earlier) === at(last)
     ? say.lastAt(at(last))
