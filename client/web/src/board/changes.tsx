@@ -78,7 +78,12 @@ function List({ totals, changes, cells: most }: { totals: Totals; changes: reado
               {name}
             </a>{" "}
             {words.change[what] ?? what}. {figures.join(" ")}
-            {cells.length > most && ` ${words.moreCells(cells.length - most)}`} {reason && <q>{reason}</q>}
+            {cells.length > most && ` ${words.moreCells(cells.length - most)}`}{" "}
+            {reason && (
+              <>
+                {words.reasonGiven} <q>{reason}</q>
+              </>
+            )}
             {settled && ` ${words.reviewEnded}`}
             {kind === "withheld" &&
               leaf < totals.tree_size &&

@@ -52,7 +52,12 @@ export const EmbargoLine = ({ totals }: { totals: Totals }) =>
 
 /** The results that publishers withhold, and why. Under embargo there are no reasons, which might quote figures. */
 export function Holds({ holds }: { holds: Totals["withheld"] }) {
-  const shown = holds.filter(({ scope, units }) => scope === "all" || units > 0);
+  // An emergency stop is also signed for each place that an earlier act has named.
+  const stop = holds.find(({ scope }) => scope === "all");
+  const ofStop = holds.filter(({ reason }) => stop !== undefined && reason === stop.reason);
+  const others = holds.filter((hold) => !ofStop.includes(hold) && hold.units > 0);
+  const stopped = ofStop.reduce((sum, { units }) => sum + units, 0);
+  const shown = stop === undefined ? others : [{ ...stop, units: stopped }, ...others];
   return (
     <>
       {shown.map(({ scope, name, reason, units }) => (

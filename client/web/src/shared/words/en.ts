@@ -68,6 +68,7 @@ export const en = {
     name === ""
       ? `Withheld: ${units === 0 ? "all results" : precincts(units)}.`
       : `Withheld: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
+  reasonGiven: "Reason:",
   theirReason: "The publishers' reason:",
 
   dataSet: table({ delegates: "State delegates", final: "Final alignment", first: "First alignment" }),

@@ -68,6 +68,7 @@ export const es: Words = {
     name === ""
       ? `Retenido: ${units === 0 ? "todos los resultados" : precincts(units)}.`
       : `Retenido: ${name}${units > 1 ? `, ${precincts(units)}` : ""}.`,
+  reasonGiven: "Motivo:",
   theirReason: "El motivo de los editores:",
 
   dataSet: { delegates: "Delegados estatales", final: "Alineación final", first: "Primera alineación" },
