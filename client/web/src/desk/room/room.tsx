@@ -20,6 +20,9 @@ import { Reported } from "./reported.tsx";
 /** The time between two requests for the chairs. It is long because the list contains every precinct. */
 const CHAIRS_MS = 15_000;
 
+/** The list is also requested at once after each of the last reports, which a supervisor follows one by one. */
+const LAST_PRECINCTS = 20;
+
 /** `isSilent`: the last request for the desk has failed. */
 export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) {
   const { desk, does, confirm, show } = props;
@@ -49,6 +52,7 @@ export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) 
         () => undefined,
       ),
     CHAIRS_MS,
+    [room && Math.min(room.forecast.expected - room.forecast.reported, LAST_PRECINCTS)],
   );
   const counties = useMemo(() => new Map(chairs.map(({ unit, county }) => [unit, county])), [chairs]);
   if (room === null)
