@@ -1,7 +1,7 @@
 // Headquarters: two publishers decide what the results page shows.
 import assert from "node:assert/strict";
 import { after, before } from "node:test";
-import { hold, launch, open } from "./browser.mjs";
+import { hold, launch, open, picture } from "./browser.mjs";
 import { say as atDesk, button, figuresOf, next, read, sign, signIn, unitOf } from "./desks.mjs";
 import { cluster, isolatedTest, kept, NIGHTLY, unit as own, test } from "./fixture.mjs";
 import { Person } from "./person.mjs";
@@ -145,6 +145,13 @@ test("one publisher withholds a county, the other sees what changes and signs, a
       .getByText(`${say.isDone(say.does[kind](say.everything))} Precincts on the results page now: ${left} of`)
       .waitFor();
     await until(`${left} precincts are published`, async () => (await all()) === left);
+    if (kind === "hold") {
+      const board = await open(browser, kept.board);
+      await board.locator(".hold").first().waitFor();
+      assert.equal(await board.locator(".hold").count(), 1);
+      await picture(board, "board-stopped");
+      await board.context().close();
+    }
     await paula.getByText(say.ownRecorded).waitFor();
   }
   await begin(paula, "hold");

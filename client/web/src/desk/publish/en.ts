@@ -41,6 +41,7 @@ export const en = {
     `Precincts shown now: ${before}; afterwards: ${after}. Reported: ${reported}.`,
   changesNothing: "No figure on the results page changes now.",
   alsoByName: (names: string) => `The same is signed for each of these, because an earlier act named them: ${names}.`,
+  staysNamed: "When you show results again, tick the box that includes them.",
   liftHolds: (names: string) => `Also show what was withheld by name: ${names}`,
   statement: "Your technical volunteer prints the statement to sign with the command “tally statement”.",
   certifyAgain:

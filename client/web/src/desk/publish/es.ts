@@ -42,6 +42,7 @@ export const es: PublishWords = {
     `Precintos que se muestran ahora: ${before}; después: ${after}. Con reporte: ${reported}.`,
   changesNothing: "Ninguna cifra de la página de resultados cambia ahora.",
   alsoByName: (names) => `Se firma lo mismo para cada uno de estos, porque un acto anterior los nombró: ${names}.`,
+  staysNamed: "Cuando vuelva a mostrar los resultados, marque la casilla que los incluye.",
   liftHolds: (names) => `Mostrar también lo que se retuvo por su nombre: ${names}`,
   statement: "Su voluntario técnico imprime el acta para firmar con el comando «tally statement».",
   certifyAgain:

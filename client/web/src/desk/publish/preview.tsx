@@ -32,7 +32,11 @@ export function Preview({ kind, effect, now, figures }: Props) {
   const covered = exceptionsIn(effect, true);
   return (
     <>
-      {covered.length > 0 && <p>{say.alsoByName(namesOf(covered))}</p>}
+      {covered.length > 0 && (
+        <p>
+          {say.alsoByName(namesOf(covered))} {kind === "hold" && say.staysNamed}
+        </p>
+      )}
       {kind === "close" && unshown > 0 && <p>{say.includesUnshown(unshown)}</p>}
       {hasScope(kind) ? (
         <Change now={now} next={figures} />
