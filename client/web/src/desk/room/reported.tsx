@@ -15,7 +15,7 @@ interface Props extends Pick<RoomProps, "showChairs"> {
 
 export function Reported({ forecast, chairs, showChairs }: Props) {
   const { reported, expected } = forecast;
-  const counties = reported < expected ? countiesBehind(chairs).slice(0, MOST_COUNTIES) : [];
+  const counties = countiesBehind(chairs).slice(0, MOST_COUNTIES);
   return (
     <section>
       <h2>{say.room.reported(count(reported), count(expected))}</h2>
