@@ -408,7 +408,7 @@ test("a node's trouble is not called wrong, and the page tries again", async () 
   await page.getByText(en.noAnswer).waitFor();
   assert.equal(await page.locator(".wrong").count(), 0);
   await page.unroute("**/sheet");
-  await hurry(page, page.getByRole("heading", { name: /\sC[SD]T\)$/ }).waitFor());
+  await hurry(page, page.getByRole("heading", { name: /\sC[SD]T$/ }).waitFor());
 });
 
 test("a card of another election is refused when it is opened", async () => {

@@ -244,7 +244,9 @@ async function release(paula, pedro) {
     [pedro, publish.signToo, "second"],
   ]) {
     if (page === pedro) {
-      await hurry(page, request(page, "all rooms have voted").waitFor());
+      // The county's act is proposed first, and has the same reason.
+      const widest = request(page, "all rooms have voted").getByText(publish.embargo.end(publish.everything));
+      await hurry(page, widest.waitFor());
       await page.getByText(publish.noLongerWaits).waitFor({ state: "detached" });
       await openProposal(page);
     }
