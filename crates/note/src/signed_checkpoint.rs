@@ -60,7 +60,7 @@ impl SignedCheckpoint {
             }
         }
         Ok(Self {
-            checkpoint: Checkpoint::parse_text(&cut.text)?,
+            checkpoint: Checkpoint::parse_text(cut.text)?,
             lines,
             uncounted,
         })

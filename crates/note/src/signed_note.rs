@@ -11,9 +11,9 @@ use crate::{Limits, MAX_SIGNATURES, SignatureLine};
 /// A note of the grammar in the crate's documentation. Its signatures are not verified.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignedNote {
-    // INVARIANT: `bytes` is the text, LF, then each signature line and LF.
-    bytes: Vec<u8>,
-    text: String,
+    // INVARIANT: `note` is `text_length` bytes of text, LF, then each signature line and LF.
+    note: String,
+    text_length: usize,
     signatures: Vec<SignatureLine>,
 }
 
@@ -29,8 +29,8 @@ impl SignedNote {
         let cut = NoteParts::of(bytes, limits)?;
         let signatures = parse_signatures(&cut)?;
         Ok(Self {
-            bytes: bytes.to_vec(),
-            text: cut.text,
+            note: cut.note.into(),
+            text_length: cut.text.len(),
             signatures,
         })
     }
@@ -44,22 +44,22 @@ impl SignedNote {
 
     /// The exact bytes, which become the leaf.
     pub fn bytes(&self) -> &[u8] {
-        &self.bytes
+        self.note.as_bytes()
     }
 
     /// The text that was signed, including its last LF.
     pub fn text(&self) -> &str {
-        &self.text
+        self.note.get(..self.text_length).unwrap_or_default()
     }
 
     /// SHA-256 of the text. Two notes with the same text have the same content, even if their signers differ.
     pub fn text_hash(&self) -> Hash {
-        merkle::sha256(self.text.as_bytes())
+        merkle::sha256(self.text().as_bytes())
     }
 
     /// The hash of these bytes as an entry of the log.
     pub fn leaf_hash(&self) -> LeafHash {
-        merkle::leaf_hash(&self.bytes)
+        merkle::leaf_hash(self.bytes())
     }
 
     /// The signature lines in their order: 1 to 32, no two of the same key.
@@ -91,8 +91,9 @@ pub enum NoteError {
 
 /// A note split at its blank line. Its signature lines are not parsed yet.
 pub(crate) struct NoteParts<'n> {
+    note: &'n str,
     /// The text that was signed, including its last LF.
-    pub(crate) text: String,
+    pub(crate) text: &'n str,
     /// Everything after the blank line.
     signatures: &'n str,
 }
@@ -125,14 +126,17 @@ impl<'n> NoteParts<'n> {
         let (text, signatures) = split_at_blank_line(note)
             .ok_or_else(|| malformed(lines, "a blank line ends the text"))?;
         check_text(text)?;
-        let text = text.into();
-        Ok(Self { text, signatures })
+        Ok(Self {
+            note,
+            text,
+            signatures,
+        })
     }
 
     /// The signature lines without their LF, each with the number of lines before it.
     pub(crate) fn lines(&self) -> Result<impl Iterator<Item = (usize, &'n str)>, NoteError> {
         // The text's lines and the blank one come before.
-        let first = lines_in(&self.text).saturating_add(1);
+        let first = lines_in(self.text).saturating_add(1);
         let last = first.saturating_add(lines_in(self.signatures));
         let block = self
             .signatures
@@ -148,8 +152,7 @@ impl<'n> NoteParts<'n> {
 
 /// The text with its last LF, and everything after the first blank line.
 fn split_at_blank_line(note: &str) -> Option<(&str, &str)> {
-    let mut pairs = note.as_bytes().array_windows();
-    let end = pairs.position(|pair| pair == b"\n\n")?;
+    let end = memchr::memmem::find(note.as_bytes(), b"\n\n")?;
     let (text, rest) = note.split_at_checked(end.checked_add(1)?)?;
     Some((text, rest.get(1..)?))
 }
@@ -183,12 +186,7 @@ fn parse_signatures(cut: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteError
 
 /// The number of complete lines.
 fn lines_in(text: &str) -> usize {
-    // A count in eight bits takes many bytes at a time.
-    let count = |chunk: &[u8]| {
-        let ends = chunk.iter().map(|byte| u8::from(*byte == b'\n'));
-        usize::from(ends.fold(0, u8::wrapping_add))
-    };
-    text.as_bytes().chunks(128).map(count).sum()
+    memchr::memchr_iter(b'\n', text.as_bytes()).count()
 }
 
 /// An error in the line after `lines_before` complete lines.
