@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use caucus::parse_number;
 use merkle::{Hash, LeafHash};
-use note::b64;
+use note::{SignedNote, b64};
 
 /// A text that is outside its grammar.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
@@ -61,13 +61,22 @@ impl<'t> Lines<'t> {
             }
             before = byte;
         }
+        Ok(Self::start(text))
+    }
+
+    /// Starts at the first line of a note's text, which has passed the same checks.
+    pub(crate) fn of_note(note: &'t SignedNote) -> Self {
+        Self::start(note.text())
+    }
+
+    fn start(text: &'t str) -> Self {
         let mut lines = Self {
             next: None,
             rest: text,
             number: 0,
         };
         lines.advance();
-        Ok(lines)
+        lines
     }
 
     /// The number of the line that is read next.
@@ -81,7 +90,8 @@ impl<'t> Lines<'t> {
     }
 
     fn advance(&mut self) {
-        let next = cut(self.rest, b'\n');
+        let end = memchr::memchr(b'\n', self.rest.as_bytes());
+        let next = end.and_then(|end| around(self.rest, end));
         self.next = next.map(|(line, _)| line);
         self.rest = next.map_or("", |(_, rest)| rest);
         self.number = self.number.saturating_add(1);
@@ -104,10 +114,13 @@ impl<'t> Lines<'t> {
         shape: &str,
         read: impl FnOnce(&'t str) -> Option<T>,
     ) -> Result<T, Malformed> {
-        let value = self
-            .behind(keyword)
-            .and_then(read)
-            .ok_or_else(|| self.fault(alloc::format!("expected `{keyword} {shape}`")))?;
+        self.take(keyword, shape, self.behind(keyword).and_then(read))
+    }
+
+    /// Takes the next line if a value was read from it.
+    fn take<T>(&mut self, keyword: &str, shape: &str, value: Option<T>) -> Result<T, Malformed> {
+        let value =
+            value.ok_or_else(|| self.fault(alloc::format!("expected `{keyword} {shape}`")))?;
         self.advance();
         Ok(value)
     }
@@ -153,11 +166,11 @@ impl<'t> Lines<'t> {
         mut read: impl FnMut(&'t str) -> Option<T>,
     ) -> Result<Vec<T>, Malformed> {
         let mut values = Vec::new();
-        while self.at(keyword) {
+        while let Some(text) = self.behind(keyword) {
             if values.len() >= limit {
                 return Err(self.fault(alloc::format!("more than {limit} `{keyword}` lines")));
             }
-            values.push(self.value(keyword, shape, &mut read)?);
+            values.push(self.take(keyword, shape, read(text))?);
         }
         Ok(values)
     }
@@ -203,14 +216,19 @@ pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
     let mut out = [""; N];
     for slot in &mut out {
         let text = rest?;
-        (*slot, rest) = cut(text, b' ').map_or((text, None), |(field, rest)| (field, Some(rest)));
+        // For fields of a few bytes this is faster than `split_once`.
+        let space = text.as_bytes().iter().position(|byte| *byte == b' ');
+        let parts = space.and_then(|space| around(text, space));
+        (*slot, rest) = parts.map_or((text, None), |(field, rest)| (field, Some(rest)));
+        if slot.is_empty() {
+            return None;
+        }
     }
-    (rest.is_none() && !out.contains(&"")).then_some(out)
+    rest.is_none().then_some(out)
 }
 
-/// Splits at the first `separator`. For parts of a few bytes this is faster than `split_once`.
-fn cut(text: &str, separator: u8) -> Option<(&str, &str)> {
-    let at = text.bytes().position(|byte| byte == separator)?;
+/// The text before and after the byte at `at`.
+fn around(text: &str, at: usize) -> Option<(&str, &str)> {
     let (before, after) = text.split_at_checked(at)?;
     Some((before, after.get(1..)?))
 }

@@ -118,7 +118,7 @@ impl Count for u64 {
     }
 
     fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{self}")
+        fmt::Display::fmt(&self, f)
     }
 }
 

@@ -100,11 +100,6 @@ words! {
 }
 
 impl LeafKind {
-    /// The first line of a text of this kind, without its line feed.
-    fn first_line(self) -> String {
-        alloc::format!("precinct-tally/{self}/v1")
-    }
-
     fn of_first_line(line: &str) -> Option<Self> {
         let name = line.strip_prefix("precinct-tally/")?.strip_suffix("/v1")?;
         Self::parse(name)
@@ -172,7 +167,7 @@ impl Leaf {
     pub fn parse(note: &SignedNote) -> Result<Self, Malformed> {
         within(note.bytes(), LeafKind::limits(note.bytes()))?;
         signed_in_order(note)?;
-        let leaf = Self::parse_text(note.text())?;
+        let leaf = Self::parse_lines(note.text(), |_| Ok(Lines::of_note(note)))?;
         if leaf.kind() == LeafKind::Totals {
             return Err(Malformed::new(
                 1,
@@ -203,17 +198,25 @@ impl Leaf {
 
     /// Reads a text. This is the inverse of [`Leaf::text`], which returns an accepted text byte for byte.
     pub fn parse_text(text: &str) -> Result<Self, Malformed> {
+        Self::parse_lines(text, Lines::new)
+    }
+
+    /// `lines` is called once the first line is known to name a type.
+    fn parse_lines<'t>(
+        text: &'t str,
+        lines: impl FnOnce(&'t str) -> Result<Lines<'t>, Malformed>,
+    ) -> Result<Self, Malformed> {
         let first = text.split('\n').next().unwrap_or(text);
         let kind = LeafKind::of_first_line(first)
             .ok_or_else(|| Malformed::new(1, "expected `precinct-tally/<type>/v1`"))?;
-        let mut lines = Lines::new(text)?;
+        let mut lines = lines(text)?;
         lines.exactly(first)?;
         let leaf = Self::read(kind, &mut lines)?;
         lines.end()?;
         // The grammar should allow only one text for each content. If it ever allows two, the note is
         // refused. Otherwise one text would be hashed and the other one shown.
-        let mut expected = ExpectedText(text);
-        if write!(expected, "{leaf}").is_err() || !expected.0.is_empty() {
+        let mut written = String::with_capacity(text.len());
+        if write!(written, "{leaf}").is_err() || written != text {
             return Err(Malformed::new(1, "not the canonical form of its content"));
         }
         Ok(leaf)
@@ -370,16 +373,6 @@ impl Leaf {
     }
 }
 
-/// The part of an expected text that has not been written yet.
-struct ExpectedText<'t>(&'t str);
-
-impl fmt::Write for ExpectedText<'_> {
-    fn write_str(&mut self, part: &str) -> fmt::Result {
-        self.0 = self.0.strip_prefix(part).ok_or(fmt::Error)?;
-        Ok(())
-    }
-}
-
 /// Declares what all leaves with a header have in common.
 macro_rules! signed_leaves {
     ($($kind:ident = $type:ty;)+) => {
@@ -463,7 +456,7 @@ fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, Malforme
 
 /// Refuses an entry that is longer than its kind allows.
 fn within(entry: &[u8], limits: Limits) -> Result<(), Malformed> {
-    let lines = entry.split(|byte| *byte == b'\n').skip(1).count();
+    let lines = memchr::memchr_iter(b'\n', entry).count();
     let over = |is: usize, what: &str, limit: usize| {
         (is > limit).then(|| Malformed::new(1, alloc::format!("{is} {what}, more than {limit}")))
     };
@@ -492,7 +485,7 @@ fn signed_in_order(note: &SignedNote) -> Result<(), Malformed> {
 
 impl fmt::Display for Leaf {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}", self.kind().first_line())?;
+        writeln!(f, "precinct-tally/{}/v1", self.kind())?;
         if let Some(header) = self.header() {
             header.fmt(f)?;
         }
