@@ -118,7 +118,7 @@ impl BasisSheet {
     }
 
     /// The rows that it adds to a sum, each with the result that ranks its group.
-    pub(crate) fn rows(&self) -> impl Iterator<Item = (&GroupTotal, Delegates)> {
+    pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = (&GroupTotal, Delegates)> {
         self.rows.iter().zip(self.results.iter().copied())
     }
 }

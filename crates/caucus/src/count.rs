@@ -18,16 +18,15 @@ pub const MAX_DELEGATES: u64 = 10_000;
 
 /// Reads a written count: decimal, no sign, no leading zero, at most [`MAX_WRITTEN`].
 pub fn parse_number(text: &str) -> Option<u64> {
-    let bytes = text.as_bytes();
-    let plain = match bytes {
-        [b'0'] => true,
-        [b'1'..=b'9', rest @ ..] => rest.iter().all(u8::is_ascii_digit),
-        _ => false,
-    };
-    if !plain {
+    if let [] | [b'0', _, ..] = text.as_bytes() {
         return None;
     }
-    text.parse().ok().filter(|value| *value <= MAX_WRITTEN)
+    let mut value = 0_u64;
+    for byte in text.bytes() {
+        let digit = char::from(byte).to_digit(10)?;
+        value = value.checked_mul(10)?.checked_add(digit.into())?;
+    }
+    (value <= MAX_WRITTEN).then_some(value)
 }
 
 macro_rules! counts {

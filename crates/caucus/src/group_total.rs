@@ -20,9 +20,10 @@ pub struct GroupTotal(pub [u64; ROW]);
 impl GroupTotal {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
     pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
-        for (sum, number) in self.0.iter_mut().zip(cells.0) {
-            *sum = sign.number(*sum, number)?;
-        }
+        let ([first, second, third], [one, two, three]) = (&mut self.0, cells.0);
+        *first = sign.number(*first, one)?;
+        *second = sign.number(*second, two)?;
+        *third = sign.number(*third, three)?;
         Ok(())
     }
 }

@@ -59,11 +59,27 @@ impl Token {
         Some(Self { bytes, length })
     }
 
-    fn as_str(&self) -> &str {
-        let text = self.bytes.get(..usize::from(self.length));
-        // A token is always ASCII, so the conversion never fails.
-        text.and_then(|text| core::str::from_utf8(text).ok())
+    /// This token, a dot and the other one. `None` if that is too long.
+    fn dotted(mut self, other: &Self) -> Option<Self> {
+        let length = self.length.checked_add(1)?.checked_add(other.length)?;
+        let added = self
+            .bytes
+            .get_mut(usize::from(self.length)..usize::from(length))?;
+        let (dot, rest) = added.split_first_mut()?;
+        *dot = b'.';
+        rest.copy_from_slice(other.as_bytes());
+        Some(Self { length, ..self })
+    }
+
+    fn as_bytes(&self) -> &[u8] {
+        self.bytes
+            .get(..usize::from(self.length))
             .unwrap_or_default()
+    }
+
+    fn as_str(&self) -> &str {
+        // A token is always ASCII, so the conversion never fails.
+        core::str::from_utf8(self.as_bytes()).unwrap_or_default()
     }
 }
 
@@ -171,7 +187,7 @@ impl ContestId {
 
     /// The row of a report for a group of this contest. `None` if it would be longer than a token.
     pub fn group(self, group: &GroupId) -> Option<GroupId> {
-        GroupId::parse(&[self.as_str(), group.as_str()].join(".")).ok()
+        self.0.dotted(&group.0).map(GroupId)
     }
 
     /// The contest of a report's row, and the group in it. The result has a meaning only in an election with contests.
@@ -234,10 +250,7 @@ fn nibble(digit: u8) -> Option<u8> {
 
 impl fmt::Display for SubmissionId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for byte in self.0 {
-            write!(f, "{byte:02x}")?;
-        }
-        Ok(())
+        write!(f, "{:032x}", u128::from_be_bytes(self.0))
     }
 }
 
@@ -305,6 +318,16 @@ mod tests {
             "",
         ] {
             assert!(SubmissionId::parse(bad).is_err(), "{bad:?}");
+        }
+    }
+
+    #[test]
+    fn group_of_a_contest_equals_the_parsed_row_up_to_the_longest_token() {
+        let contest = ContestId::parse("house").unwrap();
+        for length in 1..=TOKEN_MAX {
+            let group = GroupId::parse(&"x".repeat(length)).unwrap();
+            let parsed = GroupId::parse(&alloc::format!("house.{group}")).ok();
+            assert_eq!(contest.group(&group), parsed);
         }
     }
 }

@@ -118,17 +118,27 @@ impl Scaled {
 
     /// The numerator, big-endian without leading zeros. Zero has no bytes.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut bytes = match &self.0 {
-            Natural::Small(number) => number.to_be_bytes().to_vec(),
+        self.with_bytes(<[u8]>::to_vec)
+    }
+
+    /// Lends [`Scaled::to_bytes`] to `take`. Up to 128 bits that needs no allocation.
+    pub fn with_bytes<T>(&self, take: impl FnOnce(&[u8]) -> T) -> T {
+        let take_from = |bytes: &[u8], zero_bits: u32| {
+            let zeros = usize::try_from(zero_bits.div_euclid(u8::BITS)).unwrap_or_default();
+            take(bytes.get(zeros..).unwrap_or_default())
+        };
+        match &self.0 {
+            Natural::Small(number) => take_from(&number.to_be_bytes(), number.leading_zeros()),
             // `to_bytes_be` would convert one byte at a time.
             Natural::Large(number) => {
-                let digits = number.iter_u64_digits().rev().map(u64::to_be_bytes);
-                digits.collect::<Vec<_>>().into_flattened()
+                let digits = || number.iter_u64_digits().rev();
+                let bytes: Vec<_> = digits().map(u64::to_be_bytes).collect();
+                take_from(
+                    bytes.as_flattened(),
+                    digits().next().map_or(0, u64::leading_zeros),
+                )
             }
-        };
-        let zeros = bytes.iter().take_while(|byte| **byte == 0).count();
-        bytes.drain(..zeros);
-        bytes
+        }
     }
 
     /// Reads [`Scaled::to_bytes`]; none for leading zeros.
@@ -273,6 +283,18 @@ mod tests {
             let worth = Ratio(one.0).times(Delegates::of_sum(delegates));
             prop_assert_eq!(&worth.0, &(&big_one * delegates).into());
             prop_assert_eq!(Scaled::from_bytes(&worth.to_bytes()), Some(worth));
+        }
+    }
+
+    #[test]
+    fn bytes_of_a_worth_have_no_leading_zero_at_any_length() {
+        for length in 0..40 {
+            for first in [1, 0x80] {
+                let bytes: Vec<u8> = (0..length)
+                    .map(|at| if at == 0 { first } else { 0 })
+                    .collect();
+                assert_eq!(Scaled::from_bytes(&bytes).unwrap().to_bytes(), bytes);
+            }
         }
     }
 }

@@ -79,7 +79,7 @@ impl CountyTotal {
     /// Adds or subtracts a precinct's sheet. After an error the total must not be used.
     pub fn change(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
         self.units = sign.number(self.units, 1)?;
-        let rows = sheet.rows().count();
+        let rows = sheet.rows().len();
         self.groups.resize(rows, GroupTotal::default());
         for (total, (cells, _)) in self.groups.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
@@ -98,7 +98,7 @@ impl PrecinctsTotal {
         sign: Sign,
     ) -> Result<(), TotalsError> {
         self.units = sign.number(self.units, 1)?;
-        let rows = sheet.rows().count();
+        let rows = sheet.rows().len();
         self.groups.resize_with(rows, Default::default);
         for ((total, worth), (cells, result)) in self.groups.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
@@ -162,7 +162,7 @@ impl PoolTotal {
         rules: &Rules,
         sign: Sign,
     ) -> Result<(), TotalsError> {
-        let groups = sheet.rows().count();
+        let groups = sheet.rows().len();
         self.units = sign.number(self.units, 1)?;
         self.attendees = sign.people(self.attendees, sheet.attendees())?;
         self.groups.resize(groups, GroupTotal::default());

@@ -7,6 +7,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
+use core::cmp::Ordering;
 
 use crate::column::{Cell, Column, ColumnId};
 use crate::count::MAX_WRITTEN;
@@ -195,15 +196,19 @@ impl Worksheet {
     /// One column's numbers for the groups of the rules, in their order. 0 for a cell that the sheet does not list.
     pub(crate) fn numbers(&self, column: ColumnId, rules: &Rules) -> impl Iterator<Item = u64> {
         // Groups and cells both ascend, so one pass is enough.
-        let mut cells = self.column(column).iter().peekable();
+        let mut cells = self.column(column);
         rules.groups().iter().map(move |group| {
-            let group = Some(&group.id);
-            while cells
-                .next_if(|(cell, _)| cell.group.as_ref() < group)
-                .is_some()
-            {}
-            let cell = cells.next_if(|(cell, _)| cell.group.as_ref() == group);
-            cell.map_or(0, |(_, number)| *number)
+            while let [(cell, number), rest @ ..] = cells {
+                match cell.group.as_ref().cmp(&Some(&group.id)) {
+                    Ordering::Less => cells = rest,
+                    Ordering::Equal => {
+                        cells = rest;
+                        return *number;
+                    }
+                    Ordering::Greater => break,
+                }
+            }
+            0
         })
     }
 

@@ -52,7 +52,7 @@ coded_as! {
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid unit id");
     FindingCode: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).ok_or("an unknown finding code");
-    Scaled: |it, writer| writer.sized(&it.to_bytes()),
+    Scaled: |it, writer| it.with_bytes(|bytes| writer.sized(bytes)),
         |reader| Self::from_bytes(reader.sized()?).ok_or("a delegate worth that is not a number");
     Unit: |it, writer| writer.fixed(it.to_line().as_bytes()),
         |reader| Self::parse_line(reader.line()?).map_err(|_| "a unit's line does not parse");
@@ -151,9 +151,7 @@ impl<A: Coded, B: Coded> Coded for (A, B) {
 
 impl Coded for GroupTotal {
     fn write(&self, writer: &mut Writer) {
-        for number in self.0 {
-            writer.number(number);
-        }
+        writer.fixed(self.0.map(u64::to_be_bytes).as_flattened());
     }
 
     fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
