@@ -26,17 +26,25 @@ pub(crate) struct CountedHead<'a> {
 impl<'a> CountedHead<'a> {
     /// What the head adds to the sums that belong to these rules: those of a contest, or those of the whole election.
     pub(crate) fn on(self, basis: Basis, rules: &Rules) -> Option<(&'a Unit, BasisSheet)> {
-        let of = |rules: &Rules, worksheet: &Worksheet| {
-            basis.sheet(rules, self.unit, worksheet, self.standing)
-        };
-        let sheet = if rules.has_contests() {
-            of(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
-        } else if rules.contest().is_some() {
-            of(rules, &self.worksheet.part(rules)?)
-        } else {
-            of(rules, self.worksheet)
-        };
-        Some((self.unit, sheet?))
+        self.in_sums_of(rules)(basis)
+    }
+
+    /// As [`CountedHead::on`] for any basis. A contest's figures are taken from the sheet only once.
+    fn in_sums_of(self, rules: &Rules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
+        let part = rules.contest().map(|_| self.worksheet.part(rules));
+        move |basis| {
+            let of = |rules: &Rules, worksheet: &Worksheet| {
+                basis.sheet(rules, self.unit, worksheet, self.standing)
+            };
+            let sheet = match &part {
+                _ if rules.has_contests() => {
+                    of(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
+                }
+                Some(part) => of(rules, part.as_ref()?),
+                None => of(rules, self.worksheet),
+            };
+            Some((self.unit, sheet?))
+        }
     }
 
     fn held_in(self) -> Option<Area> {
@@ -74,9 +82,9 @@ fn move_in<T: Tables>(
 ) -> Result<(), Stop> {
     let contest = rules.contest().map(|contest| contest.id);
     let mut moved = ChangedSums::new(rules);
+    let heads = [before, after].map(|head| head.map(|head| head.in_sums_of(rules)));
     for basis in Basis::ALL {
-        let before = before.and_then(|counted| counted.on(basis, rules));
-        let after = after.and_then(|counted| counted.on(basis, rules));
+        let [before, after] = heads.each_ref().map(|head| head.as_ref()?(basis));
         if before == after {
             continue;
         }
