@@ -1,5 +1,6 @@
 //! Unwritten changes on top of tables, so that later commands of a batch see the earlier ones.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::{Bound, ControlFlow};
@@ -16,7 +17,8 @@ use crate::value::{Shared, Value};
 #[derive(Debug)]
 pub struct Overlay<'a, T> {
     base: &'a T,
-    rows: BTreeMap<Table, Laid>,
+    /// In the order of [`Table::ALL`].
+    rows: Box<[Laid; Table::ALL.len()]>,
     /// What the current leaf does to units.
     pub(crate) moves: Moves,
 }
@@ -37,7 +39,7 @@ impl<'a, T: Tables> Overlay<'a, T> {
     pub fn new(base: &'a T) -> Self {
         Self {
             base,
-            rows: BTreeMap::new(),
+            rows: Box::new([const { Laid::new() }; Table::ALL.len()]),
             moves: Moves::default(),
         }
     }
@@ -51,42 +53,44 @@ impl<'a, T: Tables> Overlay<'a, T> {
 
     /// All changes since the overlay was made, each key once.
     pub fn into_changes(self) -> Changes {
-        let rows = self.rows.into_iter().flat_map(|(table, rows)| {
-            rows.into_iter().map(move |(key, row)| Row {
-                table,
-                key,
-                value: row.value,
-            })
-        });
-        Changes {
-            rows: rows.collect(),
+        let mut rows = Vec::with_capacity(self.rows.iter().map(Laid::len).sum());
+        for (&table, laid) in Table::ALL.iter().zip(*self.rows) {
+            for (key, LaidRow { value, .. }) in laid {
+                rows.push(Row { table, key, value });
+            }
         }
+        Changes { rows }
     }
 
     /// Changes one row.
     pub(crate) fn lay(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
         let row = LaidRow { value, fresh: true };
-        self.rows.entry(table).or_default().insert(key, row);
+        if let Some(rows) = self.rows.get_mut(table.place()) {
+            rows.insert(key, row);
+        }
     }
 
     /// The rows changed since the last [`Overlay::seal`], in ascending order of table and key.
     pub(crate) fn fresh(&self) -> impl Iterator<Item = (Table, &[u8], Option<&[u8]>)> {
-        self.rows.iter().flat_map(|(table, rows)| {
-            let fresh = rows.iter().filter(|(_, row)| row.fresh);
-            fresh.map(|(key, row)| (*table, key.as_slice(), row.value.as_deref()))
-        })
+        let tables = Table::ALL.iter().zip(self.rows.iter());
+        tables
+            .filter(|(_, rows)| !rows.is_empty())
+            .flat_map(|(table, rows)| {
+                let fresh = rows.iter().filter(|(_, row)| row.fresh);
+                fresh.map(|(key, row)| (*table, key.as_slice(), row.value.as_deref()))
+            })
     }
 
     /// Marks all rows so far as no longer fresh.
     pub(crate) fn seal(&mut self) {
-        for row in self.rows.values_mut().flat_map(BTreeMap::values_mut) {
+        for row in self.rows.iter_mut().flat_map(BTreeMap::values_mut) {
             row.fresh = false;
         }
     }
 
     /// The overlay's change of a row, if there is one.
     fn laid(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
-        Some(&self.rows.get(&table)?.get(key)?.value)
+        Some(&self.rows.get(table.place())?.get(key)?.value)
     }
 }
 
@@ -101,7 +105,7 @@ impl<T: Tables> Tables for Overlay<'_, T> {
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
         let mut laid = self
             .rows
-            .get(&table)
+            .get(table.place())
             .into_iter()
             .flat_map(|rows| rows.range::<[u8], _>((Bound::Included(prefix), Bound::Unbounded)))
             .take_while(|(key, _)| key.starts_with(prefix))

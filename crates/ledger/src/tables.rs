@@ -36,6 +36,12 @@ pub enum Table {
                 match self { $(Table::$table => $id,)* }
             }
 
+            /// Its place in [`Table::ALL`].
+            #[expect(clippy::as_conversions, reason = "the variants are numbered in the order of `ALL`")]
+            pub(crate) const fn place(self) -> usize {
+                self as usize
+            }
+
             /// The table's name, for databases and for people.
             pub const fn name(self) -> &'static str {
                 match self { $(Table::$table => $name,)* }
