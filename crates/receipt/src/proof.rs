@@ -128,19 +128,23 @@ impl UnverifiedReceipt {
 
     /// The receipt file. [`UnverifiedReceipt::parse`] reads it.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut text = format!(
-            "{HEADING}\nextra {}\nindex {}\n",
-            b64::encode(&self.entry),
-            self.index
-        );
-        for hash in &self.proof.hashes {
+        let checkpoint = self.checkpoint.to_bytes();
+        Self::file(&self.entry, self.index, &self.proof, &checkpoint)
+    }
+
+    /// The receipt file of these parts. `checkpoint` is a signed checkpoint's bytes, which many receipts share.
+    pub fn file(
+        entry: &[u8],
+        index: LeafIndex,
+        proof: &InclusionProof,
+        checkpoint: &[u8],
+    ) -> Vec<u8> {
+        let mut text = format!("{HEADING}\nextra {}\nindex {index}\n", b64::encode(entry));
+        for hash in &proof.hashes {
             text.push_str(&b64::encode_hash(hash));
             text.push('\n');
         }
-        text.push('\n');
-        let mut bytes = text.into_bytes();
-        bytes.extend_from_slice(&self.checkpoint.to_bytes());
-        bytes
+        [text.as_bytes(), b"\n", checkpoint].concat()
     }
 
     /// The exact bytes of the leaf that the receipt is for.

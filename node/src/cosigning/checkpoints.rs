@@ -22,6 +22,7 @@ use std::sync::{Arc, Mutex};
 
 use merkle::{LeafIndex, TreeSize};
 use note::SignedCheckpoint;
+use receipt::ReceiptLevel;
 use tokio::sync::{Notify, watch};
 
 use crate::process::lock;
@@ -35,6 +36,9 @@ const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
 
 /// Bytes before a record's content.
 const HEAD: u64 = 12;
+
+/// Bytes of a record between its length and its checkpoint.
+const SUM_AND_GRADE: u8 = 9;
 
 /// The number of bytes per read when the file is opened.
 const READ_AHEAD: usize = 256 * 1024;
@@ -256,11 +260,22 @@ impl Checkpoints {
         first.map_or(Ok(None), |size| shelf.read(size))
     }
 
-    /// The first final checkpoint whose tree contains this leaf.
-    pub(crate) fn covering_final(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
+    /// The size and bytes of the first checkpoint of this level whose tree contains the leaf. All receipts of a
+    /// checkpoint share these bytes, so they are not parsed and written again for each.
+    pub(crate) fn bytes_covering(
+        &self,
+        leaf: LeafIndex,
+        level: ReceiptLevel,
+    ) -> io::Result<Option<(TreeSize, Vec<u8>)>> {
         let shelf = lock(&self.shelf);
-        let first = shelf.finals.range(leaf.size_with()..).next();
-        first.map_or(Ok(None), |size| shelf.read(*size))
+        let first = match level {
+            ReceiptLevel::Receipt => shelf.covering(leaf),
+            ReceiptLevel::Final => shelf.finals.range(leaf.size_with()..).next().copied(),
+        };
+        let Some((size, place)) = first.and_then(|size| shelf.places.get_key_value(&size)) else {
+            return Ok(None);
+        };
+        Ok(Some((*size, shelf.checked(*place)?)))
     }
 
     /// The newest final checkpoint.
@@ -389,6 +404,26 @@ impl Shelf {
         let Some(place) = self.places.get(&size) else {
             return Ok(None);
         };
+        SignedCheckpoint::parse(&self.bytes(*place)?)
+            .map(Some)
+            .map_err(io::Error::other)
+    }
+
+    /// A checkpoint's bytes, if they still have their record's sum.
+    fn checked(&self, place: RecordPosition) -> io::Result<Vec<u8>> {
+        let mut bytes = self.bytes(RecordPosition {
+            offset: place.offset.saturating_sub(SUM_AND_GRADE.into()),
+            length: place.length.saturating_add(SUM_AND_GRADE.into()),
+        })?;
+        match bytes.split_first_chunk() {
+            Some((sum, content)) if check(content) == *sum => {
+                Ok(bytes.split_off(SUM_AND_GRADE.into()))
+            }
+            Some(_) | None => Err(io::Error::other("a checkpoint's record is damaged")),
+        }
+    }
+
+    fn bytes(&self, place: RecordPosition) -> io::Result<Vec<u8>> {
         let mut bytes = vec![0; place.length];
         match place.offset.checked_sub(self.written) {
             None => self.file.read_exact_at(&mut bytes, place.offset)?,
@@ -398,9 +433,7 @@ impl Shelf {
                 unwritten.read_exact(&mut bytes)?;
             }
         }
-        SignedCheckpoint::parse(&bytes)
-            .map(Some)
-            .map_err(io::Error::other)
+        Ok(bytes)
     }
 }
 

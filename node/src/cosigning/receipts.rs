@@ -46,29 +46,28 @@ pub(crate) fn make<T: Tables>(
     let Some(entry) = view.leaf(leaf)? else {
         return Ok(ReceiptLookup::Unknown);
     };
-    let covering = match level {
-        ReceiptLevel::Receipt => match versions::shown_by(core, view, leaf, &entry)? {
-            Some(signed) => Ok(Some(signed)),
-            None => core.disk.checkpoints.covering(leaf),
-        },
-        ReceiptLevel::Final => core.disk.checkpoints.covering_final(leaf),
+    let of_version = match level {
+        ReceiptLevel::Receipt => versions::shown_by(core, view, leaf, &entry)?,
+        ReceiptLevel::Final => None,
+    };
+    let covering = match of_version {
+        Some(signed) => Ok(Some((signed.checkpoint().size, signed.to_bytes()))),
+        None => core.disk.checkpoints.bytes_covering(leaf, level),
     };
     let covering = covering.unwrap_or_else(|error| {
         tracing::error!(%error, "the published checkpoints cannot be read");
         None
     });
-    let Some(signed) = covering else {
+    let Some((size, checkpoint)) = covering else {
         return Ok(ReceiptLookup::Pending);
     };
-    let size = signed.checkpoint().size;
     if view.tree_size()? < size {
         return Ok(ReceiptLookup::Pending);
     }
     let proof = in_tree(view.inclusion(leaf, size))?;
     // The proof exists: the leaf is below the checkpoint's size, and the checkpoint is not larger than the tree.
     Ok(proof.map_or(ReceiptLookup::Pending, |proof| {
-        let receipt = UnverifiedReceipt::build(entry, leaf, proof, signed);
-        ReceiptLookup::Receipt(receipt.to_bytes().into())
+        ReceiptLookup::Receipt(UnverifiedReceipt::file(&entry, leaf, &proof, &checkpoint).into())
     }))
 }
 

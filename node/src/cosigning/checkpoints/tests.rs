@@ -41,6 +41,26 @@ fn covering(checkpoints: &Checkpoints, leaf: u64) -> Option<u64> {
 }
 
 #[test]
+fn bytes_for_a_receipt_are_the_newest_of_their_size_and_never_damaged() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("checkpoints.log");
+    let checkpoints = Checkpoints::open(&path).unwrap();
+    let found = || checkpoints.bytes_covering(LeafIndex::new(0), ReceiptLevel::Receipt);
+    let expected = |nodes| Some((TreeSize::new(3), signed(3, nodes).to_bytes()));
+    keep(&checkpoints, signed(3, &[1, 2])).unwrap();
+    assert_eq!(found().unwrap(), expected(&[1, 2]));
+    keep(&checkpoints, signed(3, &[3])).unwrap();
+    checkpoints.write().unwrap();
+    assert_eq!(found().unwrap(), expected(&[1, 2, 3]));
+
+    let mut damaged = std::fs::read(&path).unwrap();
+    let in_signature = damaged.len() - 20;
+    damaged[in_signature] ^= 1;
+    std::fs::write(&path, damaged).unwrap();
+    assert!(found().is_err());
+}
+
+#[test]
 fn a_leaf_is_covered_by_the_first_larger_size() {
     let folder = tempfile::tempdir().unwrap();
     let checkpoints = Checkpoints::open(&folder.path().join("checkpoints.log")).unwrap();
@@ -124,8 +144,8 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
         keep(&checkpoints, signed(size, &[1, 2])).unwrap();
     }
     let first_final = |checkpoints: &Checkpoints, leaf| {
-        let found = checkpoints.covering_final(LeafIndex::new(leaf)).unwrap();
-        found.map(|found| found.checkpoint().size.get())
+        let found = checkpoints.bytes_covering(LeafIndex::new(leaf), ReceiptLevel::Final);
+        found.unwrap().map(|(size, _)| size.get())
     };
     assert_eq!(first_final(&checkpoints, 0), None);
     assert_eq!(checkpoints.strong_above(TreeSize::ZERO).unwrap(), None);
