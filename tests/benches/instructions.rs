@@ -28,7 +28,8 @@ use std::sync::Arc;
 use auditor::log::hashes::Hashes;
 use caucus::{ColumnId, Roster, Rules, Worksheet, award, findings};
 use ledger::{
-    Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, Visit, apply,
+    Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, View, Visit,
+    apply,
 };
 use merkle::{Hash, LeafIndex, leaf_hash, prove_inclusion};
 use note::{SignatureLine, VerifierKey};
@@ -53,7 +54,9 @@ enum Step {
     Read,
     /// Verify one signature of a report.
     Verify,
-    /// Apply a correction: sums, standing, tree and digest. The signature counts as already verified.
+    /// Apply a precinct's first report: sums, standing, tree and digest. The signature counts as already verified.
+    First,
+    /// The same for a correction.
     Apply,
     /// The same in an election with 2 contests, which are both on the sheet.
     TwoOfTwo,
@@ -61,19 +64,23 @@ enum Step {
     TwoOfHundred,
     /// A sheet with 10 of these contests.
     TenOfHundred,
+    /// Read a leaf and its path from the state, and write its whole receipt.
+    Issue,
     /// Parse and verify a receipt with all its signatures.
     Receipt,
 }
 
 impl Step {
-    const ALL: [Self; 8] = [
+    const ALL: [Self; 10] = [
         Self::Judge,
         Self::Read,
         Self::Verify,
+        Self::First,
         Self::Apply,
         Self::TwoOfTwo,
         Self::TwoOfHundred,
         Self::TenOfHundred,
+        Self::Issue,
         Self::Receipt,
     ];
 
@@ -82,10 +89,12 @@ impl Step {
             Self::Judge => "judge a sheet",
             Self::Read => "read a report",
             Self::Verify => "verify a signature",
+            Self::First => "apply a first report",
             Self::Apply => "apply a correction",
             Self::TwoOfTwo => "correct 2 of 2 contests",
             Self::TwoOfHundred => "correct 2 of 100 contests",
             Self::TenOfHundred => "correct 10 of 100 contests",
+            Self::Issue => "write a receipt",
             Self::Receipt => "verify a receipt",
         }
     }
@@ -95,9 +104,13 @@ impl Step {
             Self::TwoOfTwo => night_with_contests(2, 2),
             Self::TwoOfHundred => night_with_contests(100, 2),
             Self::TenOfHundred => night_with_contests(100, 10),
-            Self::Judge | Self::Read | Self::Verify | Self::Apply | Self::Receipt => {
-                Night::small(UNITS)
-            }
+            Self::Judge
+            | Self::Read
+            | Self::Verify
+            | Self::First
+            | Self::Apply
+            | Self::Issue
+            | Self::Receipt => Night::small(UNITS),
         }
     }
 
@@ -124,8 +137,17 @@ impl Step {
                     assert!(key.verifier().verifies(note.text(), line));
                 });
             }
+            Self::First => {
+                let state = reported(&fixture, night.reports.iter().skip(1));
+                let command = Command::note(UnixMillis::default(), note.bytes().to_vec());
+                repeat(rounds, || {
+                    let (outcome, changes) = apply(&state, &command).unwrap();
+                    assert!(outcome.effect() == Some(Effect::Recorded));
+                    changes
+                });
+            }
             Self::Apply | Self::TwoOfTwo | Self::TwoOfHundred | Self::TenOfHundred => {
-                let state = reported(&fixture);
+                let state = reported(&fixture, &night.reports);
                 let sheet = corrected(&night.rules, &report.worksheet);
                 let head = note.leaf_hash();
                 let correction = fixture.report(&report.unit, sheet, 2, Some(head));
@@ -136,6 +158,7 @@ impl Step {
                     changes
                 });
             }
+            Self::Issue => issue(&fixture, rounds),
             Self::Receipt => {
                 let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
                 let receipt = receipt(&fixture, note.bytes().to_vec());
@@ -146,6 +169,20 @@ impl Step {
             }
         }
     }
+}
+
+/// Writes the receipt of the first report `rounds` times.
+fn issue(fixture: &Fixture, rounds: u64) {
+    let state = reported(fixture, &fixture.night.reports);
+    let (view, index) = (View::new(&state), LeafIndex::new(1));
+    let size = view.tree_size().unwrap();
+    let root = view.root_at(size).unwrap().unwrap();
+    let checkpoint = fixture.checkpoint(size, root, &[1, 2]).to_bytes();
+    repeat(rounds, || {
+        let entry = view.leaf(index).unwrap().unwrap();
+        let proof = view.inclusion(index, size).unwrap();
+        UnverifiedReceipt::file(&entry, index, &proof, &checkpoint)
+    });
 }
 
 /// A night whose precincts have the first contest and `on_sheet - 1` others, each with two candidates.
@@ -240,8 +277,8 @@ impl Tables for Trusting {
     }
 }
 
-/// The state after every unit has reported.
-fn reported(fixture: &Fixture) -> Trusting {
+/// The state after these reports.
+fn reported<'r>(fixture: &Fixture, reports: impl IntoIterator<Item = &'r Report>) -> Trusting {
     let at = UnixMillis::default();
     let manifest = fixture.manifest.bytes().to_vec();
     let begin = Command::manifest(at, manifest, fixture.files.clone());
@@ -250,7 +287,7 @@ fn reported(fixture: &Fixture) -> Trusting {
         read: RefCell::default(),
     };
     state.apply(&begin);
-    for report in &fixture.night.reports {
+    for report in reports {
         let note = fixture.submission(report);
         state.apply(&Command::note(at, note.bytes().to_vec()));
     }
