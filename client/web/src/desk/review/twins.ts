@@ -1,6 +1,6 @@
 /** The other precincts that have reported the same counts. */
 import { useState } from "preact/hooks";
-import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
+import { formOf, get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
 import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
 import { recordsOf, type SheetRecord } from "./records.ts";
@@ -23,7 +23,7 @@ export function twinsIn({ findings }: Pick<Unit, "findings">): string[] {
 
 async function twinOf(id: string): Promise<Twin[]> {
   const path = `/v1/units/${encodeURIComponent(id)}`;
-  const [unit, place] = await Promise.all([get<Unit>(path), get<SheetOfUnit>(`${path}/sheet`)]);
+  const [unit, place] = await Promise.all([get<Unit>(path), formOf(id)]);
   const record = recordsOf(unit).find(({ isCurrent }) => isCurrent);
   return record === undefined ? [] : [{ place, record }];
 }
