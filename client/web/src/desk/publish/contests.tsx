@@ -28,14 +28,13 @@ export const headlineOf = (totals: Totals): string => withFullStops(headline(tot
 export function Headline({ totals, before, precincts }: { totals: Totals; before: Totals; precincts: string }) {
   const name = totals.contest_name;
   const changes = hasResults(before) && leadersOf(before).join() !== leadersOf(totals).join();
-  const differs = hasResults(before) && headlineOf(before) !== headlineOf(totals);
-  const afterwards = differs ? say.headlineAfterwards(headlineOf(totals)) : headlineOf(totals);
+  const [was, is] = [headlineOf(before), headlineOf(totals)];
+  const afterwards = hasResults(before) && was !== is ? say.headlineAfterwards(is) : is;
   return (
     <div class={name == null ? undefined : "contest-lines"}>
       {name != null && <h2>{name}</h2>}
       <p class="signing-headline">
-        {changes ? <strong>{say.leadChanges(headlineOf(before), headlineOf(totals))}</strong> : afterwards}{" "}
-        <span class="soft">{precincts}</span>
+        {changes ? <strong>{say.leadChanges(was, is)}</strong> : afterwards} <span class="soft">{precincts}</span>
       </p>
       <Doubts totals={totals} />
     </div>

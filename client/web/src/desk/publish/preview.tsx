@@ -73,12 +73,13 @@ interface Pair {
 
 function Change({ now, next }: Pair) {
   const parts = partsOf(next).map((part, at) => ({ next: part, now: partsOf(now)[at] ?? part }));
+  const said = parts.length > 1 ? precinctsOf({ now, next }) : "";
   return (
     <>
       {parts.every(isSame) && <Says what="again">{say.changesNothing}</Says>}
-      {parts.length > 1 && <p>{precinctsOf({ now, next })}</p>}
+      {said !== "" && <p>{said}</p>}
       {parts.map((part) => (
-        <PartChange key={part.next.contest} {...part} said={parts.length > 1 ? precinctsOf({ now, next }) : ""} />
+        <PartChange key={part.next.contest} {...part} said={said} />
       ))}
     </>
   );
