@@ -64,10 +64,12 @@ fn column<T, C: FromIterator<(GroupId, T)>>(
     count: impl Fn(u64) -> T,
 ) -> C {
     if let [column] = sum.0.as_slice() {
-        let cells = worksheet.column(*column).iter();
-        return cells
-            .filter_map(|(cell, number)| Some((cell.group.clone()?, count(*number))))
-            .collect();
+        let cells = worksheet.column(*column);
+        let mut groups = Vec::with_capacity(cells.len());
+        for (cell, number) in cells {
+            groups.extend(cell.group.clone().map(|group| (group, count(*number))));
+        }
+        return groups.into_iter().collect();
     }
     let groups = rules.groups().iter().map(|group| &group.id);
     groups
