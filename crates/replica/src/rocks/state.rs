@@ -98,7 +98,7 @@ impl RocksState {
     pub fn write(&self) -> Result<(), store::Error> {
         self.unwritten.write(|rows, applied| {
             let rows = rows.into_iter();
-            let rows = rows.map(|((table, key), value)| (table.name(), key, value));
+            let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
             let position = (REPLICA, APPLIED, Some(applied));
             self.store.current().write(rows.chain([position]))
         })

@@ -4,7 +4,6 @@
 //! commits are collected in memory, where readers see them at once, and written together. If the process ends before
 //! that, the next start applies them again from the log, as it does after a power cut.
 
-use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 
 use bytes::Bytes;
@@ -30,8 +29,8 @@ struct Commit {
     applied: Bytes,
 }
 
-/// The newest value of each changed row; `None` deletes it.
-pub(super) type Batch<'a> = BTreeMap<(Table, &'a [u8]), Option<&'a [u8]>>;
+/// The newest change of each row, in ascending order of table and key.
+pub(super) type Batch<'a> = Vec<&'a Row>;
 
 impl Unwritten {
     /// Adds a commit. Returns the number of rows that now wait.
@@ -59,10 +58,11 @@ impl Unwritten {
         let Some(applied) = pending.applied() else {
             return Ok(());
         };
-        let mut batch = Batch::new();
-        for row in pending.0.iter().flat_map(|commit| &commit.rows) {
-            batch.insert((row.table, &row.key), row.value.as_deref());
-        }
+        let rows = pending.0.iter().flat_map(|commit| &commit.rows);
+        let mut batch: Batch<'_> = rows.rev().collect();
+        // The sort is stable, so the first change of each row is its newest.
+        batch.sort_by_key(|row| (row.table, &row.key));
+        batch.dedup_by_key(|row| (row.table, &row.key));
         write(batch, applied)?;
         Arc::make_mut(&mut self.exclusive().0).drain(..pending.0.len());
         Ok(())
