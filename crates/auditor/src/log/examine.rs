@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use ledger::{Examined, KnownKeys};
 use merkle::EntryBundle;
-use rayon::iter::{IntoParallelRefIterator as _, ParallelIterator as _};
+use rayon::iter::{IntoParallelIterator as _, IntoParallelRefIterator as _, ParallelIterator as _};
 use rayon::slice::ParallelSlice as _;
 use receipt::Election;
 
@@ -59,15 +59,17 @@ fn leaves_of(
     let entries = file
         .decode(&bytes)
         .ok_or_else(|| FileError::not_entries(file))?;
-    let examine = |(index, entry)| {
-        let leaf = Examined::of(entry, keys);
+    // A thread that is done with its own files helps with this one.
+    let examined = entries.into_par_iter().map(|it| Examined::of(it, keys));
+    let examined: Vec<Examined> = examined.collect();
+    let check = |(index, leaf): (u64, Examined)| {
         if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {
             return Ok(leaf);
         }
         let what = format!("leaf {index} is not the one that the checkpoint covers");
         Err(FileError::wrong(file.path(), what))
     };
-    file.leaves().zip(entries).map(examine).collect()
+    file.leaves().zip(examined).map(check).collect()
 }
 
 /// The keys of every version, people's and the roll's, examined on all threads.
