@@ -19,6 +19,7 @@ mod reader;
 mod readers;
 mod report;
 mod scale;
+mod signatures;
 mod tally;
 mod target;
 mod wrk;
@@ -45,7 +46,8 @@ use target::{Nodes, Target};
 /// Runs the selected measurements. All processes and files are removed afterwards.
 pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
     let folder = folder(options)?;
-    let mut report = Report::new(Disk::of(folder.path())?, options.compare_etcd);
+    let disk = Disk::of(folder.path())?;
+    let mut report = Report::new(disk, signatures::three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
     let binary = beside_this_program("tally-node")?;
     let (mut tally, notes) = tally::start(binary, &folder.path().join("tally"), None).await?;

@@ -39,14 +39,17 @@ pub(super) struct Row {
 #[derive(Debug)]
 pub struct Report {
     disk: Disk,
+    /// The time of three checks of a report's signature.
+    signatures: Duration,
     compares: bool,
     pub(super) rows: Vec<Row>,
 }
 
 impl Report {
-    pub(super) const fn new(disk: Disk, compares: bool) -> Self {
+    pub(super) const fn new(disk: Disk, signatures: Duration, compares: bool) -> Self {
         Self {
             disk,
+            signatures,
             compares,
             rows: Vec::new(),
         }
@@ -98,6 +101,7 @@ impl Report {
         all.insert("disk_sync_p50_us".into(), json!(half.as_micros()));
         all.insert("disk_sync_p99_us".into(), json!(most.as_micros()));
         all.insert("disk_in_memory".into(), json!(self.disk.in_memory));
+        all.insert("signatures_us".into(), json!(self.signatures.as_micros()));
         all.insert("tally".into(), of(System::Tally));
         if self.compares {
             all.insert("etcd".into(), of(System::Etcd));
@@ -228,6 +232,11 @@ impl fmt::Display for Report {
                 own.clients
             )?;
         }
+        let signatures = self.signatures.as_secs_f64() * 1000.0;
+        writeln!(
+            formatter,
+            "three checks of a report's signature, one for each node: {signatures:.2} ms"
+        )?;
         let [half, most] = self.disk.sync.map(milliseconds);
         let kind = if self.disk.in_memory {
             "the nodes' folder is in memory, so no write waited for a disk"
