@@ -9,8 +9,10 @@
 //! page      `Health` as a web page, and the runbooks
 //! metrics   what Prometheus cannot learn from the nodes
 //! server    serves the newest look
+//! download  fetches the pages from every machine behind an address
 //! ```
 
+mod download;
 mod health;
 mod history;
 mod judge;
@@ -25,6 +27,7 @@ mod text;
 mod web;
 mod words;
 
+pub use download::{Download, Served, download};
 pub use health::Health;
 pub use look::TestReports;
 pub use observer::{Observer, Targets};

@@ -9,7 +9,7 @@ use admin::members::phones::machines_behind;
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
-use reqwest::{Certificate, Client, Response};
+use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
 use crate::look::{AddressLook, MachineLook};
@@ -129,20 +129,25 @@ impl Web {
         if let Some(client) = clients.get(&key) {
             return Ok(client.clone());
         }
-        let mut builder = Client::builder().no_proxy().pool_max_idle_per_host(0);
-        if let Some(machine) = machine {
-            builder = builder.resolve(host, machine);
-        }
-        let builder = match site.0.scheme() {
-            "http" => builder.tls_certs_only([]),
-            _ => builder.tls_certs_merge(self.authorities.clone()),
-        };
+        let builder = self.builder(site, machine).pool_max_idle_per_host(0);
         let client = builder.build().map_err(cause_of)?;
         Ok(clients.entry(key).or_insert(client).clone())
     }
+
+    /// The settings for a site, or for one machine behind it.
+    pub(crate) fn builder(&self, site: &Site, machine: Option<SocketAddr>) -> ClientBuilder {
+        let mut builder = Client::builder().no_proxy();
+        if let Some(machine) = machine {
+            builder = builder.resolve(site.0.host_str().unwrap_or_default(), machine);
+        }
+        match site.0.scheme() {
+            "http" => builder.tls_certs_only([]),
+            _ => builder.tls_certs_merge(self.authorities.clone()),
+        }
+    }
 }
 
-async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
+pub(crate) async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
     let host = site.0.host_str().unwrap_or_default();
     let port = site.0.port_or_known_default().unwrap_or_default();
     let machines = machines_behind(&format!("{host}:{port}")).await;
@@ -153,7 +158,7 @@ async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
 }
 
 /// Repeats a failed request once, as browsers do. A proxy ends its connections when it turns to another node.
-async fn within<T, F>(request: impl Fn() -> F) -> Result<T, String>
+pub(crate) async fn within<T, F>(request: impl Fn() -> F) -> Result<T, String>
 where
     F: Future<Output = Result<T, String>>,
 {
@@ -167,7 +172,7 @@ where
     timeout(PATIENCE, twice).await.unwrap_or_else(|_| late())
 }
 
-fn cause_of(error: reqwest::Error) -> String {
+pub(crate) fn cause_of(error: reqwest::Error) -> String {
     words::plain_cause(&cause::of(&error.without_url()))
 }
 

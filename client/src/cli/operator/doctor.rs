@@ -8,6 +8,7 @@ mod checklist;
 mod health;
 mod monitoring;
 mod readiness;
+mod scripts;
 
 use std::path::Path;
 
@@ -25,7 +26,9 @@ use serde_json::{Value, json};
 
 use super::status::{ended, restartable_in_words};
 use crate::cli::shared::args::Network;
-use crate::cli::shared::{Outcome, Output, Wording, effect, files, warnings, without_nulls};
+use crate::cli::shared::{
+    Outcome, Output, Wording, effect, files, installed, warnings, without_nulls,
+};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -39,7 +42,8 @@ Examples:
   tally doctor --readiness --page report.example --prometheus 127.0.0.1:9090 --key ADMIN.key
   tally doctor --json | jq '.checks[] | select(.verdict != \"passed\")'")]
 pub(crate) struct Doctor {
-    /// An address that phones open, including that of a proxy. Repeat it for each [default: the nodes' names].
+    /// An address that phones open, including that of a proxy. Its scripts are compared with this program's. Repeat it
+    /// for each [default: the nodes' names, without the comparison].
     #[arg(long = "page", value_name = "HOST", value_parser = page)]
     pages: Vec<NodeAddress>,
     /// The address at which the public reads the results. They must be current there.
@@ -67,8 +71,10 @@ impl Doctor {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
         let mut checkup = Checkup::of(&connections, &view, &self.pages).await;
+        let authority = files::read(self.network.authority()?)?;
+        let scripts = scripts::check(&self.pages, &authority, &view).await;
+        checkup.checks.extend(scripts);
         if let Some(site) = &self.readers {
-            let authority = files::read(self.network.authority()?)?;
             checkup.checks.push(readers(site, &authority).await);
         }
         if !output.json && !checkup.early.is_empty() {
@@ -211,10 +217,7 @@ fn remedy(check: &Check) -> Option<String> {
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
 pub(super) fn name_documents(text: &str, program: &Path) -> String {
-    let share = program.parent().and_then(Path::parent);
-    let share = share.map(|prefix| prefix.join("share"));
-    let installed = share.filter(|share| share.join("tally/runbooks").is_dir());
-    let Some(share) = installed else {
+    let Some(share) = installed::share(program) else {
         return text.to_owned();
     };
     let share = share.display();

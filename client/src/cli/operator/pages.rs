@@ -10,7 +10,7 @@ use client_core::connection::NodeAddress;
 use serde_json::json;
 
 use crate::cli::shared::files::{self, Room};
-use crate::cli::shared::page_files::{PACKED, PageFiles, policy};
+use crate::cli::shared::page_files::{exported, unpacked};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
 
 /// Write the pages as files, for a web server that no node controls.
@@ -60,14 +60,8 @@ impl ExportPages {
             .collect();
         let room = Room::at(&self.folder)?;
         let mut written = 0_usize;
-        for name in PageFiles::iter() {
-            if PACKED.iter().any(|end| name.ends_with(end)) {
-                continue;
-            }
-            let file = PageFiles::get(&name)
-                .map(|file| file.data.into_owned())
-                .unwrap_or_default();
-            if let Err(failure) = write(&self.folder, &name, file, &nodes) {
+        for (name, file) in unpacked() {
+            if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {
                 room.clear();
                 return Err(failure);
             }
@@ -81,8 +75,8 @@ impl ExportPages {
         }
         files::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;
         let folder = self.folder.display().to_string();
-        let exported = json!({ "folder": folder, "files": written, "nodes": nodes });
-        output.result("tally.pages-exported/v1", &exported, || {
+        let result = json!({ "folder": folder, "files": written, "nodes": nodes });
+        output.result("tally.pages-exported/v1", &result, || {
             format!(
                 "{written} files in {folder}\n  next  {folder}/README.txt explains how to serve them"
             )
@@ -90,7 +84,7 @@ impl ExportPages {
     }
 }
 
-fn write(folder: &Path, name: &str, file: Vec<u8>, nodes: &[String]) -> Outcome<()> {
+fn write(folder: &Path, name: &str, file: &[u8]) -> Outcome<()> {
     let name = if name == "board.html" {
         "index.html"
     } else {
@@ -98,30 +92,7 @@ fn write(folder: &Path, name: &str, file: Vec<u8>, nodes: &[String]) -> Outcome<
     };
     let path = folder.join(name);
     files::make_folder(path.parent().unwrap_or(folder))?;
-    let file = if path.extension().is_some_and(|kind| kind == "html") {
-        page(&String::from_utf8_lossy(&file), nodes).into_bytes()
-    } else if name == "worker.js" {
-        // Browsers fetch the pages again when this file has changed.
-        [file, format!("\n// {}\n", nodes.join(" ")).into_bytes()].concat()
-    } else {
-        file
-    };
-    files::write_new(&path, &file)
-}
-
-/// Adds the nodes' addresses to a page, and a policy that allows requests only to them.
-fn page(html: &str, nodes: &[String]) -> String {
-    let charset = "<meta charset=\"utf-8\">";
-    let first = nodes.first().map_or("", String::as_str);
-    let head = format!(
-        "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
-         <meta name=\"referrer\" content=\"no-referrer\">\n\
-         <meta name=\"tally-nodes\" content=\"{}\">",
-        policy(nodes),
-        nodes.join(" ")
-    );
-    html.replacen(charset, &head, 1)
-        .replace("href=\"/v1/", &format!("href=\"{first}/v1/"))
+    files::write_new(&path, file)
 }
 
 fn readme(nodes: &[String]) -> String {
@@ -154,23 +125,4 @@ After an upgrade of the nodes, export the pages again.
 ",
         nodes.join("\n  ")
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_page_from_elsewhere_talks_to_the_nodes_and_to_nobody_else() {
-        let nodes = ["https://n1.example:7100", "https://n2.example"].map(ToOwned::to_owned);
-        let html = "<head>\n<meta charset=\"utf-8\">\n<a href=\"/v1/exports/csv\">";
-        let page = page(html, &nodes);
-        let connect = "connect-src 'self' https://n1.example:7100 https://n2.example;";
-        assert!(page.contains(connect), "{page}");
-        assert!(
-            page.contains("<a href=\"https://n1.example:7100/v1/exports/csv\">"),
-            "{page}"
-        );
-        assert!(!page.contains("unsafe") && !page.contains("{{"), "{page}");
-    }
 }

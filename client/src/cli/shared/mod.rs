@@ -17,6 +17,7 @@ pub(crate) mod failure;
 pub(crate) mod files;
 pub(crate) mod findings;
 pub(crate) mod guessed_columns;
+pub(crate) mod installed;
 pub(crate) mod key_card;
 pub(crate) mod key_place;
 pub(crate) mod leaf_name;

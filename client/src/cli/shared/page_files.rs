@@ -1,4 +1,6 @@
-//! The pages that this program contains, and their content security policy.
+//! The pages that this program contains, their content security policy, and their form on another web server.
+
+use std::path::Path;
 
 use note::b64;
 pub(crate) use pages::PageFiles;
@@ -22,11 +24,75 @@ pub(crate) fn policy(nodes: &[String]) -> String {
     policy.replace("{{secret}}", &secret)
 }
 
+/// Every file by its name, without the compressed copies.
+pub(crate) fn unpacked() -> impl Iterator<Item = (String, Vec<u8>)> {
+    let names = PageFiles::iter().filter(|name| !PACKED.iter().any(|end| name.ends_with(end)));
+    names.filter_map(|name| Some((name.to_string(), PageFiles::get(&name)?.data.into_owned())))
+}
+
+/// A file as `tally pages export` writes it for these nodes.
+pub(crate) fn exported(name: &str, file: &[u8], nodes: &[String]) -> Vec<u8> {
+    if Path::new(name).extension().is_some_and(|it| it == "html") {
+        page(&String::from_utf8_lossy(file), nodes).into_bytes()
+    } else if name == "worker.js" {
+        // Browsers fetch the pages again when this file has changed.
+        [file, format!("\n// {}\n", nodes.join(" ")).as_bytes()].concat()
+    } else {
+        file.to_vec()
+    }
+}
+
+/// The nodes that an exported page names. `None` unless they are plain addresses, which cannot hide a script.
+pub(crate) fn exported_nodes(html: &str) -> Option<Vec<String>> {
+    let (_, rest) = html.split_once("<meta name=\"tally-nodes\" content=\"")?;
+    let (nodes, _) = rest.split_once('"')?;
+    let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "-._:[]".contains(sign);
+    let address = |node: &str| {
+        let is_address = node.strip_prefix("https://")?.chars().all(is_plain);
+        is_address.then(|| node.to_owned())
+    };
+    nodes.split(' ').map(address).collect()
+}
+
+/// Adds the nodes' addresses to a page, and a policy that allows requests only to them.
+fn page(html: &str, nodes: &[String]) -> String {
+    let charset = "<meta charset=\"utf-8\">";
+    let first = nodes.first().map_or("", String::as_str);
+    let head = format!(
+        "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
+         <meta name=\"referrer\" content=\"no-referrer\">\n\
+         <meta name=\"tally-nodes\" content=\"{}\">",
+        policy(nodes),
+        nodes.join(" ")
+    );
+    html.replacen(charset, &head, 1)
+        .replace("href=\"/v1/", &format!("href=\"{first}/v1/"))
+}
+
 /// Warns if this program has no pages. The node that was built with it then has none either.
 pub(crate) fn warn_if_missing() {
     if PageFiles::get("report.html").is_none() {
         warn(
             "this build has no pages, so no card will open; install the package of `ops/package`, or run `ops/pages` in its checkout",
         );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_page_from_elsewhere_talks_to_the_nodes_and_to_nobody_else() {
+        let nodes = ["https://n1.example:7100", "https://n2.example"].map(ToOwned::to_owned);
+        let html = "<head>\n<meta charset=\"utf-8\">\n<a href=\"/v1/exports/csv\">";
+        let page = page(html, &nodes);
+        let connect = "connect-src 'self' https://n1.example:7100 https://n2.example;";
+        assert!(page.contains(connect), "{page}");
+        assert!(
+            page.contains("<a href=\"https://n1.example:7100/v1/exports/csv\">"),
+            "{page}"
+        );
+        assert!(!page.contains("unsafe") && !page.contains("{{"), "{page}");
     }
 }

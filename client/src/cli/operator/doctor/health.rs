@@ -5,11 +5,17 @@ use admin::members::checkup::{self, Verdict};
 use client_core::connection::NodeAddress;
 use headquarters::readiness::{Check, Topic};
 
+use super::scripts::SCRIPTS;
+
 const PHONES: &str = "phones";
+
+fn is_of_pages(check: &checkup::Check) -> bool {
+    [PHONES, SCRIPTS].contains(&check.check)
+}
 
 /// Whether the cluster is healthy. The remedy is that of the first problem, because others may follow from it.
 pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
-    let is_wrong = |it: &&checkup::Check| it.check != PHONES && it.verdict != Verdict::Passed;
+    let is_wrong = |it: &&checkup::Check| !is_of_pages(it) && it.verdict != Verdict::Passed;
     let wrong: Vec<_> = checks.iter().filter(is_wrong).collect();
     if let Some(first) = wrong.first() {
         let says: Vec<&str> = wrong.iter().map(|it| it.says.as_str()).collect();
@@ -48,10 +54,11 @@ pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
     )
 }
 
-/// Whether phones accept the certificates. The nodes' own names can show a fault, but cards may have another name.
+/// Whether phones accept the certificates, and get the release's scripts. The nodes' own names can show a fault, but
+/// cards may have another name.
 pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
-    let check = checks.iter().find(|it| it.check == PHONES)?;
-    if check.verdict != Verdict::Passed {
+    let mut checks = checks.iter().filter(|it| is_of_pages(it));
+    if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
         return Some(Check::missing(
             Topic::Phones,
             &check.says,
@@ -60,7 +67,7 @@ pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option
     }
     let names: Vec<&str> = pages.iter().map(NodeAddress::as_str).collect();
     let says = format!(
-        "{} has a valid certificate of an authority that this machine trusts",
+        "{} has a valid certificate of an authority that this machine trusts, and serves this version's scripts",
         names.join(", ")
     );
     let limit = if pages.len() > 1 {

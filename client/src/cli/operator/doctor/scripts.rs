@@ -1,0 +1,179 @@
+//! Compares the pages and scripts at an address with those inside this program. A changed script can steal the key of
+//! every card that is opened with it.
+
+use std::collections::BTreeMap;
+
+use admin::members::View;
+use admin::members::checkup::{Check, Verdict};
+use client_core::connection::NodeAddress;
+use monitor::{Download, Served, Site};
+
+use crate::cli::shared::page_files::{self, exported, exported_nodes};
+
+pub(super) const SCRIPTS: &str = "scripts";
+
+const CHANGED: &str = "if the pages were exported by another version, export them again; otherwise take that server \
+                       out of use and replace the cards that were opened there, as docs/SECURITY.md says";
+const NOT_COMPARED: &str =
+    "run the `tally` of the nodes' package, from a machine that reaches this address";
+
+/// How a machine's files differ from this program's.
+#[derive(Debug, PartialEq, Eq)]
+enum Difference {
+    /// The paths of files that are changed or missing.
+    Files(Vec<String>),
+    /// Why they could not be compared.
+    Unknown(String),
+}
+
+/// Compares every machine behind these addresses. `None` without addresses.
+pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) -> Option<Check> {
+    let own: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
+    let paths: Vec<String> = own.keys().map(|name| path_of(name)).collect();
+    let mut found = Vec::new();
+    for page in pages {
+        let machines = match page.as_str().parse::<Site>() {
+            Ok(_) if own.is_empty() => Err("this program was built without pages".to_owned()),
+            Ok(site) => monitor::download(&site, authority, &paths).await,
+            Err(cause) => Err(cause.to_owned()),
+        };
+        match machines {
+            Ok(machines) => found.extend(machines.into_iter().filter_map(|(machine, files)| {
+                let server = format!("https://{page} on {}", machine.ip());
+                Some((server, compare(&own, files)?))
+            })),
+            Err(cause) => found.push((format!("https://{page}"), Difference::Unknown(cause))),
+        }
+    }
+    // One node cannot turn a failure into a warning by naming another version.
+    let mut versions = view.seen().map(|node| node.says.version.as_str());
+    let is_in_use = versions.any(|version| version == client_core::VERSION);
+    (!pages.is_empty()).then(|| judge(&found, is_in_use))
+}
+
+fn path_of(name: &str) -> String {
+    match name {
+        "board.html" => "/".to_owned(),
+        _ => format!("/{}", name.trim_end_matches(".html")),
+    }
+}
+
+fn compare(own: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<Difference> {
+    let served = match download {
+        Ok(served) => served,
+        Err(cause) => return Some(Difference::Unknown(cause)),
+    };
+    let nodes = match served.get("/report") {
+        Some(Served::File(html)) => exported_nodes(&String::from_utf8_lossy(html)),
+        Some(Served::Missing | Served::Forbidden) | None => None,
+    };
+    let differs = |name: &str, file: &[u8]| match (served.get(&path_of(name)), &nodes) {
+        (Some(Served::File(bytes)), None) => bytes != file,
+        (Some(Served::File(bytes)), Some(nodes)) => *bytes != exported(name, file, nodes),
+        // Nodes may show the desks only to the networks of headquarters.
+        (Some(Served::Forbidden), _) => name != "desk.html",
+        (Some(Served::Missing) | None, _) => true,
+    };
+    let changed = own.iter().filter(|(name, file)| differs(name, file));
+    let changed: Vec<String> = changed.map(|(name, _)| path_of(name)).collect();
+    (!changed.is_empty()).then_some(Difference::Files(changed))
+}
+
+/// Other files are a failure if a node runs the version of this program.
+fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
+    let version = client_core::VERSION;
+    let mut says = Vec::new();
+    let (mut verdict, mut mend) = (Verdict::Warning, Some(NOT_COMPARED));
+    for (server, difference) in found {
+        says.push(match difference {
+            Difference::Unknown(cause) => {
+                format!("the scripts of {server} were not compared: {cause}")
+            }
+            Difference::Files(_) if !is_in_use => format!(
+                "{server} serves other scripts than version {version}, which no node that responds runs"
+            ),
+            Difference::Files(paths) => {
+                (verdict, mend) = (Verdict::Failed, Some(CHANGED));
+                let first = paths.first().map_or("", String::as_str);
+                let more = match paths.len().saturating_sub(1) {
+                    0 => String::new(),
+                    more => format!(" and {more} more"),
+                };
+                format!("{server} serves other files than version {version}: {first}{more}")
+            }
+        });
+    }
+    if found.is_empty() {
+        (verdict, mend) = (Verdict::Passed, None);
+        says.push(format!("pages and scripts are those of version {version}"));
+    }
+    Check {
+        check: SCRIPTS,
+        verdict,
+        says: says.join("; "),
+        mend,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HTML: &str = "<meta charset=\"utf-8\"><script src=\"/a.js\"></script>";
+
+    fn own() -> BTreeMap<String, Vec<u8>> {
+        let files = [
+            ("report.html", HTML),
+            ("desk.html", HTML),
+            ("worker.js", "w"),
+            ("a.js", "a"),
+        ];
+        files.map(|(name, text)| (name.into(), text.into())).into()
+    }
+
+    /// The paths that differ on a server with exported pages for `nodes`, or on a node, after one change.
+    fn differing(nodes: &[&str], change: Option<(&str, Served)>) -> Vec<String> {
+        let nodes: Vec<String> = nodes.iter().map(ToString::to_string).collect();
+        let mut served = BTreeMap::new();
+        for (name, mut file) in own() {
+            if !nodes.is_empty() {
+                file = exported(&name, &file, &nodes);
+            }
+            served.insert(path_of(&name), Served::File(file));
+        }
+        served.extend(change.map(|(path, file)| (path.to_owned(), file)));
+        match compare(&own(), Ok(served)) {
+            Some(Difference::Files(paths)) => paths,
+            None => Vec::new(),
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[test]
+    fn compare_names_changed_files_of_nodes_and_of_exported_pages() {
+        for nodes in [&[][..], &["https://n1.example:443", "https://[::1]:7100"]] {
+            assert_eq!(differing(nodes, None), [""; 0]);
+            let desk = Some(("/desk", Served::Forbidden));
+            assert_eq!(differing(nodes, desk), [""; 0]);
+            for file in [Served::File("b".into()), Served::Missing, Served::Forbidden] {
+                assert_eq!(differing(nodes, Some(("/a.js", file))), ["/a.js"]);
+            }
+        }
+    }
+
+    #[test]
+    fn compare_accepts_no_script_in_the_list_of_nodes() {
+        let nodes = ["https://n1.example:443\nalert(1)//:1"];
+        assert_eq!(differing(&nodes, None), ["/desk", "/report", "/worker.js"]);
+    }
+
+    #[test]
+    fn judge_fails_only_for_the_version_of_the_nodes() {
+        let changed = [("a".into(), Difference::Files(vec!["/a.js".into()]))];
+        let unknown = [("a".into(), Difference::Unknown("no answer".into()))];
+        assert_eq!(judge(&changed, true).verdict, Verdict::Failed);
+        assert_eq!(judge(&changed, false).verdict, Verdict::Warning);
+        assert_eq!(judge(&unknown, true).verdict, Verdict::Warning);
+        assert_eq!(judge(&[], true).verdict, Verdict::Passed);
+    }
+}
