@@ -12,7 +12,7 @@ use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::time::local_in_words;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases, installed};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -22,6 +22,8 @@ struct Welcome {
     pages: String,
     second_pages: Option<String>,
     health: String,
+    /// The first page of the manual, if it is on this computer.
+    manual: Option<String>,
     unit: String,
     precinct: String,
     chair: String,
@@ -79,6 +81,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: M
         pages,
         second_pages: second,
         health: format!("http://{}/", front.public(rehearsal.saved.ports.health())),
+        manual: installed::manual().map(|page| page.display().to_string()),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
@@ -128,6 +131,13 @@ impl Welcome {
         )
     }
 
+    fn manual(&self) -> String {
+        match &self.manual {
+            Some(page) => format!("open {page} in a browser"),
+            None => "is in the package; in the source code, `ops/manual` builds it".to_owned(),
+        }
+    }
+
     fn desks(&self) -> String {
         let desks = self
             .headquarters
@@ -148,6 +158,7 @@ impl Welcome {
             unit = self.unit,
             chair = self.chair,
             score = rehearsal.score_command(),
+            manual = self.manual(),
         )
     }
 
@@ -181,6 +192,7 @@ impl Welcome {
             pages = self.pages,
             health = self.health,
             phones = phones,
+            manual = self.manual(),
             later_cards = self.later_cards_warning(),
             folder = folder,
             embargo = embargo,
