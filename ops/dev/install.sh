@@ -12,6 +12,7 @@
 #   ops/dev/install.sh lint    Node with npm, Python with venv, git and ShellCheck, for the linters
 #   ops/dev/install.sh bench   the packages of `build`, etcd for comparison, and Valgrind for counting instructions
 #   ops/dev/install.sh cache   the packages of `build`, nginx and wrk
+#   ops/dev/install.sh download curl, unzip and zstd, for prebuilt programs
 #   ops/dev/install.sh firefox the packages of `build`, and Firefox
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
@@ -45,7 +46,10 @@ if ! ls /usr/lib/llvm-*/lib/libclang.so* /usr/lib/*/libclang-*.so* >/dev/null 2>
     [ -z "${LIBCLANG_PATH:-}" ]; then
     missing+=(libclang-dev)
 fi
-if [ "$want" = pages ] || [ "$want" = lint ]; then missing=(); fi
+if [ "$want" = pages ] || [ "$want" = lint ] || [ "$want" = download ]; then missing=(); fi
+if [ "$want" = test ] || [ "$want" = lint ] || [ "$want" = download ]; then
+    for program in curl unzip zstd; do command -v "$program" >/dev/null || missing+=("$program"); done
+fi
 if [ "$want" = test ] || [ "$want" = pages ] || [ "$want" = lint ]; then
     command -v node >/dev/null || missing+=(nodejs)
     command -v npm >/dev/null || missing+=(npm)
@@ -57,6 +61,7 @@ fi
 if [ "$want" = test ] || [ "$want" = package ]; then
     command -v dpkg-shlibdeps >/dev/null || missing+=(dpkg-dev)
     command -v help2man >/dev/null || missing+=(help2man)
+    command -v python3 >/dev/null || missing+=(python3)
 fi
 if [ "$want" = test ] || [ "$want" = paper ]; then
     command -v pdftoppm >/dev/null || missing+=(poppler-utils)
@@ -72,11 +77,9 @@ if [ "$want" = test ]; then
     command -v dovecot >/dev/null || missing+=(dovecot-imapd)
     command -v heif-convert >/dev/null || missing+=(libheif-examples)
     command -v ip >/dev/null || missing+=(iproute2)
-    command -v python3 >/dev/null || missing+=(python3)
     ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || missing+=(faketime)
 fi
 if [ -n "$image" ]; then
-    command -v curl >/dev/null || missing+=(curl)
     command -v buildah >/dev/null || missing+=(buildah)
     python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
 fi
