@@ -225,7 +225,11 @@ version=$(locked librocksdb-sys)
 [ -n "$version" ] || fail "Cargo.lock has no librocksdb-sys"
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
 level=
-if [ "${2:-}" = release ]; then level=-O2; fi
+if [ "${2:-}" = release ]; then
+    # The bytes of shipped programs must not depend on the number of cores or on the order of the locale.
+    level=-O2 units=4
+    export LC_ALL=C
+fi
 library=$cache/rocksdb-$version-$(codecs)-$(processor)-$(compiler)$level
 
 case ${1:-} in
