@@ -1,4 +1,4 @@
-//! Follows `docs/election.md` on bare machines: from a list of precincts, through a rehearsal, to certified results.
+//! Follows `docs/election.md` on bare machines: from a list of precincts, through a rehearsal, to the statement.
 
 use std::time::Instant;
 
@@ -128,8 +128,9 @@ fn setup_leads_from_a_rehearsal_to_a_cluster_in_twelve_commands() {
         "export TALLY_NODES=${TALLY_NODES/n2/n4}; tally canary --key canary.key --reports 1",
     );
     follow(&desk, "desk", &page, |section| {
-        section.starts_with("The night")
+        section.starts_with(['6', '7', '8', '9'])
     });
+    run(&desk, "test -s statement.pdf");
     let results = run(&desk, "tally results");
     assert!(results.contains("0 of 3 precincts reported"), "{results}");
     assert!(run(&desk, "cat results.csv").contains("Jo Parke"));
