@@ -231,3 +231,14 @@ fn a_receipt_is_checked_by_hand() {
         assert_eq!(output.status.success(), is_valid, "{receipt}: {said}");
     }
 }
+
+#[test]
+fn findings_are_explained() {
+    let page = include_str!("../../docs/findings.md");
+    let missing: Vec<&str> = caucus::FindingCode::ALL
+        .into_iter()
+        .map(caucus::FindingCode::as_str)
+        .filter(|code| !page.contains(&format!("\n### `{code}`\n")))
+        .collect();
+    assert!(missing.is_empty(), "docs/findings.md lacks {missing:?}");
+}
