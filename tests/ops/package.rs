@@ -64,6 +64,12 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     let node = installed.root.join("usr/bin/tally-node");
     let manual = installed.root.join("usr/share/man/man1/tally.1.gz");
     assert!(manual.exists());
+    for page in ["manual/index.html", "CHANGELOG.md", "install.md"] {
+        let page = installed.root.join("usr/share/doc/tally").join(page);
+        assert!(page.exists(), "{}", page.display());
+    }
+    checksums_match(&package, &installed.root);
+    components_are_listed(&package);
     recount_confirms_a_stored_night(&installed.root);
 
     let mut stage = Stage::prepare(4, 3).unwrap();
@@ -88,6 +94,41 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     assert_eq!(kept.exists(), is_system);
     drop(installed);
     assert!(!is_system || !(node.exists() || kept.exists()));
+}
+
+/// The checks of `docs/releases.md`: first the downloaded files, then the installed programs.
+fn checksums_match(package: &Path, root: &Path) {
+    let check = |folder: &Path, sums: &Path| {
+        let (folder, sums) = (folder.to_str().unwrap(), sums.to_str().unwrap());
+        let words = ["-C", folder, "LC_ALL=C", "sha256sum", "--check", sums];
+        run("env", &words)
+    };
+    let said = check(package.parent().unwrap(), Path::new("SHA256SUMS"));
+    for ending in [".deb", ".cdx.json", ".programs.sha256"] {
+        assert!(said.contains(&format!("{ending}: OK")), "{said}");
+    }
+    let said = check(root, &package.with_extension("programs.sha256"));
+    for program in ["tally", "tally-node", "tally-witness", "recount.mjs"] {
+        assert!(said.contains(&format!("/{program}: OK")), "{said}");
+    }
+}
+
+/// The list has every kind of component, and nothing that only builds or tests the programs.
+fn components_are_listed(package: &Path) {
+    let list = std::fs::read(package.with_extension("cdx.json")).unwrap();
+    let list: serde_json::Value = serde_json::from_slice(&list).unwrap();
+    assert_eq!(list["bomFormat"], "CycloneDX");
+    let components = list["components"].as_array().unwrap();
+    let find = |name: &str| components.iter().find(|part| part["name"] == name);
+    for name in ["openraft", "tikv-jemallocator", "preact", "NotoSans-Bold"] {
+        assert!(find(name).unwrap()["hashes"].is_array(), "{name}");
+    }
+    for name in ["rocksdb", "aws-lc", "@mermaid-js/tiny", "highlight.js"] {
+        assert!(find(name).unwrap()["licenses"].is_array(), "{name}");
+    }
+    for name in ["proptest", "serde_derive", "bindgen", "esbuild"] {
+        assert!(find(name).is_none(), "{name}");
+    }
 }
 
 /// The package's recount has no `node_modules` beside it.

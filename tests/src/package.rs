@@ -11,12 +11,13 @@ use crate::cluster::beside_this_program;
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// The content of the package, besides the programs.
-const CONTENTS: [&str; 8] = [
+const CONTENTS: [&str; 9] = [
     "ops",
     "docs",
     "client/verifier/bin",
     "client/verifier/src",
     "README.md",
+    "CHANGELOG.md",
     "node/node.example.toml",
     "Cargo.lock",
     "LICENSE-MIT",
@@ -33,10 +34,14 @@ pub fn build() -> anyhow::Result<PathBuf> {
     lock.lock()?;
     for file in fs::read_dir(&folder)? {
         let package = file?.path();
-        if !is_outdated(&package, programs)? {
+        if package.extension().is_some_and(|ending| ending == "deb")
+            && !is_outdated(&package, programs)?
+        {
             return Ok(package);
         }
-        fs::remove_file(package)?;
+    }
+    for file in fs::read_dir(&folder)? {
+        fs::remove_file(file?.path())?;
     }
     let mut script = Command::new(Path::new(ROOT).join("ops/package"));
     script.arg("--programs").arg(programs);
