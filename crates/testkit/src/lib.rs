@@ -9,6 +9,7 @@
 //! Night::from_release(dir)                     the releases of 2020 as they were published
 //! Fixture::new(night, nodes)                   keys, manifest, roll, roster, rules, policies
 //! MailServer::start(kind, secret, mails)       a mail server that answers as Exchange Online or Gmail
+//! Program::new(path).line("status").run()      the exit code and the output of a program
 //! ```
 //!
 //! Nodes and clients do not use this crate. It reads no clock, and its only source of randomness is
@@ -26,6 +27,7 @@ mod mail_server;
 mod night;
 mod places;
 pub mod ports;
+mod program;
 mod scale;
 mod shared;
 
@@ -35,6 +37,7 @@ pub use drill::sheets::Slip;
 pub use fixture::{Fixture, Person};
 pub use mail_server::{MailKind, MailServer, Trouble};
 pub use night::{Night, Report};
+pub use program::{Answer, Program};
 pub use release::{Published, ReleaseError};
 pub use scale::Scale;
 pub use shared::{NoSharedData, shared_data};

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 use std::path::Path;
-use std::process::Command;
 
 use caucus::{
     Basis, CountyId, FindingCode, Kind, ResultRow, Results, Severity, Standing, findings,
 };
+use testkit::Program;
 use testkit::{Contest, Night, Scale, shared_data};
 
 /// Precincts, corrections and votes of each night, from the files' own sums.
@@ -69,12 +69,8 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
         }
         sums.sort();
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/sums.py");
-        let said = Command::new("python3")
-            .arg(script)
-            .arg(&folder)
-            .output()
-            .unwrap();
-        let said = String::from_utf8(said.stdout).unwrap();
+        let python = Program::new("python3").word(script).word(&folder);
+        let said = python.run().stdout;
         let mut expected: Vec<&str> = said.lines().collect();
         expected.sort_unstable();
         assert!(expected.len() > 5 && sums == expected, "{name}");

@@ -8,13 +8,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::process::Command;
 
 use caucus::{
     Cell, ColumnId, CountyId, FindingCode, Kind, Reported, Rules, Severity, Unit, UnitId,
     Worksheet, findings, permitted,
 };
 use release::Table;
+use testkit::Program;
 use testkit::shared_data;
 
 const RULES: &str = "precinct-tally/rules/v1
@@ -135,8 +135,8 @@ fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
     );
 
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nevada.py");
-    let said = Command::new("python3").arg(script).arg(&folder).output();
-    let said = String::from_utf8(said.unwrap().stdout).unwrap();
+    let python = Program::new("python3").word(script).word(&folder);
+    let said = python.run().stdout;
     let ids: Vec<&str> = permitted.iter().map(|it| it.unit.id.as_str()).collect();
     assert_eq!(ids, said.lines().collect::<Vec<_>>());
     assert!(permitted.len() * 100 >= precincts.len() * 92);
