@@ -12,6 +12,8 @@ use std::process::{Command, Stdio};
 use caucus::Roster;
 use tempfile::TempDir;
 
+use crate::tally;
+
 const VOTE: &str = "--night vote --candidate Ash --candidate Elm";
 
 struct Folder(TempDir);
@@ -23,17 +25,10 @@ impl Folder {
 
     /// Returns the command's messages, as an error if it refuses its input.
     fn tally(&self, arguments: &str) -> Result<String, String> {
-        let output = Command::new(env!("CARGO_BIN_EXE_tally"))
-            .args(arguments.split_whitespace())
-            .current_dir(&self.0)
-            .output()
-            .unwrap();
-        let said = String::from_utf8(output.stderr).unwrap();
-        assert!(matches!(output.status.code(), Some(0 | 2)), "{said}");
-        if output.status.success() {
-            Ok(said)
-        } else {
-            Err(said)
+        let answer = tally().folder(&self.0).line(arguments).run();
+        match answer.code {
+            0 => Ok(answer.stderr),
+            _ => Err(answer.exits(2).stderr),
         }
     }
 

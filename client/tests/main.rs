@@ -10,3 +10,8 @@ mod night;
 mod released_paths;
 mod releases;
 mod several_contests;
+
+/// The program `tally` of this build.
+fn tally() -> testkit::Program {
+    testkit::Program::new(env!("CARGO_BIN_EXE_tally"))
+}

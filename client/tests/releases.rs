@@ -6,10 +6,11 @@
 )]
 
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use serde_json::{Value, json};
 use testkit::shared_data;
+
+use crate::tally;
 
 /// The folder with the releases.
 fn folder() -> PathBuf {
@@ -17,17 +18,11 @@ fn folder() -> PathBuf {
 }
 
 /// Runs a command that must succeed. Returns its line of JSON.
-fn tally(arguments: &[&str], path: &Path) -> Value {
-    let output = Command::new(env!("CARGO_BIN_EXE_tally"))
-        .arg("--json")
-        .args(arguments)
-        .arg(path)
-        .output()
-        .unwrap();
-    let said = String::from_utf8(output.stdout).unwrap();
-    assert!(output.status.success(), "{said}");
-    assert_eq!(said.matches('\n').count(), 1, "one line");
-    serde_json::from_str(&said).unwrap()
+fn answer_to(arguments: &[&str], path: &Path) -> Value {
+    let tally = tally().word("--json").words(arguments).word(path);
+    let answer = tally.run().exits(0);
+    assert_eq!(answer.stdout.matches('\n').count(), 1, "one line");
+    answer.only_json()
 }
 
 #[test]
@@ -35,7 +30,7 @@ fn tally(arguments: &[&str], path: &Path) -> Value {
 fn the_last_release_is_audited_to_the_published_counts() {
     let folder = folder();
     let release = folder.join("snapshots/06_2020-02-08_100pct.csv");
-    let said = tally(&["audit", "--release"], &release);
+    let said = answer_to(&["audit", "--release"], &release);
     for (code, units) in [
         ("E_empty_row", 4),
         ("E_final_gt_first", 83),
@@ -83,7 +78,7 @@ fn the_last_release_is_audited_to_the_published_counts() {
 fn the_first_release_is_audited_with_what_it_shows() {
     let folder = folder();
     let release = folder.join("snapshots/01_2020-02-05_071pct.csv");
-    let said = tally(&["audit", "--release"], &release);
+    let said = answer_to(&["audit", "--release"], &release);
     assert_eq!(
         (&said["units"], &said["units_of"]),
         (&json!(1250), &json!(1765))
@@ -106,7 +101,7 @@ fn the_first_release_is_audited_with_what_it_shows() {
 #[ignore = "needs the shared data"]
 fn a_replay_in_memory_equals_every_release_and_its_own_leaves() {
     let folder = folder();
-    let said = tally(&["import", "--offline"], &folder);
+    let said = answer_to(&["import", "--offline"], &folder);
     let releases = said["releases"].as_array().unwrap();
     let added: Vec<u64> = releases
         .iter()

@@ -1,6 +1,6 @@
 //! The date of caucuses that open in the evening, when it is already the next day in UTC.
 
-use std::process::Command;
+use crate::tally;
 
 /// 3 February 2020, 19:00 in Iowa.
 const OPENS: &str = "1580778000";
@@ -13,13 +13,13 @@ fn nodes_are_told_the_day_and_the_time_zone_of_the_caucuses() {
         (None, None),
     ] {
         let folder = tempfile::tempdir().unwrap();
-        let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
-        command
-            .args(["election", "new", "--development", "night", "--units", "3"])
-            .args(["--opens", OPENS])
-            .args(zone.iter().flat_map(|zone| ["--time-zone", zone]))
-            .current_dir(folder.path());
-        assert!(command.output().unwrap().status.success(), "{zone:?}");
+        tally()
+            .line("election new --development night --units 3")
+            .words(["--opens", OPENS])
+            .words(zone.iter().flat_map(|zone| ["--time-zone", zone]))
+            .folder(&folder)
+            .run()
+            .exits(0);
         for node in ["n1", "n2", "n3"] {
             let config = folder
                 .path()

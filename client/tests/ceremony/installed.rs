@@ -5,6 +5,8 @@ use std::path::Path;
 
 use crate::ceremony::steps::Stage;
 
+use testkit::Program;
+
 const INSTALL: &str = "node install n2 --root root --from n2 --bundle bundle --host n2.example";
 
 /// An election whose node n2 has encrypted keys and certificates, and a root folder with the
@@ -152,16 +154,14 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
         let programs = Path::new(env!("CARGO_BIN_EXE_tally")).parent().unwrap();
         let path = format!("{}:/usr/bin:/bin", programs.display());
         let hook = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/certbot-hook");
-        let mut hook = std::process::Command::new(hook);
-        let hook = hook.env_clear().env("PATH", path);
-        let hook = hook.env("RENEWED_LINEAGE", stage.path("live"));
-        let hook = hook.env("TALLY_ROOT", stage.path("root"));
-        let hook = hook.env("SSL_CERT_FILE", stage.path("public/ca.crt"));
-        let output = hook.output().unwrap();
-        (
-            output.status.success(),
-            String::from_utf8(output.stderr).unwrap(),
-        )
+        let hook = Program::new(hook)
+            .without_variables()
+            .variable("PATH", path);
+        let hook = hook.variable("RENEWED_LINEAGE", stage.path("live"));
+        let hook = hook.variable("TALLY_ROOT", stage.path("root"));
+        let hook = hook.variable("SSL_CERT_FILE", stage.path("public/ca.crt"));
+        let answer = hook.run();
+        (answer.code == 0, answer.stderr)
     };
 
     let before = stage.text("root/etc/tally/n2/api.crt");

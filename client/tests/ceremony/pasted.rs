@@ -1,35 +1,34 @@
 //! Runs the next steps that the program prints in a shell, unchanged, in folders whose names have spaces and quotes.
 
 use std::path::Path;
-use std::process::{Command, Output};
+
+use testkit::Program;
+
+use crate::tally;
 
 const FOLDER: &str = "Ann's caucus night";
 
 fn run(folder: &Path, words: &[&str]) -> String {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
-    told(command.args(words).current_dir(folder).env_clear())
+    told(tally().without_variables().folder(folder).words(words))
 }
 
 /// Runs a line in a shell with the program in its path and with these variables.
 fn paste(folder: &Path, line: &str, variables: &[(&str, String)]) -> String {
     let programs = Path::new(env!("CARGO_BIN_EXE_tally")).parent().unwrap();
     let path = format!("{}:{}:/usr/bin:/bin", folder.display(), programs.display());
-    let mut shell = Command::new("sh");
-    shell.args(["-c", line]).current_dir(folder).env_clear();
-    let variables = variables.iter().map(|(name, value)| (name, value));
-    told(shell.env("PATH", path).envs(variables))
+    let mut shell = Program::new("sh")
+        .without_variables()
+        .variable("PATH", path);
+    for (name, value) in variables {
+        shell = shell.variable(name, value);
+    }
+    told(shell.words(["-c", line]).folder(folder))
 }
 
 /// The output of a command that must succeed.
-fn told(command: &mut Command) -> String {
-    let Output {
-        status,
-        stdout,
-        stderr,
-    } = command.output().unwrap();
-    let words = String::from_utf8([stdout, stderr].concat()).unwrap();
-    assert!(status.success(), "{command:?}: {words}");
-    words
+fn told(program: Program) -> String {
+    let answer = program.run().exits(0);
+    answer.stdout + &answer.stderr
 }
 
 /// Puts a replacement for a program first in the path. It reports whether the file in its last argument exists.

@@ -1,9 +1,9 @@
 //! `tally election setup` up to the machines' folders. `tests/machines/straw_poll.rs` goes on from there.
 
 use std::fs;
-use std::process::Command;
 
 use serde_json::Value;
+use testkit::Program;
 
 use super::steps::Stage;
 
@@ -32,13 +32,8 @@ fn next(stage: &Stage, line: &str) -> Value {
 }
 
 fn shell(stage: &Stage, script: &str) -> String {
-    let output = Command::new("sh")
-        .args(["-ec", script])
-        .current_dir(stage.path(""))
-        .output()
-        .unwrap();
-    assert!(output.status.success(), "{script}: {output:?}");
-    String::from_utf8(output.stdout).unwrap()
+    let shell = Program::new("sh").words(["-ec", script]);
+    shell.folder(stage.path("")).run().exits(0).stdout
 }
 
 #[test]
@@ -246,14 +241,9 @@ fn rehearse_says_how_to_install_a_missing_node() {
     let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
     let alone = folder.path().join("tally");
     fs::hard_link(env!("CARGO_BIN_EXE_tally"), &alone).unwrap();
-    let output = Command::new(alone)
-        .arg("rehearse")
-        .current_dir(&folder)
-        .env_clear()
-        .output()
-        .unwrap();
-    assert_eq!(output.status.code(), Some(2));
-    assert!(String::from_utf8_lossy(&output.stderr).contains("cargo install"));
+    let tally = Program::new(alone).without_variables().folder(&folder);
+    let answer = tally.word("rehearse").run().exits(2);
+    assert!(answer.stderr.contains("cargo install"));
     assert!(!folder.path().join("rehearsal").exists());
 }
 

@@ -3,10 +3,12 @@
 //! follow.
 
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
 
 use receipt::{Effect, Election, Fingerprint};
 use serde_json::Value;
+use testkit::Answer;
+
+use crate::tally;
 
 /// The folder in which the program runs.
 pub(crate) struct Stage {
@@ -34,27 +36,19 @@ impl Stage {
         std::fs::read_to_string(self.path(name)).unwrap()
     }
 
-    fn run(&self, line: &str) -> Output {
+    fn run(&self, line: &str) -> Answer {
         self.run_with(line, "")
     }
 
     /// Runs the program with `input` on its standard input.
-    fn run_with(&self, line: &str, input: &str) -> Output {
-        self.write("input", input);
-        Command::new(env!("CARGO_BIN_EXE_tally"))
-            .args(line.split_whitespace())
-            .current_dir(self.folder.path())
-            .env_clear()
-            .stdin(std::fs::File::open(self.path("input")).unwrap())
-            .output()
-            .unwrap()
+    fn run_with(&self, line: &str, input: &str) -> Answer {
+        let tally = tally().without_variables().folder(&self.folder);
+        tally.line(line).input(input).run()
     }
 
     /// Runs a command that must succeed. Returns its JSON objects, one from each line.
     pub(crate) fn tally(&self, line: &str) -> Vec<Value> {
-        let output = self.run(&format!("--json {line}"));
-        let text = String::from_utf8(output.stdout).unwrap();
-        assert!(output.status.success(), "{line}: {text}");
+        let text = self.run(&format!("--json {line}")).exits(0).stdout;
         text.lines()
             .map(|line| serde_json::from_str(line).unwrap())
             .collect()
@@ -62,10 +56,9 @@ impl Stage {
 
     /// Runs a command that must be refused. Returns its output.
     pub(crate) fn refused(&self, line: &str) -> String {
-        let output = self.run(&format!("--json {line}"));
-        let text = String::from_utf8(output.stdout).unwrap();
-        assert!(!output.status.success(), "{line}: {text}");
-        text
+        let answer = self.run(&format!("--json {line}"));
+        assert_ne!(answer.code, 0, "{answer:?}");
+        answer.stdout
     }
 
     /// Creates everything that the plan names: six people, the authority, four machines and two units.
@@ -118,8 +111,7 @@ impl Stage {
         self.write("machines.txt", &machines);
         self.tally("election chairs --election caucus --roster roster.txt --out sealed");
         let example = self.run("election plan --example").stdout;
-        let plan = String::from_utf8(example)
-            .unwrap()
+        let plan = example
             .replace("caucus-2028-ia", "caucus")
             .replace("\"roll.txt\"", "\"sealed/roll.txt\"");
         self.write("election.toml", &plan);
@@ -240,8 +232,7 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
     let nodes: Vec<&str> = nodes.chain([line]).collect();
     stage.write("machines.txt", &format!("{}\n", nodes.join("\n")));
     let drafted = stage.run("election new --plan election.toml --out own");
-    let said = String::from_utf8(drafted.stderr).unwrap();
-    assert!(drafted.status.success(), "{said}");
+    let said = drafted.exits(0).stderr;
     assert!(said.contains("--log-key FILE"), "{said}");
 }
 
@@ -462,16 +453,16 @@ fn a_card_gives_its_key_back_typed_and_scanned() {
         (groups.join(" ").to_lowercase(), "typed.key"),
         (secret.clone(), "scanned.key"),
     ] {
-        assert!(from_card(&input, out).status.success(), "{out}");
+        from_card(&input, out).exits(0);
         assert_eq!(stage.text(out), secret);
     }
     let shifted = format!("9{}", groups.concat());
     let refused = from_card(&shifted, "wrong.key");
-    assert!(!refused.status.success());
+    assert_ne!(refused.code, 0);
     assert!(!stage.path("wrong.key").exists());
     // The groups of another card with this card's name are refused, because the key id differs.
     let other = stage.text("desk/chairs/P-0001.b.key");
     let other = note::SignerKey::from_secret_text(other.trim_end()).unwrap();
     let why = from_card(&card(&other).join(" "), "other.key");
-    assert!(String::from_utf8_lossy(&why.stdout).contains("is not the card's key"));
+    assert!(why.stdout.contains("is not the card's key"));
 }

@@ -1,7 +1,6 @@
 //! Plans for many rules and rosters.
 
 use std::net::TcpListener;
-use std::process::Command;
 
 use caucus::{Roster, Rules, Worksheet};
 use ceremony::import::{Ballot, Night as Template};
@@ -11,6 +10,7 @@ use drill::{Channel, Mistake, Plan};
 use testkit::{Contest, Night, Scale, shared_data};
 
 use super::{generated, plan_of};
+use crate::tally;
 
 fn roster(contest: Contest, units: u64) -> Roster {
     Night::of(contest, 1, &Scale::units(units)).roster
@@ -216,33 +216,23 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
 #[test]
 fn drill_refuses_a_live_election_before_it_connects() {
     let folder = tempfile::tempdir().unwrap();
-    let tally = |words: &str| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
-        command
-            .current_dir(&folder)
-            .args(words.split(' '))
-            .output()
-            .unwrap()
-    };
+    let run = |line: &str| tally().folder(&folder).line(line).run();
     let Night { rules, roster, .. } = Night::small(2);
     std::fs::write(folder.path().join("rules.txt"), rules.to_string()).unwrap();
     std::fs::write(folder.path().join("roster.txt"), roster.to_string()).unwrap();
-    let made = tally(
+    let made = run(
         "election new --development e --live --election night --rules rules.txt --roster roster.txt",
     );
-    assert!(made.status.success(), "{made:?}");
+    made.exits(0);
     let node = TcpListener::bind("127.0.0.1:0").unwrap();
     node.set_nonblocking(true).unwrap();
     for verb in ["plan --chairs e/chairs", "run", "score"] {
-        let refused = tally(&format!(
+        let refused = run(&format!(
             "drill {verb} --bundle e/bundle --ca e/ca.crt --nodes {}",
             node.local_addr().unwrap()
         ));
-        assert_eq!(refused.status.code(), Some(2));
-        assert!(
-            String::from_utf8_lossy(&refused.stderr).contains("is a live election"),
-            "{refused:?}"
-        );
+        let said = refused.exits(2).stderr;
+        assert!(said.contains("is a live election"), "{said}");
         assert!(node.accept().is_err());
     }
 }

@@ -2,7 +2,6 @@
 //! versions. The leaves show where each version took effect.
 
 use std::path::Path;
-use std::process::Command;
 
 use client::backup::{Facts, write};
 use client::bundle::write_folder;
@@ -17,6 +16,7 @@ use serde_json::Value;
 use testkit::{Fixture, Night, Person, Scale};
 
 use crate::log::made::Writer;
+use crate::tally;
 
 /// Version 1 has four nodes. In version 2, n4 is a spare. In version 3, it replaces n3.
 struct Replaced {
@@ -106,15 +106,13 @@ fn signed(fixture: &Fixture, mut next: Manifest, bundle: &mut Bundle) -> (Manife
 }
 
 /// Runs the program with `--json`. Returns its exit code and its answer.
-fn tally(words: &[&str]) -> (i32, Value) {
-    let output = Command::new(env!("CARGO_BIN_EXE_tally"))
-        .env_clear()
-        .arg("--json")
-        .args(words)
-        .output()
-        .unwrap();
-    let said = serde_json::from_slice(&output.stdout).unwrap();
-    (output.status.code().unwrap(), said)
+fn answer_to(words: &[&str]) -> (i32, Value) {
+    let answer = tally()
+        .without_variables()
+        .word("--json")
+        .words(words)
+        .run();
+    (answer.code, answer.only_json())
 }
 
 /// The backup is valid with version 1 alone, with all versions signed before the night, and without any bundle.
@@ -148,7 +146,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
             if let Some(kept) = &kept {
                 words.extend(["--bundle", kept]);
             }
-            let (code, said) = tally(&words);
+            let (code, said) = answer_to(&words);
             assert_eq!(
                 (code, &said["manifest"]),
                 (0, &3.into()),
@@ -158,7 +156,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     }
     // With the fingerprint of another election, the backup is refused.
     let other = Fixture::small().fingerprint().to_string();
-    let (code, said) = tally(&["backup", "verify", &file, "--fingerprint", &other]);
+    let (code, said) = answer_to(&["backup", "verify", &file, "--fingerprint", &other]);
     assert_eq!(code, 10, "{said}");
     assert!(said["error"].as_str().unwrap().contains("another election"));
 }
@@ -174,7 +172,7 @@ fn a_bundle_that_is_older_than_the_log_is_called_old() {
     std::fs::remove_dir_all(log.join("bundle")).unwrap();
     write_folder(&replaced.fixture.bundle(), &first).unwrap();
     let (log, first) = (log.to_str().unwrap(), first.to_str().unwrap());
-    let (code, said) = tally(&["log", "verify", "--from", log, "--bundle", first]);
+    let (code, said) = answer_to(&["log", "verify", "--from", log, "--bundle", first]);
     assert_eq!(code, 11, "{said}");
     assert!(said["why"][0].as_str().unwrap().contains("newer"), "{said}");
 }

@@ -1,8 +1,6 @@
 //! `tally statement` on generated logs. The tests read its PDF with `pdftotext`.
 
 use std::fmt::Write as _;
-use std::path::Path;
-use std::process::Command;
 
 use caucus::{Edit, EditSubject, GroupId, Roster, Rules, UnitId, Worksheet};
 use ledger::{Memory, Replay, View};
@@ -14,9 +12,11 @@ use receipt::leaf::{
 };
 use receipt::{Bundle, Header, Leaf, ShortCode};
 use tempfile::TempDir;
+use testkit::Program;
 use testkit::{Fixture, Night, Person};
 
 use super::made::{self, Writer};
+use crate::tally;
 
 const RULES: &str = "precinct-tally/rules/v1\ntitle Iowa Republican caucuses, generated\ncolumn votes Votes\n\
     result votes\ngroup paul Paul\ngroup romney Romney\ngroup santorum Santorum\n";
@@ -312,9 +312,10 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }
-    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
-    tally.env_clear().args(["log", "verify", "--from", "."]);
-    let (exit, said) = run(tally, first.path());
+    let (exit, said) = run(
+        tally().without_variables().line("log verify --from ."),
+        &first,
+    );
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     let table = "House district 13 (house13) group Votes result pine 697 697 yew 466 466";
     assert!(exit == 0 && said.contains(table), "{said}");
@@ -358,19 +359,13 @@ fn reason(text: &str) -> StatedReason {
 
 /// Runs the command in a copy of the log, and returns its exit code and its output.
 fn statement(copy: &TempDir, zone: &str) -> (i32, String) {
-    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
-    tally
-        .env_clear()
-        .env("TZ", zone)
-        .args(["statement", "--from", "."]);
-    run(tally, copy.path())
+    let tally = tally().without_variables().variable("TZ", zone);
+    run(tally.line("statement --from ."), copy)
 }
 
 fn statement_with(copy: &TempDir, flags: &str) -> (i32, String) {
-    let mut tally = Command::new(env!("CARGO_BIN_EXE_tally"));
-    tally.env_clear().args(["statement", "--from", "."]);
-    tally.args(flags.split(' '));
-    run(tally, copy.path())
+    let tally = tally().without_variables().line("statement --from .");
+    run(tally.line(flags), copy)
 }
 
 fn pdf_of(copy: &TempDir) -> Vec<u8> {
@@ -378,16 +373,13 @@ fn pdf_of(copy: &TempDir) -> Vec<u8> {
 }
 
 fn text_of(copy: &TempDir) -> String {
-    let mut reader = Command::new("pdftotext");
-    reader.args(["-raw", "statement.pdf", "-"]);
-    let (_, text) = run(reader, copy.path());
+    let (_, text) = run(Program::new("pdftotext").line("-raw statement.pdf -"), copy);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn run(mut command: Command, folder: &Path) -> (i32, String) {
-    let output = command.current_dir(folder).output().unwrap();
-    let said = String::from_utf8([output.stdout, output.stderr].concat());
-    (output.status.code().unwrap(), said.unwrap())
+fn run(program: Program, copy: &TempDir) -> (i32, String) {
+    let answer = program.folder(copy).run();
+    (answer.code, answer.stdout + &answer.stderr)
 }
 
 /// A log that grows by the ledger's rules.

@@ -13,6 +13,7 @@ use receipt::{Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Person};
 
 use crate::log::made::{Writer, fixture, leaves, publish};
+use crate::tally;
 
 fn judge(path: &Path, fixture: &Fixture) -> Result<Verified, VerifyError> {
     let folder = Folder::at(path);
@@ -132,14 +133,8 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     )
     .unwrap();
 
-    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_tally"));
-    let output = command
-        .args(["log", "verify", "--from"])
-        .arg(folder.path())
-        .output()
-        .unwrap();
-    let text = String::from_utf8(output.stderr).unwrap();
-    assert_eq!(output.status.code(), Some(11), "{text}");
+    let verify = tally().line("log verify --from").word(folder.path());
+    let text = verify.run().exits(11).stderr;
     assert!(
         text.contains("leaf 8 is of the kind `coin-toss/v1`"),
         "{text}"

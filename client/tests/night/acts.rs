@@ -10,7 +10,7 @@ use receipt::leaf::{Channel, Decision, Role, Scope};
 
 use crate::night::fixture::{Night, night};
 use crate::night::node::{Manner, Node, authority, start};
-use crate::night::wire::tally;
+use crate::night::wire::answer_in;
 
 /// A night with a node, and a folder with the keys of all people.
 struct Desk {
@@ -64,7 +64,7 @@ impl Desk {
         let mut all = arguments.to_vec();
         all.extend(["--outbox", outbox, "--nodes", &nodes, "--ca", "ca.crt"]);
         all.extend(["--fingerprint", &self.fingerprint]);
-        tally(self.path(), &all)
+        answer_in(self.path(), &all)
     }
 
     /// The last note that the node received.

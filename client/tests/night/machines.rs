@@ -7,7 +7,8 @@ use receipt::leaf::Role;
 
 use crate::night::fixture::{Night, night};
 use crate::night::node::{Manner, Node, authority, start_three};
-use crate::night::wire::tally;
+use crate::night::wire::answer_in;
+use crate::tally;
 
 /// Starts three mock nodes, and writes an administrator's key, the bundle and the authority's certificate into a
 /// folder.
@@ -35,7 +36,7 @@ fn cluster(folder: &Path, nodes: &[Node], arguments: &[&str]) -> (i32, serde_jso
     all.extend(arguments);
     all.extend(desk.split(' '));
     all.push(&addresses);
-    tally(folder, &all)
+    answer_in(folder, &all)
 }
 
 fn orders(nodes: &[Node]) -> Vec<String> {
@@ -150,12 +151,8 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
     for command in [&["cluster", "status"][..], &["status"], &["doctor"]] {
-        let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_tally"));
-        let program = program.current_dir(folder.path()).args(command);
-        let shown = program
-            .args(["--ca", "ca.crt", "--nodes", &addresses])
-            .output();
-        let shown = String::from_utf8(shown.unwrap().stdout).unwrap();
+        let program = tally().folder(&folder).words(command).line("--ca ca.crt");
+        let shown = program.words(["--nodes", &addresses]).run().stdout;
         assert!(shown.contains("all is well"), "{shown}");
         assert!(!shown.contains('\u{1b}'), "{shown:?}");
         let alone = shown.lines().any(|line| line.starts_with("all is well"));
@@ -188,14 +185,10 @@ async fn a_doctor_says_which_pages_phones_refuse() {
     let port = nodes[0].address.port();
     let page = format!("https://localhost:{port}");
     let phones = |public: &str| {
-        let mut program = std::process::Command::new(env!("CARGO_BIN_EXE_tally"));
-        let program = program.current_dir(folder.path()).env(public, "ca.crt");
-        let address = nodes[0].address.to_string();
-        let said = program
-            .args(["--json", "doctor", "--ca", "ca.crt", "--nodes", &address])
-            .args(["--page", &page])
-            .output();
-        let said: serde_json::Value = serde_json::from_slice(&said.unwrap().stdout).unwrap();
+        let program = tally().folder(&folder).variable(public, "ca.crt");
+        let address = nodes[0].address;
+        let line = format!("--json doctor --ca ca.crt --nodes {address} --page {page}");
+        let said = program.line(&line).run().only_json();
         let checks = said["checks"].as_array().unwrap();
         let phones = checks.iter().find(|check| check["check"] == "phones");
         phones.unwrap().clone()

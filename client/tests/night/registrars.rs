@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use crate::night::fixture::{Night, night};
 use crate::night::node::{Manner, Node, authority, start_three};
-use crate::night::wire::tally;
+use crate::night::wire::answer_in;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
 /// certificate into a folder.
@@ -39,7 +39,7 @@ fn admit(folder: &Path, nodes: &[Node]) -> (i32, Value) {
         .split_whitespace()
         .chain([addresses.as_str()])
         .collect();
-    tally(folder, &arguments)
+    answer_in(folder, &arguments)
 }
 
 /// A signing key that person 7's browser has created.

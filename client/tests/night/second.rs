@@ -14,6 +14,7 @@ use merkle::{InclusionProof, LeafIndex, TreeSize, leaf_hash};
 use note::b64;
 use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
 use serde_json::{Value, json};
+use testkit::Program;
 
 use crate::night::fixture::{Night, night, night_with};
 
@@ -284,13 +285,9 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
         &[first, "receipt", "page", "--out", "page.html"],
         &["node", second.to_str().unwrap()],
     ] {
-        let mut command = Command::new(line[0]);
-        command
-            .args(&line[1..])
-            .args(["new.receipt", "--bundle", "bundle"]);
-        let output = command.current_dir(folder.path()).output().unwrap();
-        let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-        assert_eq!(output.status.code(), Some(11), "{line:?}: {text}");
+        let program = Program::new(line[0]).words(&line[1..]).folder(&folder);
+        let program = program.line("new.receipt --bundle bundle");
+        let text = program.run().exits(11).printed();
         assert!(
             text.contains("pdate this program") && text.contains("`coin-toss/v1`"),
             "{text}"

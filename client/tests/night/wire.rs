@@ -3,7 +3,6 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::Command;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -18,6 +17,7 @@ use receipt::Leaf;
 
 use crate::night::fixture::{Night, night, night_of};
 use crate::night::node::{Manner, authority, now, start, start_at};
+use crate::tally;
 
 /// No program listens on this address: port 1 is reserved and unused.
 const NOBODY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 1);
@@ -185,13 +185,9 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
 }
 
 /// Runs the program as a chair would, with its files in `folder`.
-pub(crate) fn tally(folder: &Path, arguments: &[&str]) -> (i32, serde_json::Value) {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
-    command.current_dir(folder).arg("--json").args(arguments);
-    let output = command.output().unwrap();
-    let json = serde_json::from_slice(&output.stdout)
-        .unwrap_or_else(|error| panic!("{error}: {}", String::from_utf8_lossy(&output.stderr)));
-    (output.status.code().unwrap(), json)
+pub(crate) fn answer_in(folder: &Path, arguments: &[&str]) -> (i32, serde_json::Value) {
+    let answer = tally().folder(folder).word("--json").words(arguments).run();
+    (answer.code, answer.only_json())
 }
 
 /// Writes the key, the certificate and the sheet of a unit.
@@ -235,14 +231,14 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
         "--fingerprint",
         &code,
     ];
-    let (exit, sent) = tally(folder.path(), &submit);
+    let (exit, sent) = answer_in(folder.path(), &submit);
     assert_eq!(
         (exit, sent["state"].as_str()),
         (0, Some("receipted")),
         "{sent}"
     );
     // The same command gives the same note and the same leaf.
-    let (exit, again) = tally(folder.path(), &submit);
+    let (exit, again) = answer_in(folder.path(), &submit);
     assert_eq!(
         (exit, &again["leaf_index"]),
         (0, &sent["leaf_index"]),
@@ -257,7 +253,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
             night.lock().unwrap().made.fingerprint.code()
         ),
     );
-    let (exit, verified) = tally(
+    let (exit, verified) = answer_in(
         folder.path(),
         &[
             "receipt",
@@ -298,7 +294,7 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
              --fingerprint {code}"
         );
         let words: Vec<&str> = words.split(' ').collect();
-        let (exit, sent) = tally(folder.path(), &words);
+        let (exit, sent) = answer_in(folder.path(), &words);
         (
             exit,
             sent["effect"].clone(),
@@ -341,14 +337,8 @@ async fn a_nodes_words_steer_no_terminal() {
             "submit sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
              --wait 3 --fingerprint {code}"
         );
-        let mut command = Command::new(env!("CARGO_BIN_EXE_tally"));
-        command
-            .current_dir(folder.path())
-            .args(json)
-            .args(words.split(' '));
-        let output = command.output().unwrap();
-        let shown = [output.stdout, output.stderr].concat();
-        (output.status.code(), String::from_utf8(shown).unwrap())
+        let answer = tally().folder(&folder).words(json).line(&words).run();
+        (answer.code, answer.stdout + &answer.stderr)
     };
     // If the other two nodes do not answer, the refusal of one node is not final. If it is the only configured node, it
     // is.
@@ -360,7 +350,7 @@ async fn a_nodes_words_steer_no_terminal() {
     for (nodes, exit) in [(three, 3), (node.address.to_string(), 4)] {
         for json in [&[][..], &["--json"]] {
             let (code, shown) = submit(&nodes, json);
-            assert_eq!(code, Some(exit), "{shown}");
+            assert_eq!(code, exit, "{shown}");
             // In JSON, the answer for a waiting note does not contain texts from nodes.
             let told = json.is_empty() || exit == 4;
             assert_eq!(shown.contains("Received."), told, "{shown}");
@@ -388,7 +378,7 @@ async fn the_program_sends_nothing_to_another_election() {
         node.address.to_string(),
         night_of(1).made.fingerprint.to_string(),
     );
-    let (exit, error) = tally(
+    let (exit, error) = answer_in(
         folder.path(),
         &[
             "submit",
@@ -432,7 +422,7 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
     let kept = folder.path().join("kept");
     client::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
     let liar = start(&theirs, &authority, Manner::Honest);
-    let (exit, said) = tally(
+    let (exit, said) = answer_in(
         folder.path(),
         &[
             "submit",
