@@ -5,14 +5,13 @@
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 use std::time::Duration;
 
+use testkit::Program;
 use tests::cluster::beside_this_program;
 use tests::manual::{self, Step};
 use tests::ports;
 use tests::process::NodeProcess;
-use tokio::process::Command;
 
 /// Prompts and editors of the manual, replaced by options that need no terminal.
 const TYPED: [(&str, &str); 5] = [
@@ -88,20 +87,14 @@ impl Desk {
         let programs = beside_this_program("tally").unwrap();
         let programs = programs.parent().unwrap().display();
         let path = std::env::var("PATH").unwrap();
-        let output = Command::new("bash")
-            .args(["-euc", &format!("{}{typed}", self.exported)])
-            .current_dir(self.folder.path())
-            .env_clear()
-            .env("PATH", format!("{programs}:{path}"))
-            .env("CREDENTIALS_DIRECTORY", self.folder.path())
-            .env("TALLY_OUTBOX", self.path("outbox"))
-            .stdin(Stdio::null())
-            .output()
-            .await
-            .unwrap();
-        let printed = String::from_utf8(output.stdout).unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{typed}\n{printed}{said}");
+        let bash = Program::new("bash")
+            .words(["-euc", &format!("{}{typed}", self.exported)])
+            .folder(&self.folder)
+            .without_variables()
+            .variable("PATH", format!("{programs}:{path}"))
+            .variable("CREDENTIALS_DIRECTORY", self.folder.path())
+            .variable("TALLY_OUTBOX", self.path("outbox"));
+        let printed = bash.run_async().await.exits(0).stdout;
         if typed.starts_with("export ") {
             self.exported.extend([typed.as_str(), "\n"]);
         }

@@ -6,7 +6,6 @@ use receipt::leaf::Role;
 use reqwest::{Method, StatusCode};
 use serde_json::{Value, json};
 use testkit::Night;
-use tests::program;
 use tests::stage::Stage;
 
 use crate::http_client::HttpClient;
@@ -120,13 +119,9 @@ async fn check_timeline(stage: &Stage, node: &HttpClient) {
 
 /// Runs a command that must end with this code, and returns all that it prints.
 #[track_caller]
-fn tally(stage: &Stage, line: &str, code: i32) -> String {
-    let mut command = program::for_election_of(&stage.cluster).unwrap();
-    command.current_dir(stage.folder()).args(line.split(' '));
-    let output = command.output().unwrap();
-    let printed = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
-    assert_eq!(output.status.code(), Some(code), "tally {line}: {printed}");
-    printed
+fn printed(stage: &Stage, line: &str, code: i32) -> String {
+    let tally = stage.cluster.tally().folder(stage.folder());
+    tally.line(line).run().exits(code).printed()
 }
 
 fn check_commands(stage: &Stage) {
@@ -137,29 +132,29 @@ fn check_commands(stage: &Stage) {
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor\r\n"),
     ] {
-        let first = tally(stage, line, 0);
+        let first = printed(stage, line, 0);
         assert!(first.contains(shown) && first.contains(others), "{first}");
-        let named = tally(stage, &format!("{line} --contest house12"), 0);
+        let named = printed(stage, &format!("{line} --contest house12"), 0);
         assert!(named.contains("House district 12"), "{named}");
         assert!(!named.contains(others), "{named}");
-        let unknown = tally(stage, &format!("{line} --contest mayor"), 2);
+        let unknown = printed(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }
-    let whole = tally(stage, "trace alder-001", 0).to_lowercase();
+    let whole = printed(stage, "trace alder-001", 0).to_lowercase();
     assert!(whole.contains("governor: blank or rejected 9"), "{whole}");
     assert!(whole.contains(" yes: votes 405"), "{whole}");
     assert!(!whole.contains("levy.yes"), "{whole}");
-    let levy = tally(stage, "trace alder-001 --contest levy", 0).to_lowercase();
+    let levy = printed(stage, "trace alder-001 --contest levy", 0).to_lowercase();
     assert!(
         levy.contains("  yes: votes 405") && !levy.contains("291,"),
         "{levy}"
     );
-    tally(stage, "trace alder-001 --contest house12", 2);
+    printed(stage, "trace alder-001 --contest house12", 2);
 }
 
 fn check_export_of_all(stage: &Stage) {
     let line = "export --format json --all-contests --out all --json";
-    let written: Value = serde_json::from_str(&tally(stage, line, 0)).unwrap();
+    let written: Value = serde_json::from_str(&printed(stage, line, 0)).unwrap();
     let contests = json!(["governor", "house12", "house13", "levy"]);
     assert_eq!(column(&written["files"], "contest"), contests);
     for listed in written["files"].as_array().unwrap() {
@@ -168,5 +163,5 @@ fn check_export_of_all(stage: &Stage) {
         assert_eq!(file["contest"], listed["contest"]);
         assert_eq!(file["log"]["size"], written["files"][0]["tree_size"]);
     }
-    assert!(tally(stage, line, 2).contains("exists"));
+    assert!(printed(stage, line, 2).contains("exists"));
 }

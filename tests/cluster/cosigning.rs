@@ -12,9 +12,7 @@ use replica::rocks::RocksState;
 use replica::seams::State as _;
 use serde_json::Value;
 use tests::metrics::metric;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 /// Enough time for two rounds of comparison on a busy machine.
 const NOTICED: Duration = Duration::from_secs(30);
@@ -24,30 +22,21 @@ const OTHER_STATE: &str = "a majority of the nodes holds another state than this
 const REWRITTEN: &str = "its own tree no longer begins with the tree it signed\n";
 
 /// Runs `tally cluster` with these arguments. Returns its exit code and its line of JSON.
-async fn tally(stage: &Stage, words: &[&str]) -> (i32, Value) {
-    let command = program::for_election_of(&stage.cluster).unwrap();
-    let output = Command::from(command)
-        .args(["--json", "cluster"])
-        .args(words)
-        .output()
-        .await
-        .unwrap();
-    let said = String::from_utf8(output.stdout).unwrap();
-    (
-        output.status.code().unwrap(),
-        serde_json::from_str(&said).unwrap(),
-    )
+async fn cluster_command(stage: &Stage, words: &[&str]) -> (i32, Value) {
+    let tally = stage.cluster.tally().line("--json cluster");
+    let answer = tally.words(words).run_async().await;
+    (answer.code, answer.only_json())
 }
 
 async fn resume(stage: &Stage, node: &str) -> (i32, Value) {
     let key = stage.cluster.administrators_file();
     let key = key.to_str().unwrap();
-    tally(stage, &["resume-cosigning", node, "--key", key]).await
+    cluster_command(stage, &["resume-cosigning", node, "--key", key]).await
 }
 
 /// What the command shows about one node.
 async fn shown(stage: &Stage, ordinal: u64) -> (i32, Value) {
-    let (code, shown) = tally(stage, &["cosigning"]).await;
+    let (code, shown) = cluster_command(stage, &["cosigning"]).await;
     let place = usize::try_from(ordinal).unwrap() - 1;
     (code, shown["nodes"][place].clone())
 }
@@ -81,7 +70,7 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
         assert_eq!(code, 0, "{said}");
     }
     stage.report(1).await.unwrap();
-    assert_eq!(tally(&stage, &["cosigning"]).await.0, 0);
+    assert_eq!(cluster_command(&stage, &["cosigning"]).await.0, 0);
     // The order is permanent, and it cannot be repeated.
     stage.cluster.stop(2).await.unwrap();
     stage.cluster.start_node(2).unwrap();

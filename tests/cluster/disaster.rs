@@ -2,7 +2,7 @@
 //! the runbook. At the end the new log has every report once, with the bytes that its chair signed.
 
 use std::collections::BTreeSet;
-use std::ffi::OsString;
+use std::ffi::OsStr;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -11,25 +11,28 @@ use client_core::connection::{Connections, NodeAddress};
 use client_core::outbox::EntryName;
 use receipt::Leaf;
 use serde_json::json;
+use testkit::{Answer, Program};
 use tests::audit::verify_receipts;
 use tests::cluster::{Cluster, beside_this_program};
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::program::{Answer, tally};
+use tests::program::tally;
 use tests::stage::Stage;
 
-/// The arguments of a command line.
-struct Words(Vec<OsString>);
+/// A call of `tally --json`, built flag by flag.
+struct Words(Program);
 
 impl Words {
     fn of(verb: &str) -> Words {
-        Words(verb.split(' ').map(OsString::from).collect())
+        Words(tally().word("--json").line(verb))
     }
 
-    fn with(mut self, flag: &str, value: impl Into<OsString>) -> Words {
-        self.0.push(flag.into());
-        self.0.push(value.into());
-        self
+    fn with(self, flag: &str, value: impl AsRef<OsStr>) -> Words {
+        Words(self.0.word(flag).word(value))
+    }
+
+    fn file(self, path: &Path) -> Words {
+        Words(self.0.word(path))
     }
 
     /// Adds the addresses of these nodes and the certificate authority.
@@ -42,13 +45,14 @@ impl Words {
         self.with("--fingerprint", cluster.made.fingerprint.to_string())
     }
 
-    async fn run(self) -> Answer {
-        tally(&self.0).await.unwrap()
-    }
-
     async fn done(self) -> Answer {
-        let answer = self.run().await;
-        answer.done().unwrap()
+        let answer = self.0.run_async().await.exits(0);
+        assert_eq!(
+            answer.json.is_null(),
+            answer.stdout.is_empty(),
+            "{answer:?}"
+        );
+        answer
     }
 }
 
@@ -212,7 +216,7 @@ async fn save_while(stage: &Stage, file: &Path, reports: Range<usize>) -> (u64, 
         }
     };
     let (saved, ()) = tokio::join!(save, reporting);
-    (saved.number("leaves").unwrap(), milliseconds(saving))
+    (saved.number("leaves"), milliseconds(saving))
 }
 
 /// Keeps a signed report in the outbox without sending it.
@@ -245,7 +249,7 @@ async fn verified_leaves(stage: &Stage, copy: &Path) -> u64 {
         .pinned(&stage.cluster)
         .done()
         .await;
-    judged.number("leaves").unwrap()
+    judged.number("leaves")
 }
 
 /// The notes of the first `count` units, byte for byte.
@@ -278,13 +282,14 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     }
 
     // The cluster no longer exists, and the backup can still be verified.
-    let verify = Words(vec!["backup".into(), "verify".into(), file.clone().into()]);
+    let verify = Words::of("backup verify").file(&file);
     let verified = verify.pinned(&stage.cluster).done().await;
-    assert_eq!(verified.number("leaves").unwrap(), held);
+    assert_eq!(verified.number("leaves"), held);
     let restoring = Instant::now();
     let copy = stage.folder().join("copy");
     let outbox = stage.desk.outbox.disk().path().to_owned();
-    let restored = Words(vec!["backup".into(), "restore".into(), file.clone().into()])
+    let restored = Words::of("backup restore")
+        .file(&file)
         .with("--out", &copy)
         .with("--receipts", &outbox)
         .pinned(&stage.cluster)
@@ -298,13 +303,13 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
         .map(|leaf| leaf["leaf_index"].as_u64().unwrap())
         .collect();
     assert_eq!(missing, (held..all).collect::<Vec<_>>());
-    assert_eq!(restored.number("unaccounted").unwrap(), 0);
+    assert_eq!(restored.number("unaccounted"), 0);
     assert_eq!(restored.list("waiting").len(), 1);
 
     let again = go_on(&stage, &copy).await;
     let refilled = again.refill(&stage).await;
     let restore_ms = milliseconds(restoring);
-    let sent = refilled.number("sent").unwrap();
+    let sent = refilled.number("sent");
     assert_eq!(sent, all - held + 1);
     let notes = notes(&stage, REPORTS + 1);
     let leaves = again.holds_each_once(&notes).await;
@@ -352,7 +357,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         .pinned(&stage.cluster)
         .done()
         .await;
-    assert_eq!(rebuilt.number("leaves").unwrap(), GAP);
+    assert_eq!(rebuilt.number("leaves"), GAP);
     assert_eq!(rebuilt.list("gaps"), [json!(GAP)]);
     assert_eq!(verified_leaves(&stage, &copy).await, GAP);
     let listed = Words::of("recover list")
@@ -367,7 +372,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         listed.list("missing").len(),
         usize::try_from(behind).unwrap()
     );
-    assert_eq!(listed.number("unaccounted").unwrap(), 1);
+    assert_eq!(listed.number("unaccounted"), 1);
     assert_eq!(
         listed.list("waiting").len(),
         1,
@@ -376,7 +381,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
 
     let again = go_on(&stage, &copy).await;
     let refilled = again.refill(&stage).await;
-    assert_eq!(refilled.number("sent").unwrap(), behind + 1);
+    assert_eq!(refilled.number("sent"), behind + 1);
     let notes = notes(&stage, REPORTS);
     again.holds_each_once(&notes).await;
     receipts_hold(&stage, &again.bundle, REPORTS - 1);
@@ -421,9 +426,10 @@ async fn two_of_three_disks_are_lost() {
         .pinned(&stage.cluster)
         .done()
         .await;
-    assert_eq!(saved.number("leaves").unwrap(), all);
+    assert_eq!(saved.number("leaves"), all);
     let copy = stage.folder().join("copy");
-    Words(vec!["backup".into(), "restore".into(), file.into()])
+    Words::of("backup restore")
+        .file(&file)
         .with("--out", &copy)
         .with("--receipts", stage.desk.outbox.disk().path())
         .pinned(&stage.cluster)
@@ -431,7 +437,7 @@ async fn two_of_three_disks_are_lost() {
         .await;
     let again = go_on(&stage, &copy).await;
     let refilled = again.refill(&stage).await;
-    assert_eq!(refilled.number("sent").unwrap(), 0, "nothing was lost");
+    assert_eq!(refilled.number("sent"), 0, "nothing was lost");
     let retired = Words::of("recover retire")
         .at(&stage.cluster, &survivor)
         .with("--bundle", &again.bundle)

@@ -4,8 +4,9 @@
 use std::time::Duration;
 
 use serde_json::Value;
+use testkit::Answer;
 use tests::metrics::metric;
-use tests::program::{Answer, tally};
+use tests::program::tally;
 use tests::stage::Stage;
 
 use super::clocks::faketime;
@@ -16,11 +17,12 @@ const NOTICED: Duration = Duration::from_secs(20);
 
 /// Runs `tally WORDS` for these nodes.
 async fn ask(stage: &Stage, words: &[&str], nodes: &[String]) -> Answer {
-    let authority = stage.cluster.written.authority.display().to_string();
-    let nodes = nodes.join(",");
-    let mut words = words.to_vec();
-    words.extend(["--nodes", &nodes, "--ca", &authority]);
-    tally(&words).await.unwrap()
+    let tally = tally().word("--json").words(words);
+    let tally = tally.words(["--nodes", &nodes.join(","), "--ca"]);
+    tally
+        .word(&stage.cluster.written.authority)
+        .run_async()
+        .await
 }
 
 fn addresses(stage: &Stage) -> Vec<String> {
@@ -93,7 +95,7 @@ async fn without_a_majority_no_leader_is_named() {
         }
         names(&stage, &["status"], &nodes, &[nothing]).await;
         let answer = names(&stage, &["cluster", "status"], &nodes, &[nothing]).await;
-        assert_eq!(answer.field("leader"), &Value::Null, "{}", answer.json);
+        assert_eq!(answer.json["leader"], Value::Null, "{}", answer.json);
         let failed = format!("[-]leader failed: {nothing}");
         shows(&stage, left, "/readyz?verbose", &failed).await;
         shows(

@@ -10,7 +10,6 @@ use ceremony::WitnessPlan;
 use note::{CosignerKey, KeyName};
 use proto::v1;
 use receipt::{NodeId, ReceiptLevel, UnverifiedReceipt, WitnessLine};
-use tests::program;
 use tests::stage::Stage;
 
 use crate::http_client::HttpClient;
@@ -321,24 +320,18 @@ async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
 }
 
 /// Runs `tally --json` on a campaign's machine. Returns its exit code and its answer.
-async fn tally(stage: &Stage, words: &[&str]) -> (Option<i32>, serde_json::Value) {
-    let command = program::for_election_of(&stage.cluster).unwrap();
-    let output = tokio::process::Command::from(command)
-        .args(words)
-        .arg("--json")
-        .output()
-        .await
-        .unwrap();
-    let answer = serde_json::from_slice(&output.stdout).unwrap();
-    (output.status.code(), answer)
+async fn answer_to(stage: &Stage, words: &[&str]) -> (i32, serde_json::Value) {
+    let tally = stage.cluster.tally().words(words);
+    let answer = tally.word("--json").run_async().await;
+    (answer.code, answer.only_json())
 }
 
 /// Upgrades a receipt file until exactly these names are reported as missing.
 async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses: &[&str]) {
     let patience = Duration::from_secs(20);
     let named = async || {
-        let (code, answer) = tally(stage, &["receipt", "upgrade", file]).await;
-        assert_eq!(code, Some(11), "{answer}");
+        let (code, answer) = answer_to(stage, &["receipt", "upgrade", file]).await;
+        assert_eq!(code, 11, "{answer}");
         let missing = &answer["waiting"][0]["missing"];
         let expected = missing["nodes"] == serde_json::json!(nodes)
             && missing["witnesses"] == serde_json::json!(witnesses);
@@ -368,8 +361,8 @@ async fn the_commands_name_who_has_not_signed() {
     let fetch = [
         "receipt", "fetch", &index, "--level", "final", "--out", &out,
     ];
-    let (code, answer) = tally(&stage, &fetch).await;
-    assert_eq!(code, Some(11), "{answer}");
+    let (code, answer) = answer_to(&stage, &fetch).await;
+    assert_eq!(code, 11, "{answer}");
     let why = answer.to_string();
     assert!(why.contains("outside witness w1 has not signed"), "{why}");
     assert!(!std::path::Path::new(&out).exists());
@@ -388,8 +381,8 @@ async fn the_commands_name_who_has_not_signed() {
     let running = campaign.start(&stage);
     let all = ["receipt", "upgrade", &file, &later];
     let reached = async || {
-        let (code, answer) = tally(&stage, &all).await;
-        (code == Some(0)).then_some(answer)
+        let (code, answer) = answer_to(&stage, &all).await;
+        (code == 0).then_some(answer)
     };
     let patience = Duration::from_secs(20);
     let waited = stage.cluster.wait("the final level", patience, reached);
@@ -403,8 +396,8 @@ async fn the_commands_name_who_has_not_signed() {
         assert_eq!(found.level(), ReceiptLevel::Final);
         assert_eq!(found.entry(), before.entry());
     }
-    let (code, answer) = tally(&stage, &fetch).await;
-    assert_eq!(code, Some(0), "{answer}");
+    let (code, answer) = answer_to(&stage, &fetch).await;
+    assert_eq!(code, 0, "{answer}");
     assert_eq!(answer["level"], "final", "{answer}");
     drop(running);
 }

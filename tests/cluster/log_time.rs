@@ -10,9 +10,7 @@ use ledger::View;
 use replica::rocks::RocksState;
 use tests::cluster::beside_this_program;
 use tests::desks::Headquarters;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 use super::clocks::faketime;
 use super::ports::{carry, get};
@@ -150,10 +148,8 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
     shows(stage, leader, warning).await;
     report_through(stage, leader, 1).await;
     for words in ["status", "doctor"] {
-        let mut command = Command::from(program::for_election_of(&stage.cluster).unwrap());
-        let output = command.arg(words).output().await.unwrap();
-        let said = String::from_utf8(output.stdout).unwrap();
-        assert_eq!(output.status.code(), Some(5), "{said}");
+        let answer = stage.cluster.tally().word(words).run_async().await;
+        let said = answer.exits(5).stdout;
         assert!(said.contains("TallyLogTimeAhead"), "{said}");
     }
     let operations = stage.cluster.operations(leader).unwrap();

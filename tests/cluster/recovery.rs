@@ -10,6 +10,7 @@ use client_core::connection::Connections;
 use ledger::RuleLevel;
 use merkle::{Frontier, LeafIndex, leaf_hash};
 use receipt::{Election, Receipt};
+use testkit::Program;
 use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
@@ -111,10 +112,8 @@ fn verified(receipt: &Receipt, election: &Election) -> Receipt {
 /// The second verifier, written in TypeScript, marks the same receipts as lost.
 fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Receipt]) {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let built = std::process::Command::new(root.join("ops/dev/verifier.sh"))
-        .arg("build")
-        .status();
-    assert!(built.unwrap().success(), "the second verifier builds");
+    let build = Program::new(root.join("ops/dev/verifier.sh")).word("build");
+    build.run().exits(0);
     let folder = stage.folder().join("second");
     let bundle = folder.join("bundle");
     std::fs::create_dir_all(&bundle).unwrap();
@@ -122,16 +121,10 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
     for (n, receipt) in receipts.iter().enumerate() {
         let file = folder.join(format!("{n}.receipt"));
         std::fs::write(&file, receipt.to_bytes()).unwrap();
-        let said = std::process::Command::new("node")
-            .arg(root.join("client/verifier/bin/verify.mjs"))
-            .arg(&file)
-            .arg("--bundle")
-            .arg(&bundle)
-            .args(["--fingerprint", &stage.cluster.made.fingerprint.to_string()])
-            .output()
-            .unwrap();
-        assert!(said.status.success(), "{said:?}");
-        let said = String::from_utf8(said.stdout).unwrap();
+        let verify = Program::new("node").word(root.join("client/verifier/bin/verify.mjs"));
+        let verify = verify.word(&file).word("--bundle").word(&bundle);
+        let pinned = format!("--fingerprint {}", stage.cluster.made.fingerprint);
+        let said = verify.line(&pinned).run().exits(0).stdout;
         assert_eq!(said.contains("LOST SINCE"), n >= COPIED, "{said}");
     }
 }

@@ -1,7 +1,8 @@
 //! Finds the nodes of earlier releases, which `ops/dev/released.sh` builds.
 
 use std::path::PathBuf;
-use std::process::Command;
+
+use testkit::Program;
 
 /// The commits of the releases, the oldest first.
 const RELEASES: &str = include_str!("../released/releases.txt");
@@ -18,10 +19,9 @@ pub(crate) fn newest() -> PathBuf {
 
 /// Does not build the node, because that takes longer than a test may run.
 fn of_commit(commit: &str) -> PathBuf {
-    let mut script = Command::new(xtask::root().join("ops/dev/released.sh"));
-    let output = script.args(["--path", commit]).output().unwrap();
-    assert!(output.status.success(), "{output:?}");
-    let program = PathBuf::from(String::from_utf8(output.stdout).unwrap().trim_end());
+    let script = Program::new(xtask::root().join("ops/dev/released.sh"));
+    let answer = script.words(["--path", commit]).run().exits(0);
+    let program = PathBuf::from(answer.stdout.trim_end());
     assert!(
         program.is_file(),
         "the node of release {commit} is not built: run `ops/dev/released.sh {commit}`"

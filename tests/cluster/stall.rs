@@ -159,10 +159,11 @@ async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest(
     }
     cluster.kill(leader).await.unwrap();
 
-    let mut save = tests::program::for_election_of(cluster).unwrap();
-    let file = stage.folder().join("survivor.tar");
-    let saved = save.args(["--json", "backup", "save", "--out"]).arg(file);
-    let saved: serde_json::Value = serde_json::from_slice(&saved.output().unwrap().stdout).unwrap();
+    let save = cluster.tally().line("--json backup save --out");
+    let saved = save
+        .word(stage.folder().join("survivor.tar"))
+        .run()
+        .only_json();
     let number = |name: &str| saved[name].as_u64().unwrap_or_else(|| panic!("{saved}"));
     assert_eq!(number("leaves") + number("leaves_lacking"), 25, "{saved}");
 }

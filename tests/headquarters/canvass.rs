@@ -1,16 +1,16 @@
 //! A canvass with `tally`, on the night of `slips`: three published precincts, and a tie.
 
 use serde_json::{Value, json};
-use tests::program;
-use tokio::process::Command;
 
-use crate::slips::Night;
+use crate::slips::{Night, OPERATOR_1, PUBLISHERS, REGISTRARS, REVIEWERS};
 
 /// Hilltop's report is voided, and its paper arrives.
 pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
     warns_that_no_paper_is_typed(night).await;
-    night.done("void 4 --reason lost registrars --yes").await;
-    let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail reviewers --yes");
+    night
+        .done(&format!("void 4 --reason lost {REGISTRARS} --yes"))
+        .await;
+    let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail {REVIEWERS} --yes");
     let unreadable = type_paper(night, json!("-")).await;
     for (entry, why) in [(unreadable, "unreadable"), (json!(0), "manifest")] {
         let refused = night.run(&adopt(entry)).await;
@@ -32,7 +32,9 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
     );
     let table = printed(night, "canvass --state agrees --csv").await;
     assert!(table.contains("\r\nBirch,4,Hilltop,agrees,"), "{table}");
-    night.done("close --reason canvass publishers --yes").await;
+    night
+        .done(&format!("close --reason canvass {PUBLISHERS} --yes"))
+        .await;
     let shown = before_certifying(night).await;
     assert!(shown.contains(lines), "{shown}");
 }
@@ -45,7 +47,9 @@ async fn type_paper(night: &Night, hall: Value) -> Value {
     });
     night.write("paper.json", &sheet.to_string());
     night
-        .done("attest paper.json --channel paper operator-1 --yes")
+        .done(&format!(
+            "attest paper.json --channel paper {OPERATOR_1} --yes"
+        ))
         .await;
     night.done("canvass --state only-paper").await.json["units"][0]["entry"].clone()
 }
@@ -62,12 +66,7 @@ async fn before_certifying(night: &Night) -> String {
 }
 
 /// The messages and the result of a command, as people see them.
-async fn printed(night: &Night, words: &str) -> String {
-    let mut command = Command::from(program::for_election_of(&night.cluster).unwrap());
-    command
-        .args(words.split(' '))
-        .current_dir(night.folder.path());
-    let output = command.output().await.unwrap();
-    assert!(output.status.success(), "{output:?}");
-    String::from_utf8([output.stderr, output.stdout].concat()).unwrap()
+async fn printed(night: &Night, line: &str) -> String {
+    let tally = night.cluster.tally().folder(&night.folder);
+    tally.line(line).run_async().await.exits(0).printed()
 }

@@ -1,12 +1,8 @@
 //! Prints and revokes cards with `tally`, as registrars do.
 
-use std::process::Stdio;
-
 use headquarters::Role;
 use tests::desks::Headquarters;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
@@ -22,41 +18,24 @@ async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
     )
     .unwrap();
     let keys = stage.cluster.written.folder.join("keys/registrar");
-    let mut command = program::for_election_of(&stage.cluster).unwrap();
-    command
-        .args(["headquarters", "cards", "--json", "--first", "20"])
-        .args(["--outbox".as_ref(), folder.join("outbox").as_os_str()])
-        .args(["--key".as_ref(), keys.join("registrar-1.key").as_os_str()])
-        .args(["--key".as_ref(), keys.join("registrar-2.key").as_os_str()])
-        .arg(&list)
-        .arg("--out")
-        .arg(&pdf)
-        .stdin(Stdio::null());
-    let output = Command::from(command).output().await.unwrap();
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{said}");
+    let as_registrars = |words: &[&str]| {
+        let tally = stage.cluster.tally().words(words);
+        let tally = tally.word("--outbox").word(folder.join("outbox"));
+        let tally = tally.word("--key").word(keys.join("registrar-1.key"));
+        tally.word("--key").word(keys.join("registrar-2.key"))
+    };
+    let cards = as_registrars(&["headquarters", "cards", "--json", "--first", "20"]);
+    let cards = cards.word(&list).word("--out").word(&pdf);
+    let facts = cards.run_async().await.exits(0).stdout;
     assert!(std::fs::read(&pdf).unwrap().starts_with(b"%PDF"));
-    let facts = String::from_utf8_lossy(&output.stdout);
     assert!(facts.contains(r#""signing":true"#), "{facts}");
 
     // Jo loses the card: two registrars revoke its key by the number on it.
     for is_valid in [true, false] {
-        let mut command = program::for_election_of(&stage.cluster).unwrap();
-        command
-            .args([
-                "revoke",
-                "--card-number",
-                "21",
-                "--reason",
-                "card lost",
-                "--yes",
-            ])
-            .args(["--outbox".as_ref(), folder.join("outbox").as_os_str()])
-            .args(["--key".as_ref(), keys.join("registrar-1.key").as_os_str()])
-            .args(["--key".as_ref(), keys.join("registrar-2.key").as_os_str()]);
-        let output = Command::from(command).output().await.unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.success(), is_valid, "{said}");
+        let revoke = ["revoke", "--card-number", "21", "--reason", "card lost"];
+        let answer = as_registrars(&revoke).word("--yes").run_async().await;
+        let said = answer.stderr;
+        assert_eq!(answer.code == 0, is_valid, "{said}");
         let is_unknown = said.contains("card 21 has no key that can sign");
         assert_eq!(is_unknown, !is_valid, "{said}");
     }

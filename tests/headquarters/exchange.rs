@@ -6,9 +6,7 @@ use rustix::process::Signal;
 use testkit::{MailKind, MailServer, Trouble};
 use tests::desks::Headquarters;
 use tests::process::NodeProcess;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 use super::mailbox::{ended, mail, until};
 use super::recovered::{headquarters, written};
@@ -46,16 +44,17 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     std::fs::write(secrets.join("tokens"), tokens).unwrap();
     std::fs::write(secrets.join("card"), place.cards[0].code.to_string()).unwrap();
     let bring = |words: &[&str]| {
-        let mut command = program::for_election_of(&stage.cluster).unwrap();
-        command
-            .args(["headquarters", "mailbox"])
-            .args(words)
-            .arg(format!("imap://sheets@127.0.0.1:{}", server.port))
-            .arg("--password-file")
-            .arg(secrets.join("tokens"))
-            .arg("--card-file")
-            .arg(secrets.join("card"));
-        NodeProcess::spawn(Command::from(command), &secrets.join("brought")).unwrap()
+        let tally = stage
+            .cluster
+            .tally()
+            .words(["headquarters", "mailbox"])
+            .words(words)
+            .word(format!("imap://sheets@127.0.0.1:{}", server.port))
+            .word("--password-file")
+            .word(secrets.join("tokens"))
+            .word("--card-file")
+            .word(secrets.join("card"));
+        NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     server.fail("UID SEARCH", Trouble::Refuses("Server Unavailable. 15"));

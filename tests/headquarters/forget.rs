@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use headquarters::{Act, ChairContact, Mail, MailedImage, Role, Wish};
 use merkle::sha256;
 use note::b64;
+use testkit::Answer;
 use tests::desks::Headquarters;
 use tests::figures::Figures;
-use tests::program::{self, Answer};
 use tests::stage::Stage;
 
 /// Texts that occur nowhere else in a node's folder.
@@ -69,32 +69,20 @@ fn still_there(stage: &Stage, ordinal: u64) -> Vec<String> {
 }
 
 /// Runs `tally` with two keys of a role.
-async fn tally(stage: &Stage, role: &str, words: &[&str]) -> Answer {
+async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> Answer {
     let folder = stage.cluster.written.folder.join("keys").join(role);
     let keys = fs::read_dir(folder).unwrap().map(|key| key.unwrap().path());
     let mut keys: Vec<PathBuf> = keys
         .filter(|key| key.extension().is_some_and(|ending| ending == "key"))
         .collect();
     keys.sort();
-    let mut command = program::for_election_of(&stage.cluster).unwrap();
-    command
-        .args(["--json"])
-        .args(words)
-        .arg("--yes")
-        .env("TALLY_OUTBOX", stage.folder().join("laptop"));
+    let laptop = stage.folder().join("laptop");
+    let tally = stage.cluster.tally().variable("TALLY_OUTBOX", laptop);
+    let mut tally = tally.word("--json").words(words).word("--yes");
     for key in keys.iter().take(2) {
-        command.arg("--key").arg(key);
+        tally = tally.word("--key").word(key);
     }
-    let output = tokio::process::Command::from(command)
-        .output()
-        .await
-        .unwrap();
-    let said = String::from_utf8_lossy(&output.stdout);
-    println!("{said}{}", String::from_utf8_lossy(&output.stderr));
-    Answer {
-        code: output.status.code().unwrap(),
-        json: serde_json::from_str(said.trim()).unwrap_or_default(),
-    }
+    tally.run_async().await
 }
 
 async fn has_known_people(stage: &Stage) {
@@ -146,8 +134,8 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
             is_everywhere(stage).then_some(())
         });
     spread.await.unwrap();
-    let open = tally(stage, "registrar", &["headquarters", "forget"]).await;
-    assert_eq!(open.code, 4, "{:?}", open.json);
+    let open = signed_by(stage, "registrar", &["headquarters", "forget"]).await;
+    open.exits(4);
     assert!(is_everywhere(stage));
 }
 
@@ -179,18 +167,18 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         .find(|ordinal| *ordinal != leader);
     let down = down.unwrap();
     stage.cluster.kill(down).await.unwrap();
-    let closed = tally(
+    let closed = signed_by(
         &stage,
         "publisher",
         &["close", "--reason", "all is counted"],
     )
     .await;
-    closed.done().unwrap();
+    closed.exits(0);
     let begun = Instant::now();
     let records = stage.folder().join("records");
     let saving = format!("--save-photographs={}", records.display());
     let words = ["headquarters", "forget", "--wait", "30", &saving];
-    let forgotten = tally(&stage, "registrar", &words).await.done().unwrap();
+    let forgotten = signed_by(&stage, "registrar", &words).await.exits(0);
     let took = begun.elapsed();
     has_photographs_by_precinct(&stage, &records);
     assert_eq!(
@@ -228,6 +216,6 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         stage.cluster.caught_up(ordinal).await.unwrap();
     }
     stage.report(2).await.unwrap();
-    let again = tally(&stage, "registrar", &words).await.done().unwrap();
+    let again = signed_by(&stage, "registrar", &words).await.exits(0);
     assert!(again.list("missing").is_empty(), "{:?}", again.json);
 }

@@ -1,12 +1,8 @@
 //! Cards that are printed after the election was signed, used as their holders would: typed from the paper.
 
-use std::io::Write as _;
-use std::process::Stdio;
-
 use serde_json::json;
-use tests::program;
 
-use crate::slips::{Night, PAGES};
+use crate::slips::{Night, OPERATORS, PAGES, REGISTRAR_1, REGISTRAR_2, REGISTRARS};
 
 const ADD: &str = "roster add --name Annex --county Birch --reason hall --yes";
 
@@ -29,7 +25,7 @@ async fn later_cards_are_complete_and_work() {
 
 async fn added_unit_reports_with_its_cards(night: &Night) {
     night
-        .done(&format!("{ADD} 5 --print-cards 5.pdf registrars"))
+        .done(&format!("{ADD} 5 --print-cards 5.pdf {REGISTRARS}"))
         .await;
     assert_eq!(night.done("sheet 5").await.json["name"], "Annex");
     let sheets = sheets(night, "5.pdf");
@@ -49,7 +45,9 @@ async fn added_unit_reports_with_its_cards(night: &Night) {
 
 async fn replacement_has_name_and_address(night: &Night) {
     night
-        .done("key replace --unit 5 --print-card new.pdf --reason lost registrars --yes")
+        .done(&format!(
+            "key replace --unit 5 --print-card new.pdf --reason lost {REGISTRARS} --yes"
+        ))
         .await;
     type_card(night, &sheets(night, "new.pdf")[0], "5/a", "new.key");
     for (key, votes, code) in [("a", 4, 4), ("new", 5, 0), ("b", 6, 0)] {
@@ -62,34 +60,35 @@ async fn replacement_has_name_and_address(night: &Night) {
 }
 
 async fn cards_follow_a_plain_addition_once(night: &Night) {
-    night.done(&format!("{ADD} 6 registrars")).await;
+    night.done(&format!("{ADD} 6 {REGISTRARS}")).await;
     let other = night
         .run(&format!(
-            "{ADD} 6 --voters 7 --print-cards 6.pdf registrars"
+            "{ADD} 6 --voters 7 --print-cards 6.pdf {REGISTRARS}"
         ))
         .await;
     assert_eq!(other.json["error"], "`6` is already on the roster");
     night
-        .done(&format!("{ADD} 6 --print-cards 6.pdf registrar-1"))
+        .done(&format!("{ADD} 6 --print-cards 6.pdf {REGISTRAR_1}"))
         .await;
     night
-        .done("sign 6.1.note 6.2.note 6.3.note 6.4.note registrar-2 --yes")
+        .done(&format!(
+            "sign 6.1.note 6.2.note 6.3.note 6.4.note {REGISTRAR_2} --yes"
+        ))
         .await;
     let again = night
-        .run(&format!("{ADD} 6 --print-cards again.pdf registrars"))
+        .run(&format!("{ADD} 6 --print-cards again.pdf {REGISTRARS}"))
         .await;
     assert_eq!(again.json["why"][0], "Annex has a key already");
 }
 
 async fn refused_addition_enrols_no_key(night: &Night) {
     night
-        .done(&format!(
-            "{ADD} 5 --print-cards twin.pdf registrar-1 offline"
-        ))
-        .await;
+        .run_offline(&format!("{ADD} 5 --print-cards twin.pdf {REGISTRAR_1}"))
+        .await
+        .exits(0);
     let before = night.done("trace 5").await.json["trail"].take();
     let refused = night
-        .run("sign twin.1.note twin.2.note registrar-2 --yes")
+        .run(&format!("sign twin.1.note twin.2.note {REGISTRAR_2} --yes"))
         .await;
     assert_eq!(refused.code, 4, "{refused:?}");
     assert!(before.is_array());
@@ -98,7 +97,7 @@ async fn refused_addition_enrols_no_key(night: &Night) {
 
 async fn telephone_code_works_once(night: &Night) {
     let code = groups(&sheets(night, "6.pdf")[3])[0].replace(' ', "");
-    let call = format!("submit sheet.json --channel phone --voucher {code} operators --yes");
+    let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
     night.done(&call).await;
     write_sheet(night, "6", 9);
@@ -109,7 +108,7 @@ async fn telephone_code_works_once(night: &Night) {
         .to_string();
     assert!(again.contains("voucher_used"), "{again}");
     let more = night
-        .run("sign twin.5.note registrar-2 --yes")
+        .run(&format!("sign twin.5.note {REGISTRAR_2} --yes"))
         .await
         .json
         .to_string();
@@ -118,12 +117,12 @@ async fn telephone_code_works_once(night: &Night) {
 
 async fn printed_sheets_follow_the_roster(night: &Night) {
     for unit in 7..=9 {
-        night.done(&format!("{ADD} {unit} registrars")).await;
+        night.done(&format!("{ADD} {unit} {REGISTRARS}")).await;
     }
     night.done("election sheets --unit 7 --out small.pdf").await;
     for change in ["merge 8 7 --voters 100000", "close 9"] {
         night
-            .done(&format!("roster {change} --reason snow registrars --yes"))
+            .done(&format!("roster {change} --reason snow {REGISTRARS} --yes"))
             .await;
     }
     night.done("election sheets --out all.pdf").await;
@@ -198,16 +197,8 @@ fn type_card(night: &Night, sheet: &str, place: &str, file: &str) {
         "{sheet}"
     );
     let name = sheet.split_whitespace().find(|word| word.ends_with(place));
-    let mut command = program::for_election_of(&night.cluster).unwrap();
-    command.args(["key", "from-card", "--name", name.unwrap(), "--out", file]);
-    command
-        .current_dir(night.folder.path())
-        .stdin(Stdio::piped());
-    let mut typing = command
-        .arg("--quiet")
-        .stdout(Stdio::null())
-        .spawn()
-        .unwrap();
-    writeln!(typing.stdin.take().unwrap(), "{}", groups(sheet).join(" ")).unwrap();
-    assert!(typing.wait().unwrap().success(), "{sheet}");
+    let tally = night.cluster.tally().folder(&night.folder);
+    let tally = tally.words(["key", "from-card", "--name", name.unwrap(), "--out", file]);
+    let typed = groups(sheet).join(" ") + "\n";
+    tally.word("--quiet").input(&typed).run().exits(0);
 }

@@ -12,9 +12,7 @@ use tests::desks::Headquarters;
 use tests::figures::Figures;
 use tests::nightly::is_nightly;
 use tests::process::NodeProcess;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 use super::dovecot::Dovecot;
 
@@ -76,15 +74,16 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     std::fs::write(secrets.join("password"), "secret\n").unwrap();
     std::fs::write(secrets.join("card"), place.cards[0].code.to_string()).unwrap();
     let bring = || {
-        let mut command = program::for_election_of(&stage.cluster).unwrap();
-        command
-            .args(["--json", "headquarters", "mailbox", "--once"])
-            .arg(format!("imap://sheets@127.0.0.1:{}", server.port))
-            .arg("--password-file")
-            .arg(secrets.join("password"))
-            .arg("--card-file")
-            .arg(secrets.join("card"));
-        NodeProcess::spawn(Command::from(command), &secrets.join("brought")).unwrap()
+        let tally = stage
+            .cluster
+            .tally()
+            .words(["--json", "headquarters", "mailbox", "--once"])
+            .word(format!("imap://sheets@127.0.0.1:{}", server.port))
+            .word("--password-file")
+            .word(secrets.join("password"))
+            .word("--card-file")
+            .word(secrets.join("card"));
+        NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     let begun = std::time::Instant::now();

@@ -12,10 +12,8 @@ use testkit::{MailKind, MailServer};
 use tests::cluster::beside_this_program;
 use tests::desks::Headquarters;
 use tests::process::NodeProcess;
-use tests::program;
 use tests::stage::Stage;
 use tests::succession::Succession;
-use tokio::process::Command;
 
 use super::mailbox::{ended, mail, photograph, until};
 
@@ -61,11 +59,13 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
 /// Runs `tally headquarters` with these arguments for these nodes.
 pub(crate) async fn headquarters(stage: &Stage, nodes: &Connections, words: &[&str]) -> String {
     let nodes: Vec<String> = nodes.addresses().map(ToString::to_string).collect();
-    let mut command = program::for_election_of(&stage.cluster).unwrap();
-    command.env("TALLY_NODES", nodes.join(","));
-    command.arg("headquarters").args(words);
+    let tally = stage
+        .cluster
+        .tally()
+        .variable("TALLY_NODES", nodes.join(","));
+    let command = tally.word("headquarters").words(words).into_command();
     let printed = stage.folder().join("printed");
-    let mut program = NodeProcess::spawn(Command::from(command), &printed).unwrap();
+    let mut program = NodeProcess::spawn(command.into(), &printed).unwrap();
     let has_succeeded = ended(&mut program).await;
     let said = program.printed().unwrap();
     assert!(has_succeeded, "{words:?}: {said}");

@@ -1,16 +1,13 @@
 //! Ordinary slips with `tally`, in a live count that opens in three weeks. No command does harm without a warning.
 
-use std::process::Stdio;
-
 use caucus::{Roster, Rules};
 use image::{Rgb, RgbImage};
 use note::UnixSeconds;
 use receipt::ElectionKind;
 use serde_json::{Value, json};
 use tempfile::TempDir;
+use testkit::{Answer, Program};
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
-use tests::program;
-use tokio::process::Command;
 
 const ROSTER: &str = "\
 precinct-tally/roster/v1
@@ -38,19 +35,27 @@ group ben Ben
 
 pub(crate) const PAGES: &str = "https://report.example";
 
+// The flags that sign with one key of a role, or with two.
+const ADMIN_1: &str = "--key=election/keys/admin/admin-1.key";
+pub(crate) const OPERATORS: &str =
+    "--key=election/keys/operator/operator-1.key --key=election/keys/operator/operator-2.key";
+pub(crate) const OPERATOR_1: &str = "--key=election/keys/operator/operator-1.key";
+pub(crate) const PUBLISHERS: &str =
+    "--key=election/keys/publisher/publisher-1.key --key=election/keys/publisher/publisher-2.key";
+const PUBLISHER_1: &str = "--key=election/keys/publisher/publisher-1.key";
+const PUBLISHER_2: &str = "--key=election/keys/publisher/publisher-2.key";
+pub(crate) const REGISTRARS: &str =
+    "--key=election/keys/registrar/registrar-1.key --key=election/keys/registrar/registrar-2.key";
+pub(crate) const REGISTRAR_1: &str = "--key=election/keys/registrar/registrar-1.key";
+pub(crate) const REGISTRAR_2: &str = "--key=election/keys/registrar/registrar-2.key";
+pub(crate) const REVIEWERS: &str =
+    "--key=election/keys/reviewer/reviewer-1.key --key=election/keys/reviewer/reviewer-2.key";
+
 const THREE_WEEKS: u64 = 21 * 86_400;
 
 pub(crate) struct Night {
     pub(crate) cluster: Cluster,
     pub(crate) folder: TempDir,
-}
-
-/// The exit code, the JSON and the warnings of a command.
-#[derive(Debug)]
-pub(crate) struct Ran {
-    pub(crate) code: i32,
-    pub(crate) json: Value,
-    warned: String,
 }
 
 impl Night {
@@ -86,42 +91,29 @@ impl Night {
         std::fs::write(self.folder.path().join(name), text).unwrap();
     }
 
-    /// Runs `tally --json`. The word `publisher-1` stands for that key, and `publishers` for two keys of the role.
-    /// With `offline` it knows no node.
-    pub(crate) async fn run(&self, words: &str) -> Ran {
-        let mut command = program::for_election_of(&self.cluster).unwrap();
-        let key =
-            |role: &str, number: &str| format!("--key=election/keys/{role}/{role}-{number}.key");
-        let is_role = |role: &str| {
-            ["admin", "operator", "publisher", "registrar", "reviewer"].contains(&role)
-        };
-        for word in words.split(' ') {
-            match (word.strip_suffix('s'), word.split_once('-')) {
-                (Some(role), _) if is_role(role) => command.args([key(role, "1"), key(role, "2")]),
-                (_, Some((role, number))) if is_role(role) => command.arg(key(role, number)),
-                _ if word == "offline" => command.env_remove("TALLY_NODES"),
-                _ => command.arg(word),
-            };
-        }
-        command.arg("--json").env("TALLY_OUTBOX", "outbox");
-        command.env("TALLY_PAGES", PAGES);
-        command.current_dir(self.folder.path()).stdin(Stdio::null());
-        let output = Command::from(command).output().await.unwrap();
-        Ran {
-            code: output.status.code().unwrap(),
-            json: serde_json::from_slice(&output.stdout).unwrap_or_default(),
-            warned: String::from_utf8(output.stderr).unwrap(),
-        }
+    /// A call of `tally --json` in the night's folder.
+    fn tally(&self, line: &str) -> Program {
+        let tally = self.cluster.tally().folder(&self.folder).line(line);
+        let tally = tally.word("--json").variable("TALLY_OUTBOX", "outbox");
+        tally.variable("TALLY_PAGES", PAGES)
     }
 
-    pub(crate) async fn done(&self, words: &str) -> Ran {
-        let ran = self.run(words).await;
-        assert_eq!(ran.code, 0, "{words}: {ran:?}");
-        ran
+    pub(crate) async fn run(&self, line: &str) -> Answer {
+        self.tally(line).run_async().await
+    }
+
+    /// Runs a command that knows no node.
+    pub(crate) async fn run_offline(&self, line: &str) -> Answer {
+        let tally = self.tally(line).without_variable("TALLY_NODES");
+        tally.run_async().await
+    }
+
+    pub(crate) async fn done(&self, line: &str) -> Answer {
+        self.run(line).await.exits(0)
     }
 
     /// Sends a sheet with these votes for both candidates, and four rejected ballots.
-    async fn submit(&self, unit: u32, votes: u32, flags: &str) -> Ran {
+    async fn submit(&self, unit: u32, votes: u32, flags: &str) -> Answer {
         let group = json!({ "early": 1, "hall": votes - 1 });
         let sheet = json!({
             "unit": unit.to_string(), "registered": 200, "ballots": 2 * votes + 4, "rejected": 4,
@@ -129,7 +121,7 @@ impl Night {
         });
         self.write("sheet.json", &sheet.to_string());
         let words = format!("submit sheet.json --key=election/chairs/{unit}.key {flags}");
-        self.run(words.trim()).await
+        self.run(&words).await
     }
 
     async fn published(&self) -> Value {
@@ -142,19 +134,23 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
     let night = Night::open().await;
     let early = night.submit(3, 20, "").await;
     assert!(
-        early.code != 0 && early.warned.contains("not practice"),
+        early.code != 0 && early.stderr.contains("not practice"),
         "{early:?}"
     );
     night
-        .done("roster merge 1 2 --voters 200 --reason hall registrars --yes")
+        .done(&format!(
+            "roster merge 1 2 --voters 200 --reason hall {REGISTRARS} --yes"
+        ))
         .await;
     assert_eq!(night.submit(4, 9, "--yes").await.code, 0);
-    night.done("void 4 --reason trial registrars --yes").await;
+    night
+        .done(&format!("void 4 --reason trial {REGISTRARS} --yes"))
+        .await;
     let close = night
-        .done("close --reason early publishers --dry-run")
+        .done(&format!("close --reason early {PUBLISHERS} --dry-run"))
         .await;
     assert!(
-        close.warned.contains("3 of 3 precincts have not"),
+        close.stderr.contains("3 of 3 precincts have not"),
         "{close:?}"
     );
     for (unit, votes) in [(2, 73), (3, 20), (4, 30)] {
@@ -166,12 +162,16 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
         );
     }
     night
-        .done("roster add 5 --name Annex --county Birch --voters 9 --reason hall registrars --yes")
+        .done(&format!(
+            "roster add 5 --name Annex --county Birch --voters 9 --reason hall {REGISTRARS} --yes"
+        ))
         .await;
     let merge = night
-        .done("roster merge 5 4 --voters 109 --reason hall registrars --yes")
+        .done(&format!(
+            "roster merge 5 4 --voters 109 --reason hall {REGISTRARS} --yes"
+        ))
         .await;
-    assert!(merge.warned.contains("4 has reported already"), "{merge:?}");
+    assert!(merge.stderr.contains("4 has reported already"), "{merge:?}");
     let doctor = night.run("doctor").await.json.to_string();
     assert!(
         doctor.contains("before the election opened") && doctor.contains("Hilltop"),
@@ -186,17 +186,25 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
 
 async fn holds_cover_published_names(night: &Night) {
     let shown = night
-        .done("publish --county alder --reason checked publishers --yes")
+        .done(&format!(
+            "publish --county alder --reason checked {PUBLISHERS} --yes"
+        ))
         .await;
-    assert!(shown.warned.contains("Southfield (2)"), "{shown:?}");
+    assert!(shown.stderr.contains("Southfield (2)"), "{shown:?}");
     night
-        .done("publish --unit 3 --reason checked publishers --yes")
+        .done(&format!(
+            "publish --unit 3 --reason checked {PUBLISHERS} --yes"
+        ))
         .await;
     night
-        .done("hold --all --reason stop publisher-1 --sign-only all.note --yes")
+        .done(&format!(
+            "hold --all --reason stop {PUBLISHER_1} --sign-only all.note --yes"
+        ))
         .await;
     assert_eq!(night.published().await, 2);
-    let held = night.done("sign all.note publisher-2 --yes").await;
+    let held = night
+        .done(&format!("sign all.note {PUBLISHER_2} --yes"))
+        .await;
     assert_eq!(
         (&held.json["by_name"], &held.json["night"]["published"]),
         (&json!(2), &json!(0))
@@ -204,52 +212,58 @@ async fn holds_cover_published_names(night: &Night) {
     assert_eq!(night.published().await, 0);
 
     let again = night
-        .done("publish --all --reason go publishers --yes")
+        .done(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
     for words in [
         "still withheld, by name: ",
         "Alder (county alder, 1 reported)",
         "Lakeside (unit 3, 1 reported)",
     ] {
-        assert!(again.warned.contains(words), "{again:?}");
+        assert!(again.stderr.contains(words), "{again:?}");
     }
     assert_eq!(night.published().await, 1);
     night
-        .done("publish --all --lift-holds --reason go publishers --yes")
+        .done(&format!(
+            "publish --all --lift-holds --reason go {PUBLISHERS} --yes"
+        ))
         .await;
     assert_eq!(night.published().await, 3);
 }
 
 /// A stop that was signed without a node names no county.
 async fn outbox_says_what_stays_public(night: &Night) {
-    let unreached = "hold --all --reason stop publishers --yes offline";
-    assert_ne!(night.run(unreached).await.code, 0);
+    let unreached = format!("hold --all --reason stop {PUBLISHERS} --yes");
+    assert_ne!(night.run_offline(&unreached).await.code, 0);
     let sent = night.done("outbox send").await;
-    assert!(sent.warned.contains("still public, by name"), "{sent:?}");
+    assert!(sent.stderr.contains("still public, by name"), "{sent:?}");
     night
-        .done("publish --all --reason go publishers --yes")
+        .done(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
 }
 
 async fn old_publication_undoes_no_hold(night: &Night) {
     let hold = "hold --county birch --reason wrong --yes";
     night
-        .done(&format!("{hold} publisher-1 --sign-only stop.note"))
+        .done(&format!("{hold} {PUBLISHER_1} --sign-only stop.note"))
         .await;
     let publish = "publish --county birch --reason early --yes";
-    night.run(&format!("{publish} publishers offline")).await;
+    night.run_offline(&format!("{publish} {PUBLISHERS}")).await;
     night
-        .done(&format!("{publish} publisher-1 --sign-only old.note"))
+        .done(&format!("{publish} {PUBLISHER_1} --sign-only old.note"))
         .await;
-    night.run("sign stop.note publisher-2 --yes offline").await;
+    night
+        .run_offline(&format!("sign stop.note {PUBLISHER_2} --yes"))
+        .await;
     let sent = night.run("outbox send").await;
     assert!(
-        sent.code != 0 && sent.warned.contains("would undo"),
+        sent.code != 0 && sent.stderr.contains("would undo"),
         "{sent:?}"
     );
     assert_eq!(night.published().await, 1);
     // This note was made while the nodes answered, so it names what its signer saw.
-    let second = night.run("sign old.note publisher-2 --yes").await;
+    let second = night
+        .run(&format!("sign old.note {PUBLISHER_2} --yes"))
+        .await;
     let why = second.json["why"].to_string();
     assert!(
         second.code == 4 && why.contains("withheld after"),
@@ -258,7 +272,9 @@ async fn old_publication_undoes_no_hold(night: &Night) {
     night.done("outbox send --yes").await;
     assert_eq!(night.published().await, 2);
     night
-        .done("publish --unit 3 --reason checked publishers --yes")
+        .done(&format!(
+            "publish --unit 3 --reason checked {PUBLISHERS} --yes"
+        ))
         .await;
 }
 
@@ -271,16 +287,15 @@ async fn tie_is_exported_and_certified(night: &Night) {
     );
     nist_has_the_standards_fields(night).await;
 
-    let certify = night.run("certify publishers").await;
+    let certify = night.run(&format!("certify {PUBLISHERS}")).await;
     assert!(
-        certify.code != 0 && certify.warned.contains("closes it for good"),
+        certify.code != 0 && certify.stderr.contains("closes it for good"),
         "{certify:?}"
     );
-    let certified = night.done("certify publishers --yes").await;
+    let certified = night.done(&format!("certify {PUBLISHERS} --yes")).await;
     assert_eq!(certified.json["night"]["certification"], "certified");
-    let mut trace = Command::from(program::for_election_of(&night.cluster).unwrap());
-    let trace = trace.args(["trace", "3"]).output().await.unwrap().stdout;
-    let trace = String::from_utf8(trace).unwrap();
+    let trace = night.cluster.tally().line("trace 3");
+    let trace = trace.run_async().await.stdout;
     assert!(trace.contains(" certification by "), "{trace}");
 }
 
@@ -315,24 +330,32 @@ async fn cards_scans_and_orders_refuse_slips() {
     night.write("first.csv", "name,role\nSam,supervisor\nPaula,publisher\n");
     night.write("second.csv", "name,role\nAna,operator\n");
     night
-        .done("headquarters cards first.csv --out 1.pdf registrars")
+        .done(&format!(
+            "headquarters cards first.csv --out 1.pdf {REGISTRARS}"
+        ))
         .await;
     let taken = night
-        .run("headquarters cards second.csv --first 1 --out 2.pdf registrars")
+        .run(&format!(
+            "headquarters cards second.csv --first 1 --out 2.pdf {REGISTRARS}"
+        ))
         .await;
     assert!(
         taken.json.to_string().contains("card 1 of Sam"),
         "{taken:?}"
     );
     let second = night
-        .done("headquarters cards second.csv --out 2.pdf registrars")
+        .done(&format!(
+            "headquarters cards second.csv --out 2.pdf {REGISTRARS}"
+        ))
         .await;
     assert_eq!(
         (&second.json["numbers"], &second.json["ended"]),
         (&json!([3]), &Value::Null)
     );
     let twice = night
-        .run("headquarters cards first.csv --out 3.pdf registrars")
+        .run(&format!(
+            "headquarters cards first.csv --out 3.pdf {REGISTRARS}"
+        ))
         .await;
     assert!(
         twice.json.to_string().contains("have cards already"),
@@ -349,7 +372,7 @@ async fn cards_scans_and_orders_refuse_slips() {
     for copy in ["photo.png", "saved-again.jpg"] {
         let ran = night
             .run(&format!(
-                "scan 3 --of photo.png --copy {copy} publishers --yes"
+                "scan 3 --of photo.png --copy {copy} {PUBLISHERS} --yes"
             ))
             .await;
         assert!(
@@ -358,7 +381,9 @@ async fn cards_scans_and_orders_refuse_slips() {
         );
     }
     night
-        .done("scan 3 --of photo.png --copy covered.png publishers --yes")
+        .done(&format!(
+            "scan 3 --of photo.png --copy covered.png {PUBLISHERS} --yes"
+        ))
         .await;
 
     keys_replaced_twice_are_named(&night).await;
@@ -368,60 +393,68 @@ async fn cards_scans_and_orders_refuse_slips() {
 async fn keys_replaced_twice_are_named(night: &Night) {
     let replace = "key replace --unit 3 --reason lost --yes";
     night
-        .done(&format!("{replace} --out a.key registrar-1"))
+        .done(&format!("{replace} --out a.key {REGISTRAR_1}"))
         .await;
     let second = night
-        .done(&format!("{replace} --out b.key registrars"))
+        .done(&format!("{replace} --out b.key {REGISTRARS}"))
         .await;
     let id = |field: &str| second.json[field].as_str().unwrap();
-    let late = night.done("sign a.note registrar-2 --dry-run").await;
+    let late = night
+        .done(&format!("sign a.note {REGISTRAR_2} --dry-run"))
+        .await;
     assert!(
-        late.warned.contains(&format!("has the key {}", id("id"))),
+        late.stderr.contains(&format!("has the key {}", id("id"))),
         "{late:?}"
     );
 
     let revoke = format!("revoke --key-id {} --doubt", id("replaces"));
     let stolen = night
         .done(&format!(
-            "{replace} --out c.key --stolen registrars --dry-run"
+            "{replace} --out c.key --stolen {REGISTRARS} --dry-run"
         ))
         .await;
-    assert!(stolen.warned.contains(&revoke), "{stolen:?}");
+    assert!(stolen.stderr.contains(&revoke), "{stolen:?}");
     let revoked = night
-        .done(&format!("{revoke} --reason stolen registrars --yes"))
+        .done(&format!("{revoke} --reason stolen {REGISTRARS} --yes"))
         .await;
     assert_eq!(revoked.json["night"]["under_review"], 1);
 
     night.write("third.csv", "name,role,number\nPaula,operator,2\n");
     night
-        .done("headquarters cards third.csv --out 4.pdf registrars")
+        .done(&format!(
+            "headquarters cards third.csv --out 4.pdf {REGISTRARS}"
+        ))
         .await;
-    let revoke = "revoke --card-number 2 --reason lost registrars";
+    let revoke = format!("revoke --card-number 2 --reason lost {REGISTRARS}");
     let keys = night.done(&format!("{revoke} --yes")).await.json["night"]["keys"].clone();
     assert_eq!(keys["publisher"], 2, "{keys}");
     let twice = night.done(&format!("{revoke} --dry-run")).await;
-    assert!(twice.warned.contains("revoked already"), "{twice:?}");
+    assert!(twice.stderr.contains("revoked already"), "{twice:?}");
 }
 
 async fn orders_keep_the_majority(night: &Night) {
-    night.done("cluster drain n3 admin-1").await;
-    let drained = night.run("cluster drain n2 admin-1").await;
+    night.done(&format!("cluster drain n3 {ADMIN_1}")).await;
+    let drained = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
     assert!(
         drained.json.to_string().contains("n3 is drained"),
         "{drained:?}"
     );
     night.cluster.kill(3).await.unwrap();
-    let restart = night.run("cluster restart --with false admin-1").await;
+    let restart = night
+        .run(&format!("cluster restart --with false {ADMIN_1}"))
+        .await;
     assert!(
         restart.json.to_string().contains("n3 is not responding"),
         "{restart:?}"
     );
-    let forced = night.done("cluster drain n2 --force admin-1").await;
+    let forced = night
+        .done(&format!("cluster drain n2 --force {ADMIN_1}"))
+        .await;
     assert!(
         forced.json["voters"].to_string().contains("no majority"),
         "{forced:?}"
     );
-    let again = night.run("cluster drain n2 admin-1").await;
+    let again = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
     assert_eq!(again.code, 5, "{again:?}");
 }
 
@@ -436,7 +469,7 @@ async fn commands_name_a_forgotten_cluster_init() {
     let status = night.run("status").await.json["problems"][0].to_string();
     let doctor = night.run("doctor").await.json["checks"][1]["mend"].to_string();
     let results = night.run("results").await.json["now"].to_string();
-    let submit = night.submit(1, 9, "--yes --wait 1").await.warned;
+    let submit = night.submit(1, 9, "--yes --wait 1").await.stderr;
     assert!(status.contains(NOT_STARTED), "{status}");
     for said in [status, doctor, results, submit] {
         assert!(said.contains("`tally cluster init"), "{said}");

@@ -2,17 +2,12 @@
 
 #![cfg(test)]
 
-use std::process::Command;
-
 use serde_json::{Value, json};
+use testkit::Program;
 
 fn summary(arguments: &[&str]) -> Value {
-    let mut demo = Command::new(env!("CARGO_BIN_EXE_demo"));
-    let output = demo.arg("--json").args(arguments).output().unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout);
-    let complained = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{printed}{complained}");
-    serde_json::from_str(&printed).unwrap()
+    let demo = Program::new(env!("CARGO_BIN_EXE_demo")).word("--json");
+    demo.words(arguments).run().exits(0).only_json()
 }
 
 #[test]
@@ -57,11 +52,9 @@ fn recount_confirms_the_21_contests_of_2018() {
 
 #[test]
 fn demo_without_node_says_that_it_skipped_the_recount() {
-    let mut demo = Command::new(env!("CARGO_BIN_EXE_demo"));
-    demo.args(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
-    let output = demo.env("PATH", "/nonexistent").output().unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout);
+    let demo = Program::new(env!("CARGO_BIN_EXE_demo")).variable("PATH", "/nonexistent");
+    let demo = demo.words(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
+    let printed = demo.run().exits(0).stdout;
     let skipped = "recount was skipped: Node.js is not installed";
-    assert!(output.status.success(), "{output:?}");
     assert!(printed.contains(skipped), "{printed}");
 }

@@ -10,9 +10,7 @@ use crate::laptop::{Laptop, sheet};
 
 /// No node is running. The report is not sent, but is kept in the outbox.
 fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
-    let output = laptop.tally(submit);
-    let said = String::from_utf8_lossy(&output.stdout).into_owned();
-    assert_eq!(output.status.code(), Some(3), "{said}");
+    let said = laptop.tally(submit).exits(3).stdout;
     assert!(said.contains("Not sent yet. It is safe here"), "{said}");
     let listed = laptop.json(&["outbox", "list"], 0);
     assert_eq!(listed["entries"].as_array().unwrap().len(), 1, "{listed}");

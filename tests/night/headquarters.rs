@@ -118,8 +118,7 @@ fn the_press(laptop: &Laptop<'_>, folder: &Path) {
     let nist = nist.to_str().unwrap();
     assert_eq!(laptop.json(&["check-export", nist], 0)["holds"], true);
 
-    let feed = laptop.tally(&["feed", "--cursor", "0"]);
-    let pages = String::from_utf8(feed.stdout).unwrap();
+    let pages = laptop.tally(&["feed", "--cursor", "0"]).stdout;
     let page: Value = serde_json::from_str(pages.lines().next().unwrap()).unwrap();
     assert_eq!(page["schema"], "precinct-tally/feed/v1", "{page}");
     assert!(!page["rows"].as_array().unwrap().is_empty(), "{page}");

@@ -338,22 +338,15 @@ async fn a_chair_reports_straight_from_the_card() {
 
     let mut misread = groups.clone();
     misread.swap(3, 4);
-    let answer = laptop.typed(&submit, &misread.join(" "));
-    let said = String::from_utf8(answer.stdout).unwrap();
-    assert_eq!(answer.status.code(), Some(2), "{said}");
+    let said = laptop.typed(&submit, &misread.join(" ")).exits(2).stdout;
     assert!(said.contains("group 4 and group 5 was misread"), "{said}");
     // The card of another unit does not match.
     let (other, _) = stage.unit(1).unwrap();
     let stranger = keyfile::typed(&stage.chair(&other).unwrap().seed(), &genesis);
-    assert_eq!(
-        laptop.typed(&submit, &stranger.join(" ")).status.code(),
-        Some(2)
-    );
+    laptop.typed(&submit, &stranger.join(" ")).exits(2);
 
     let answer = laptop.typed(&submit, &groups.join("\n").to_lowercase());
-    let said = String::from_utf8(answer.stdout).unwrap();
-    assert_eq!(answer.status.code(), Some(0), "{said}");
-    let sent: Value = serde_json::from_str(&said).unwrap();
+    let sent = answer.exits(0).only_json();
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let kept = std::fs::read_dir(&laptop.outbox).unwrap();
     for file in kept

@@ -1,12 +1,10 @@
 //! A laptop with the program `tally`, an outbox, the election's bundle and the nodes' addresses.
 
-use std::io::Write as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
 
 use client_core::sheet::Sheet;
 use serde_json::Value;
-use tests::program;
+use testkit::{Answer, Program};
 use tests::stage::Stage;
 
 /// A laptop with its own outbox.
@@ -17,40 +15,24 @@ pub(crate) struct Laptop<'a> {
 
 impl Laptop<'_> {
     /// Runs `tally` with these arguments.
-    pub(crate) fn tally(&self, words: &[&str]) -> Output {
-        self.command(words).output().unwrap()
+    pub(crate) fn tally(&self, words: &[&str]) -> Answer {
+        self.program(words).run()
     }
 
     /// Runs `tally --json`, with `typed` on its standard input.
-    pub(crate) fn typed(&self, words: &[&str], typed: &str) -> Output {
-        let mut command = self.command(&[words, &["--json"]].concat());
-        let pipes = command.stdin(Stdio::piped()).stdout(Stdio::piped());
-        let mut running = pipes.stderr(Stdio::piped()).spawn().unwrap();
-        let mut input = running.stdin.take().unwrap();
-        input.write_all(typed.as_bytes()).unwrap();
-        drop(input);
-        running.wait_with_output().unwrap()
+    pub(crate) fn typed(&self, words: &[&str], typed: &str) -> Answer {
+        self.program(words).word("--json").input(typed).run()
     }
 
-    pub(crate) fn command(&self, words: &[&str]) -> Command {
-        let mut command = program::for_election_of(&self.stage.cluster).unwrap();
-        command.args(words).env("TALLY_OUTBOX", &self.outbox);
-        command
+    pub(crate) fn program(&self, words: &[&str]) -> Program {
+        let tally = self.stage.cluster.tally().words(words);
+        tally.variable("TALLY_OUTBOX", &self.outbox)
     }
 
     /// Runs `tally --json`, expects this exit code, and parses the answer.
     pub(crate) fn json(&self, words: &[&str], code: i32) -> Value {
-        let words = [words, &["--json"]].concat();
-        let output = self.tally(&words);
-        let said = String::from_utf8_lossy(&output.stderr);
-        let answer = String::from_utf8_lossy(&output.stdout);
-        assert_eq!(
-            output.status.code(),
-            Some(code),
-            "tally {words:?}: {answer}{said}"
-        );
-        serde_json::from_slice(&output.stdout)
-            .unwrap_or_else(|error| panic!("tally {words:?}: {error}: {:?} {said}", output.stdout))
+        let answer = self.program(words).word("--json").run();
+        answer.exits(code).only_json()
     }
 }
 

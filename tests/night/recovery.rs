@@ -119,13 +119,13 @@ fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess
 /// Retries the command, because the new nodes do not listen immediately.
 async fn recovered(laptop: &Laptop<'_>, start: &[&str]) -> Value {
     let answer = async || {
-        let output = laptop.tally(&[start, &["--json"]].concat());
-        output.status.success().then_some(output.stdout)
+        let answer = laptop.program(start).word("--json").run();
+        (answer.code == 0).then_some(answer)
     };
     let cluster = &laptop.stage.cluster;
     let patience = Duration::from_secs(20);
     let said = cluster.wait("the new nodes", patience, answer).await;
-    serde_json::from_slice(&said.unwrap()).unwrap()
+    said.unwrap().only_json()
 }
 
 /// Checks the first report that the copy lacks, with its old receipt and the chair's old bundle.

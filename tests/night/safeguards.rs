@@ -42,7 +42,7 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let (path, key) = sheet(&stage, 1, stage.folder());
     let (path, key) = (path.to_str().unwrap(), key.to_str().unwrap());
     let sent = laptop.tally(&["submit", path, "--key", key, "--yes"]);
-    let said = String::from_utf8(sent.stderr).unwrap();
+    let said = sent.stderr;
     assert!(
         said.contains("changes no figure unless reviewers"),
         "{said}"
@@ -170,7 +170,7 @@ async fn refusal_and_question_come_before_the_passphrase() {
 
 /// Runs `tally` under `script` of util-linux, and answers a question with no. Returns the screen and the exit code.
 fn declined_at_a_terminal(laptop: &Laptop<'_>, words: &str) -> (String, Option<i32>) {
-    let tally = laptop.command(&[]);
+    let tally = laptop.program(&[]).into_command();
     let mut terminal = Command::new("timeout")
         .args([
             "60",

@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Command;
 use std::time::Duration;
 
+use testkit::Program;
 use tests::figures::Figures;
 use tests::stage::Stage;
 use tests::watching::{Notification, Watching};
@@ -13,12 +13,8 @@ use tests::watching::{Notification, Watching};
 #[test]
 #[ignore = "needs the tools that ./ops/test installs"]
 fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
-    let output = Command::new(xtask::root().join("ops/prometheus/check.sh"))
-        .output()
-        .unwrap();
-    let printed = String::from_utf8_lossy(&output.stdout);
-    let complained = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.success(), "{printed}{complained}");
+    let check = Program::new(xtask::root().join("ops/prometheus/check.sh"));
+    check.run().exits(0);
 }
 
 /// Every metric in use must come from a node or from one of `tally`'s services.

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::program::{for_election_of, tally};
+use tests::program::tally;
 use tests::stage::Stage;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -16,12 +16,10 @@ async fn the_newest_backups_are_kept() {
     stage.report(0).await.unwrap();
     let folder = stage.folder().join("backups");
     let place = ports::free(1).unwrap()[0];
-    let mut keep = tokio::process::Command::from(for_election_of(&stage.cluster).unwrap());
-    keep.args(["backup", "keep", "--every", "1", "--copies", "2"]);
-    keep.args(["--metrics", &place.to_string(), "--to"]);
-    keep.arg(&folder);
+    let keep = format!("backup keep --every 1 --copies 2 --metrics {place} --to");
+    let keep = stage.cluster.tally().line(&keep).word(&folder);
     let log = stage.folder().join("backups.log");
-    let running = NodeProcess::spawn(keep, &log).unwrap();
+    let running = NodeProcess::spawn(keep.into_command().into(), &log).unwrap();
     let kept = || -> Vec<PathBuf> {
         let files = fs::read_dir(&folder).into_iter().flatten();
         let files = files.map(|file| file.unwrap().path());
@@ -48,7 +46,7 @@ async fn the_newest_backups_are_kept() {
     drop(running);
     let newest = kept().pop().unwrap();
     let fingerprint = stage.cluster.made.fingerprint.to_string();
-    let newest = newest.to_str().unwrap();
-    let proof = tally(&["backup", "verify", newest, "--fingerprint", &fingerprint]).await;
-    assert_eq!(proof.unwrap().done().unwrap().number("leaves").unwrap(), 2);
+    let verify = tally().line("--json backup verify").word(newest);
+    let proof = verify.words(["--fingerprint", &fingerprint]).run_async();
+    assert_eq!(proof.await.exits(0).number("leaves"), 2);
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::time::Duration;
 
+use testkit::Program;
 use tests::watching::Watching;
-use tokio::process::Command;
 
 use crate::canary::Night;
 
@@ -88,16 +88,10 @@ async fn held(watching: &Watching) -> String {
 
 /// The text and the colour of each figure, by its title.
 async fn figures(watching: &Watching) -> BTreeMap<String, String> {
-    let mut node = Command::new("node");
-    node.arg(xtask::root().join("tests/grafana/figures.mjs"));
-    node.arg(watching.page().trim_end_matches("/alerts"));
-    let output = node.env("LC_ALL", "en_US").output().await.unwrap();
-    assert!(
-        output.status.success(),
-        "{}",
-        String::from_utf8_lossy(&output.stderr)
-    );
-    serde_json::from_slice(&output.stdout).unwrap()
+    let node = Program::new("node").word(xtask::root().join("tests/grafana/figures.mjs"));
+    let node = node.word(watching.page().trim_end_matches("/alerts"));
+    let answer = node.variable("LC_ALL", "en_US").run_async().await;
+    serde_json::from_str(&answer.exits(0).stdout).unwrap()
 }
 
 async fn every_panel_has_data(night: &Night, watching: &Watching) {

@@ -15,7 +15,6 @@ use testkit::Scale;
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::program::for_election_of;
 
 const SEED: u64 = 11;
 
@@ -73,16 +72,13 @@ impl Night {
 
     /// Starts the canary. The cards' addresses are those of the first and the last node.
     pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
-        let mut canary = tokio::process::Command::from(for_election_of(&self.cluster).unwrap());
         let (metrics, first, second) = (self.canary, self.pages[0], self.pages[2]);
         let words = format!(
             "canary --metrics {metrics} --pages http://{first} --second-pages http://{second} {options}"
         );
-        canary.args(words.split(' '));
-        canary
-            .arg("--key")
-            .arg(self.path("election/chairs/canary.key"));
-        NodeProcess::spawn(canary, &self.path("canary.log")).unwrap()
+        let key = self.path("election/chairs/canary.key");
+        let canary = self.cluster.tally().line(&words).word("--key").word(key);
+        NodeProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
     }
 
     /// Sends the first report of the precinct with this index, and returns the answer's text.

@@ -1,7 +1,6 @@
 //! `tally doctor --readiness` on the canary's cluster: each remedy turns its item to proven.
 
 use std::fs;
-use std::process::Output;
 use std::time::Duration;
 
 use client_core::connection::NodeAddress;
@@ -10,11 +9,10 @@ use headquarters::Wish;
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
 use headquarters::readiness::{Readiness, State, Topic};
 use note::UnixSeconds;
+use testkit::Answer;
 use tests::cluster::Cluster;
 use tests::nightly::is_nightly;
-use tests::program::for_election_of;
 use tests::watching::Watching;
-use tokio::process::Command;
 
 const ADMIN: &str = "--key keys/admin/admin-1.key";
 const REGISTRAR: &str = "--key keys/registrar/registrar-1.key";
@@ -41,8 +39,8 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
     assert_eq!(topics(&list, NotChecked), [Topic::Alerts]);
 
     // Only an administrator adds findings, and callers without a key or a card do not see them.
-    let refused = tally(cluster, &format!("doctor --readiness {REGISTRAR}")).await;
-    assert_eq!(refused.status.code(), Some(4), "{refused:?}");
+    let refused = answer_to(cluster, &format!("doctor --readiness {REGISTRAR}")).await;
+    refused.exits(4);
     let (_, list) = doctor(cluster, "").await;
     assert_eq!(
         topics(&list, NotChecked),
@@ -87,8 +85,7 @@ async fn prepare(cluster: &Cluster) {
         ),
         format!("cluster freeze {ADMIN}"),
     ] {
-        let output = tally(cluster, &remedy).await;
-        assert!(output.status.success(), "{remedy}: {output:?}");
+        answer_to(cluster, &remedy).await.exits(0);
     }
 }
 
@@ -135,21 +132,16 @@ async fn until_exit(cluster: &Cluster, flags: &str, expected: i32) -> Readiness 
 }
 
 async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
-    let output = tally(cluster, &format!("--json doctor --readiness {flags}")).await;
-    let list = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
-    (output.status.code().unwrap(), list)
+    let answer = answer_to(cluster, &format!("--json doctor --readiness {flags}")).await;
+    let list = serde_json::from_str(&answer.stdout).unwrap_or_else(|_| panic!("{answer:?}"));
+    (answer.code, list)
 }
 
 /// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
-async fn tally(cluster: &Cluster, words: &str) -> Output {
-    Command::from(for_election_of(cluster).unwrap())
-        .args(words.split_whitespace())
-        .current_dir(&cluster.written.folder)
-        .env("SSL_CERT_FILE", &cluster.written.authority)
-        .env("TALLY_OUTBOX", "outbox")
-        .output()
-        .await
-        .unwrap()
+async fn answer_to(cluster: &Cluster, line: &str) -> Answer {
+    let tally = cluster.tally().folder(&cluster.written.folder).line(line);
+    let tally = tally.variable("SSL_CERT_FILE", &cluster.written.authority);
+    tally.variable("TALLY_OUTBOX", "outbox").run_async().await
 }
 
 fn topics(list: &Readiness, state: State) -> Vec<Topic> {

@@ -3,12 +3,10 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Output;
 
+use testkit::Answer;
 use tests::manual;
-use tests::program;
 use tests::stage::Stage;
-use tokio::process::Command;
 
 /// The read-only commands.
 const LOOKS: [&str; 11] = [
@@ -71,14 +69,9 @@ fn given() -> Vec<RunbookCommand> {
         .collect()
 }
 
-async fn tally(stage: &Stage, typed: &str) -> Output {
-    let command = program::for_election_of(&stage.cluster).unwrap();
-    Command::from(command)
-        .args(typed.split(' '))
-        .current_dir(stage.folder())
-        .output()
-        .await
-        .unwrap()
+async fn answer_to(stage: &Stage, typed: &str) -> Answer {
+    let tally = stage.cluster.tally().folder(stage.folder());
+    tally.line(typed).run_async().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -107,16 +100,13 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
                 .fold(typed.replace("FILE", file), |typed, (name, value)| {
                     typed.replace(name, value)
                 });
-            let output = tally(&stage, &typed).await;
-            let said = String::from_utf8_lossy(&output.stderr);
             // This cluster is healthy, but not ready for a night.
             let exit = if typed.contains("--readiness") { 5 } else { 0 };
-            assert_eq!(output.status.code(), Some(exit), "tally {typed}: {said}");
+            answer_to(&stage, &typed).await.exits(exit);
             looked.insert(verb);
         } else {
-            let help = tally(&stage, &format!("{verb} --help")).await;
-            assert!(help.status.success(), "there is no `tally {verb}`");
-            let help = String::from_utf8(help.stdout).unwrap();
+            let help = answer_to(&stage, &format!("{verb} --help")).await;
+            let help = help.exits(0).stdout;
             for option in typed.split(' ').filter(|word| word.starts_with("--")) {
                 assert!(help.contains(option), "`tally {verb}` has no {option}");
             }
@@ -131,7 +121,7 @@ async fn nothing_secret_is_passed_on(stage: &Stage) {
     let key = stage.cluster.folder(1).unwrap().join("log.key");
     let secret = fs::read_to_string(&key).unwrap();
     let typed = format!("debug bundle --out secret.tar --add {}", key.display());
-    assert!(tally(stage, &typed).await.status.success());
+    answer_to(stage, &typed).await.exits(0);
     let packed = fs::read(stage.folder().join("secret.tar")).unwrap();
     let packed = String::from_utf8_lossy(&packed);
     assert!(packed.contains("\"healthy\": true"), "{packed}");

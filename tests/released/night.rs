@@ -7,7 +7,7 @@ use std::process::{Command, Output};
 use anyhow::{Context, ensure};
 use receipt::{Election, Fingerprint};
 use tempfile::TempDir;
-use tests::cluster::beside_this_program;
+use tests::program::tally;
 
 use super::release::files_below;
 
@@ -70,21 +70,18 @@ pub(super) fn election_in(folder: &Path) -> anyhow::Result<Election> {
 
 /// The program `tally`, set up for the election below `folder`. It reads with the reader's key, if there is one.
 pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
-    let mut command = Command::new(beside_this_program("tally")?);
+    let mut tally = tally()
+        .folder(folder)
+        .variable("TALLY_BUNDLE", "election/bundle")
+        .variable("TALLY_CA", "election/ca.crt")
+        .variable("TALLY_OUTBOX", "election/outbox");
     for name in ["TALLY_NODES", "TALLY_FINGERPRINT"] {
-        command.env(name, variable(folder, name)?);
+        tally = tally.variable(name, variable(folder, name)?);
     }
-    command
-        .current_dir(folder)
-        .env("TALLY_BUNDLE", "election/bundle")
-        .env("TALLY_CA", "election/ca.crt")
-        .env("TALLY_OUTBOX", "election/outbox")
-        .env_remove("TALLY_KEY")
-        .env_remove("TALLY_READ_KEY");
     if folder.join(READER_KEY).exists() {
-        command.env("TALLY_READ_KEY", READER_KEY);
+        tally = tally.variable("TALLY_READ_KEY", READER_KEY);
     }
-    Ok(command)
+    Ok(tally.into_command())
 }
 
 /// A variable from `tally.env` of the election below `folder`.

@@ -8,15 +8,12 @@ mod marks;
 mod night;
 mod walk;
 
-use std::process::Output;
-
 use client_core::chair;
 use client_core::clock::Clock as _;
 use client_core::random::SystemRandom;
 use note::{SignedNote, SignerKey, UnixSeconds, b64};
 use receipt::leaf::Role;
 use receipt::{Header, Leaf, ReadRequest, Receipt};
-use tests::program;
 use tests::stage::Stage;
 
 fn header(stage: &Stage, age_seconds: u64) -> Header {
@@ -54,19 +51,13 @@ fn web_client(stage: &Stage) -> reqwest::Client {
 }
 
 /// Runs a command of `tally` in the election's folder.
-fn run(stage: &Stage, line: &str) -> Output {
-    let mut command = program::for_election_of(&stage.cluster).unwrap();
-    command
-        .current_dir(&stage.cluster.written.folder)
-        .env("TALLY_OUTBOX", "laptop");
-    command.args(line.split(' ')).output().unwrap()
+fn run(stage: &Stage, line: &str) -> testkit::Answer {
+    let tally = stage.cluster.tally().variable("TALLY_OUTBOX", "laptop");
+    tally.folder(&stage.cluster.written.folder).line(line).run()
 }
 
 /// Runs a command that must end with this code, and returns all that it prints.
 #[track_caller]
-fn tally(stage: &Stage, line: &str, code: i32) -> String {
-    let output = run(stage, line);
-    let printed = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
-    assert_eq!(output.status.code(), Some(code), "tally {line}: {printed}");
-    printed
+fn printed(stage: &Stage, line: &str, code: i32) -> String {
+    run(stage, line).exits(code).printed()
 }

@@ -12,7 +12,7 @@ use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::stage::Stage;
 
-use super::{run, signed_request, tally};
+use super::{printed, run, signed_request};
 use crate::http_client::{HttpClient, IMMUTABLE};
 use crate::levels::Campaign;
 
@@ -51,7 +51,7 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
     let report = async |n| drop(stage.report(n).await.unwrap());
 
     chair_reads_only_her_own_receipt(stage).await;
-    assert!(tally(stage, &monitor, 0).contains("under embargo"));
+    assert!(printed(stage, &monitor, 0).contains("under embargo"));
     let leader = stage.cluster.leader().await.unwrap();
     let reports = futures::stream::iter(2..tables).for_each_concurrent(64, async |n| {
         if n == tables - 300 {
@@ -66,10 +66,8 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
         tables + 1
     );
     let is_cosigned = async || {
-        String::from_utf8(run(stage, &monitor).stdout)
-            .unwrap()
-            .contains(&cosigned)
-            .then_some(())
+        let shown = run(stage, &monitor).stdout;
+        shown.contains(&cosigned).then_some(())
     };
     stage
         .cluster
@@ -98,12 +96,12 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
             .join("watch/checkpoint-under-embargo")
             .is_file()
     );
-    assert!(tally(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
+    assert!(printed(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
     assert!(
-        tally(stage, &format!("hold --all {PUBLISHERS}"), 0)
+        printed(stage, &format!("hold --all {PUBLISHERS}"), 0)
             .contains("anybody can read every report")
     );
-    tally(stage, "results --unreleased", 0);
+    printed(stage, "results --unreleased", 0);
 }
 
 async fn chair_reads_only_her_own_receipt(stage: &Stage) {
@@ -116,7 +114,7 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
     )
     .unwrap();
     let upgrade = format!("receipt upgrade own.receipt --read-key chairs/{unit}.key");
-    let is_final = async || run(stage, &upgrade).status.success().then_some(());
+    let is_final = async || (run(stage, &upgrade).code == 0).then_some(());
     stage
         .cluster
         .wait("the final receipt", PATIENCE, is_final)
@@ -133,7 +131,7 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
         (answer.status, answer.header("tally-leaf-index")),
         (StatusCode::FORBIDDEN, "2")
     );
-    let by_code = tally(
+    let by_code = printed(
         stage,
         &format!("receipt fetch {} --out copy.receipt", own.code()),
         4,
@@ -160,12 +158,12 @@ async fn headquarters_works(stage: &Stage) {
         assert!(person.next(queue).await.unwrap().item.is_some());
         assert_eq!(person.image(b"a sheet").await.unwrap(), b"a sheet");
     }
-    tally(
+    printed(
         stage,
         &format!("review {unit} --hold --reason doubt --yes --key keys/reviewer/reviewer-1.key"),
         0,
     );
-    tally(
+    printed(
         stage,
         "canary --key chairs/canary.key --every 1 --reports 2",
         0,
@@ -182,8 +180,11 @@ fn commands_need_a_key(stage: &Stage) {
         "feed --one",
         &trace,
     ] {
-        assert!(tally(stage, command, 4).contains("--read-key"), "{command}");
-        tally(stage, &format!("{command} {READER}"), 0);
+        assert!(
+            printed(stage, command, 4).contains("--read-key"),
+            "{command}"
+        );
+        printed(stage, &format!("{command} {READER}"), 0);
     }
     for command in [
         "log archive copy",
@@ -191,23 +192,23 @@ fn commands_need_a_key(stage: &Stage) {
         "export --format csv --out all.csv",
         "backup save --out night.tar",
     ] {
-        tally(stage, command, 4);
+        printed(stage, command, 4);
     }
     assert!(
-        tally(stage, &format!("backup save --out night.tar {READER}"), 0)
+        printed(stage, &format!("backup save --out night.tar {READER}"), 0)
             .contains("has all figures")
     );
-    assert!(tally(stage, "results", 0).contains("UNDER EMBARGO"));
+    assert!(printed(stage, "results", 0).contains("UNDER EMBARGO"));
 }
 
 async fn release(stage: &Stage) {
     let county = &stage.night.roster.counties().next().unwrap().id;
     assert!(
-        tally(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
+        printed(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
             .contains("nothing was signed")
     );
     let began = Instant::now();
-    let said = tally(stage, &format!("publish --all {PUBLISHERS}"), 0);
+    let said = printed(stage, &format!("publish --all {PUBLISHERS}"), 0);
     assert!(
         said.contains("This ends the embargo.") && !said.contains("EARLY"),
         "{said}"

@@ -103,7 +103,8 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     let nodes = cluster.connections.addresses().map(ToString::to_string);
     let nodes = nodes.collect::<Vec<_>>().join(",");
     let authority = cluster.written.authority.display().to_string();
-    let status = tally(&["status", "--nodes", &nodes, "--ca", &authority]).await?;
+    let words = ["--json", "status", "--nodes", &nodes, "--ca", &authority];
+    let status = tally().words(words).run_async().await;
     let mut problems = status.list("problems").iter().filter_map(Value::as_str);
     let is_named = problems.any(|problem| problem.contains(&format!("n{faulty}")));
     ensure!(status.code == UNHEALTHY && is_named, "{status:?}");

@@ -4,7 +4,6 @@ mod lying_node;
 mod volunteers;
 
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use drill::{Mistake, Plan};
@@ -14,6 +13,7 @@ use tests::stage::Stage;
 
 use self::volunteers::Volunteers;
 use crate::laptop::Laptop;
+use testkit::Program;
 
 /// Runs `tally --json`. A word that begins with `@` is a file in the stage's folder.
 fn tally(laptop: &Laptop<'_>, line: &str, code: i32) -> Value {
@@ -26,15 +26,7 @@ fn tally(laptop: &Laptop<'_>, line: &str, code: i32) -> Value {
 }
 
 fn text_of(pdf: &Path) -> String {
-    String::from_utf8(
-        Command::new("pdftotext")
-            .arg(pdf)
-            .arg("-")
-            .output()
-            .unwrap()
-            .stdout,
-    )
-    .unwrap()
+    Program::new("pdftotext").word(pdf).word("-").run().stdout
 }
 
 /// Plans all units but the first, which has reported, and the second, which is left to its chair.
@@ -60,7 +52,8 @@ async fn plan(laptop: &Laptop<'_>) -> Plan {
 async fn run_and_kill(laptop: &Laptop<'_>) {
     let folder = laptop.stage.folder().join("drill");
     let mut run = laptop
-        .command(&["drill", "run", "--at-once", folder.to_str().unwrap()])
+        .program(&["drill", "run", "--at-once", folder.to_str().unwrap()])
+        .into_command()
         .spawn()
         .unwrap();
     let read = || std::fs::read_to_string(folder.join("journal.jsonl")).unwrap_or_default();

@@ -22,9 +22,9 @@ use client_core::shell;
 use testkit::{Night, Scale};
 
 use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use crate::ports;
 use crate::process::NodeProcess;
 use crate::watching::Watching;
-use crate::{ports, program};
 
 pub use options::{DemoOptions, Kind};
 pub use summary::Summary;
@@ -144,7 +144,8 @@ fn serve_health(
     pages: &[SocketAddr],
 ) -> anyhow::Result<(SocketAddr, NodeProcess)> {
     let address = ports::free(1)?.pop().context("no port is free")?;
-    let mut top = program::for_election_of(cluster)?;
+    let mut top = tokio::process::Command::new(beside_this_program("tally")?);
+    top.envs(cluster.variables());
     top.args(["top", "--every=2", &format!("--listen={address}")]);
     for (flag, page) in [
         ("pages", pages.first()),
@@ -153,10 +154,7 @@ fn serve_health(
     ] {
         top.args(page.map(|page| format!("--{flag}=http://{page}")));
     }
-    Ok((
-        address,
-        NodeProcess::spawn(top.into(), Path::new("/dev/null"))?,
-    ))
+    Ok((address, NodeProcess::spawn(top, Path::new("/dev/null"))?))
 }
 
 /// Leaves the cluster running, and adds to the summary how to use and stop it.

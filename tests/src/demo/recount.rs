@@ -9,8 +9,7 @@ use anyhow::{Context, ensure};
 use serde::Serialize;
 use tokio::process::Command;
 
-use crate::cluster::Cluster;
-use crate::program;
+use crate::cluster::{Cluster, beside_this_program};
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
@@ -34,7 +33,7 @@ pub(super) async fn run(cluster: &Cluster, folder: &Path) -> anyhow::Result<Reco
     }
     let (archive, results) = (folder.join("archive"), folder.join("results"));
     let export = ["export", "--format", "json", "--all-contests", "--out"];
-    tally(cluster, &export, &results).await?;
+    write_with_tally(cluster, &export, &results).await?;
     let files = std::fs::read_dir(&results)?.map(|file| file.map(|file| file.path()));
     let files = files.collect::<Result<Vec<_>, _>>()?;
 
@@ -44,7 +43,7 @@ pub(super) async fn run(cluster: &Cluster, folder: &Path) -> anyhow::Result<Reco
     recount.arg(cluster.made.fingerprint.to_string());
     let mut printed = String::new();
     for _ in 0..ATTEMPTS {
-        tally(cluster, &["log", "archive"], &archive).await?;
+        write_with_tally(cluster, &["log", "archive"], &archive).await?;
         let output = output_of(&mut recount).await.context("start the recount")?;
         if output.status.success() {
             return Ok(Recount::Confirmed { files: files.len() });
@@ -72,8 +71,9 @@ async fn succeeds(command: &mut Command) -> bool {
     output.is_ok_and(|output| output.status.success())
 }
 
-async fn tally(cluster: &Cluster, words: &[&str], path: &Path) -> anyhow::Result<()> {
-    let mut tally = Command::from(program::for_election_of(cluster)?);
+async fn write_with_tally(cluster: &Cluster, words: &[&str], path: &Path) -> anyhow::Result<()> {
+    let mut tally = Command::new(beside_this_program("tally")?);
+    tally.envs(cluster.variables());
     let output = output_of(tally.args(words).arg(path)).await;
     let output = output.context("start `tally`")?;
     let said = String::from_utf8_lossy(&output.stderr);
