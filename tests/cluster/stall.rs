@@ -34,16 +34,16 @@ const END: Duration = Duration::from_secs(30);
 /// The limit of `TallyDiskStalled`, in seconds.
 const ALERT: u64 = 3;
 
-struct Night {
+struct StalledNight {
     switched: Switched,
     reported: AtomicUsize,
 }
 
-impl Night {
-    async fn open(stage: Stage) -> Night {
+impl StalledNight {
+    async fn open(stage: Stage) -> StalledNight {
         let switched = Switched::set_up(stage, "stall.c").await;
         let reported = AtomicUsize::new(0);
-        Night { switched, reported }
+        StalledNight { switched, reported }
     }
 
     /// Sends the next report, and returns the time until its receipt.
@@ -117,7 +117,7 @@ async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
     if is_nightly() {
         stage.configure("\n[raft]\nkeep_entries = 40\n").unwrap();
     }
-    let night = Night::open(stage).await;
+    let night = StalledNight::open(stage).await;
     let files = if is_nightly() { &FILES } else { &FILES[1..2] };
     for file in files {
         night.check(true, file).await;
@@ -129,7 +129,7 @@ async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --nightly"]
 async fn stalled_leader_that_cannot_apply_hands_over() {
-    let night = Night::open(Stage::prepare(1_700, 3).unwrap()).await;
+    let night = StalledNight::open(Stage::prepare(1_700, 3).unwrap()).await;
     let victim = night.stall(true, "cosigner.state").await;
     let chairs = (0..16).map(async |_| {
         let mut took = Vec::new();

@@ -2,10 +2,10 @@
 
 use serde_json::{Value, json};
 
-use crate::slips::{Night, OPERATOR_1, PUBLISHERS, REGISTRARS, REVIEWERS};
+use crate::slips::{LiveNight, OPERATOR_1, PUBLISHERS, REGISTRARS, REVIEWERS};
 
 /// Hilltop's report is voided, and its paper arrives.
-pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
+pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
     warns_that_no_paper_is_typed(night).await;
     night
         .done(&format!("void 4 --reason lost {REGISTRARS} --yes"))
@@ -40,7 +40,7 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &Night) {
 }
 
 /// Types Hilltop's sheet with this number for Ada, and returns the entry that the canvass lists.
-async fn type_paper(night: &Night, hall: Value) -> Value {
+async fn type_paper(night: &LiveNight, hall: Value) -> Value {
     let sheet = json!({
         "unit": "4", "registered": 200, "ballots": 66, "rejected": 4,
         "groups": { "ada": { "early": 1, "hall": hall }, "ben": { "early": 1, "hall": 29 } },
@@ -54,19 +54,19 @@ async fn type_paper(night: &Night, hall: Value) -> Value {
     night.done("canvass --state only-paper").await.json["units"][0]["entry"].clone()
 }
 
-async fn warns_that_no_paper_is_typed(night: &Night) {
+async fn warns_that_no_paper_is_typed(night: &LiveNight) {
     let shown = before_certifying(night).await;
     assert!(shown.contains("no paper sheet has been typed"), "{shown}");
     assert!(!shown.contains("with paper"), "{shown}");
 }
 
-async fn before_certifying(night: &Night) -> String {
+async fn before_certifying(night: &LiveNight) -> String {
     let words = "certify --dry-run --outbox outbox --key election/keys/publisher/publisher-1.key";
     printed(night, words).await
 }
 
 /// The messages and the result of a command, as people see them.
-async fn printed(night: &Night, line: &str) -> String {
+async fn printed(night: &LiveNight, line: &str) -> String {
     let tally = night.cluster.tally().folder(&night.folder);
     tally.line(line).run_async().await.exits(0).printed()
 }

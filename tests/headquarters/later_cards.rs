@@ -2,13 +2,13 @@
 
 use serde_json::json;
 
-use crate::slips::{Night, OPERATORS, PAGES, REGISTRAR_1, REGISTRAR_2, REGISTRARS};
+use crate::slips::{LiveNight, OPERATORS, PAGES, REGISTRAR_1, REGISTRAR_2, REGISTRARS};
 
 const ADD: &str = "roster add --name Annex --county Birch --reason hall --yes";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn later_cards_are_complete_and_work() {
-    let night = Night::open().await;
+    let night = LiveNight::open().await;
     added_unit_reports_with_its_cards(&night).await;
     replacement_has_name_and_address(&night).await;
     cards_follow_a_plain_addition_once(&night).await;
@@ -23,7 +23,7 @@ async fn later_cards_are_complete_and_work() {
     assert_eq!(unknown.json["error"], "no card was printed");
 }
 
-async fn added_unit_reports_with_its_cards(night: &Night) {
+async fn added_unit_reports_with_its_cards(night: &LiveNight) {
     night
         .done(&format!("{ADD} 5 --print-cards 5.pdf {REGISTRARS}"))
         .await;
@@ -43,7 +43,7 @@ async fn added_unit_reports_with_its_cards(night: &Night) {
     );
 }
 
-async fn replacement_has_name_and_address(night: &Night) {
+async fn replacement_has_name_and_address(night: &LiveNight) {
     night
         .done(&format!(
             "key replace --unit 5 --print-card new.pdf --reason lost {REGISTRARS} --yes"
@@ -59,7 +59,7 @@ async fn replacement_has_name_and_address(night: &Night) {
     }
 }
 
-async fn cards_follow_a_plain_addition_once(night: &Night) {
+async fn cards_follow_a_plain_addition_once(night: &LiveNight) {
     night.done(&format!("{ADD} 6 {REGISTRARS}")).await;
     let other = night
         .run(&format!(
@@ -81,7 +81,7 @@ async fn cards_follow_a_plain_addition_once(night: &Night) {
     assert_eq!(again.json["why"][0], "Annex has a key already");
 }
 
-async fn refused_addition_enrols_no_key(night: &Night) {
+async fn refused_addition_enrols_no_key(night: &LiveNight) {
     night
         .run_offline(&format!("{ADD} 5 --print-cards twin.pdf {REGISTRAR_1}"))
         .await
@@ -95,7 +95,7 @@ async fn refused_addition_enrols_no_key(night: &Night) {
     assert_eq!(night.done("trace 5").await.json["trail"], before);
 }
 
-async fn telephone_code_works_once(night: &Night) {
+async fn telephone_code_works_once(night: &LiveNight) {
     let code = groups(&sheets(night, "6.pdf")[3])[0].replace(' ', "");
     let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
@@ -115,7 +115,7 @@ async fn telephone_code_works_once(night: &Night) {
     assert!(more.contains("has telephone codes already"), "{more}");
 }
 
-async fn printed_sheets_follow_the_roster(night: &Night) {
+async fn printed_sheets_follow_the_roster(night: &LiveNight) {
     for unit in 7..=9 {
         night.done(&format!("{ADD} {unit} {REGISTRARS}")).await;
     }
@@ -138,7 +138,7 @@ async fn printed_sheets_follow_the_roster(night: &Night) {
     assert!(boxes("large.pdf") > boxes("small.pdf"));
 }
 
-fn write_sheet(night: &Night, unit: &str, votes: u32) {
+fn write_sheet(night: &LiveNight, unit: &str, votes: u32) {
     let sheet = json!({
         "unit": unit, "registered": 20, "ballots": votes + 1, "rejected": 0,
         "groups": { "ada": { "early": 0, "hall": votes }, "ben": { "early": 0, "hall": 1 } },
@@ -147,7 +147,7 @@ fn write_sheet(night: &Night, unit: &str, votes: u32) {
 }
 
 /// The text of each sheet of a PDF, with a line for each piece that is drawn.
-fn sheets(night: &Night, pdf: &str) -> Vec<String> {
+fn sheets(night: &LiveNight, pdf: &str) -> Vec<String> {
     let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
     let text_of = |stream: &str| {
         stream
@@ -191,7 +191,7 @@ fn groups(sheet: &str) -> Vec<&str> {
 }
 
 /// Checks a card's name and address, and turns its groups into a key file.
-fn type_card(night: &Night, sheet: &str, place: &str, file: &str) {
+fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
     assert!(
         sheet.contains("Annex, Birch (5)") && sheet.contains(&format!("{PAGES}/report")),
         "{sheet}"

@@ -53,19 +53,19 @@ pub(crate) const REVIEWERS: &str =
 
 const THREE_WEEKS: u64 = 21 * 86_400;
 
-pub(crate) struct Night {
+pub(crate) struct LiveNight {
     pub(crate) cluster: Cluster,
     pub(crate) folder: TempDir,
 }
 
-impl Night {
-    pub(crate) async fn open() -> Night {
-        let Night { cluster, folder } = Night::prepare();
+impl LiveNight {
+    pub(crate) async fn open() -> LiveNight {
+        let LiveNight { cluster, folder } = LiveNight::prepare();
         let cluster = cluster.begin().await.unwrap();
-        Night { cluster, folder }
+        LiveNight { cluster, folder }
     }
 
-    fn prepare() -> Night {
+    fn prepare() -> LiveNight {
         let folder = tempfile::tempdir().unwrap();
         let spec = Spec {
             log_keys: LogKeys::Shared,
@@ -84,7 +84,7 @@ impl Night {
             plan.closes = UnixSeconds::new(plan.closes.get() + THREE_WEEKS);
         });
         let cluster = cluster.unwrap();
-        Night { cluster, folder }
+        LiveNight { cluster, folder }
     }
 
     pub(crate) fn write(&self, name: &str, text: &str) {
@@ -131,7 +131,7 @@ impl Night {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reports_and_publishers_acts_show_their_real_effect() {
-    let night = Night::open().await;
+    let night = LiveNight::open().await;
     let early = night.submit(3, 20, "").await;
     assert!(
         early.code != 0 && early.stderr.contains("not practice"),
@@ -184,7 +184,7 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
     crate::canvass::paper_without_a_report_is_adopted(&night).await;
 }
 
-async fn holds_cover_published_names(night: &Night) {
+async fn holds_cover_published_names(night: &LiveNight) {
     let shown = night
         .done(&format!(
             "publish --county alder --reason checked {PUBLISHERS} --yes"
@@ -231,7 +231,7 @@ async fn holds_cover_published_names(night: &Night) {
 }
 
 /// A stop that was signed without a node names no county.
-async fn outbox_says_what_stays_public(night: &Night) {
+async fn outbox_says_what_stays_public(night: &LiveNight) {
     let unreached = format!("hold --all --reason stop {PUBLISHERS} --yes");
     assert_ne!(night.run_offline(&unreached).await.code, 0);
     let sent = night.done("outbox send").await;
@@ -241,7 +241,7 @@ async fn outbox_says_what_stays_public(night: &Night) {
         .await;
 }
 
-async fn old_publication_undoes_no_hold(night: &Night) {
+async fn old_publication_undoes_no_hold(night: &LiveNight) {
     let hold = "hold --county birch --reason wrong --yes";
     night
         .done(&format!("{hold} {PUBLISHER_1} --sign-only stop.note"))
@@ -278,7 +278,7 @@ async fn old_publication_undoes_no_hold(night: &Night) {
         .await;
 }
 
-async fn tie_is_exported_and_certified(night: &Night) {
+async fn tie_is_exported_and_certified(night: &LiveNight) {
     let outlook = night.done("outlook").await.json;
     let contest = &outlook["contests"][0];
     assert_eq!(
@@ -299,7 +299,7 @@ async fn tie_is_exported_and_certified(night: &Night) {
     assert!(trace.contains(" certification by "), "{trace}");
 }
 
-async fn nist_has_the_standards_fields(night: &Night) {
+async fn nist_has_the_standards_fields(night: &LiveNight) {
     night.done("export --format nist --out nist.json").await;
     let file = std::fs::read(night.folder.path().join("nist.json")).unwrap();
     let file: Value = serde_json::from_slice(&file).unwrap();
@@ -326,7 +326,7 @@ async fn nist_has_the_standards_fields(night: &Night) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn cards_scans_and_orders_refuse_slips() {
-    let night = Night::open().await;
+    let night = LiveNight::open().await;
     night.write("first.csv", "name,role\nSam,supervisor\nPaula,publisher\n");
     night.write("second.csv", "name,role\nAna,operator\n");
     night
@@ -390,7 +390,7 @@ async fn cards_scans_and_orders_refuse_slips() {
     orders_keep_the_majority(&night).await;
 }
 
-async fn keys_replaced_twice_are_named(night: &Night) {
+async fn keys_replaced_twice_are_named(night: &LiveNight) {
     let replace = "key replace --unit 3 --reason lost --yes";
     night
         .done(&format!("{replace} --out a.key {REGISTRAR_1}"))
@@ -432,7 +432,7 @@ async fn keys_replaced_twice_are_named(night: &Night) {
     assert!(twice.stderr.contains("revoked already"), "{twice:?}");
 }
 
-async fn orders_keep_the_majority(night: &Night) {
+async fn orders_keep_the_majority(night: &LiveNight) {
     night.done(&format!("cluster drain n3 {ADMIN_1}")).await;
     let drained = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
     assert!(
@@ -461,7 +461,7 @@ async fn orders_keep_the_majority(night: &Night) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn commands_name_a_forgotten_cluster_init() {
     const NOT_STARTED: &str = "the cluster has not been started";
-    let night = Night::prepare();
+    let night = LiveNight::prepare();
     for ordinal in night.cluster.ordinals() {
         night.cluster.start_node(ordinal).unwrap();
     }

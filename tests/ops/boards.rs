@@ -7,7 +7,7 @@ use std::time::Duration;
 use testkit::Program;
 use tests::watching::Watching;
 
-use crate::canary::Night;
+use crate::canary::CanaryNight;
 
 /// The longest time until a panel has data. Some need two scrapes or the changes of a minute.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -31,7 +31,7 @@ fn the_files_are_what_the_code_says() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs the tools that ./ops/test installs"]
 async fn every_panel_has_data_and_every_figure_is_true() {
-    let night = Night::start(PRECINCTS, 0).await;
+    let night = CanaryNight::start(PRECINCTS, 0).await;
     let _canary = night.run_canary("--every 5");
     let watching = Watching::start(&night.cluster, &night.path("watching"))
         .await
@@ -94,7 +94,7 @@ async fn figures(watching: &Watching) -> BTreeMap<String, String> {
     serde_json::from_str(&answer.exits(0).stdout).unwrap()
 }
 
-async fn every_panel_has_data(night: &Night, watching: &Watching) {
+async fn every_panel_has_data(night: &CanaryNight, watching: &Watching) {
     let mut asked = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
     // These queries have no result as long as no alert fires.
     asked.retain(|expression| !expression.contains("ALERTS{"));

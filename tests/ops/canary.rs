@@ -27,7 +27,7 @@ fn with_canary(roster: &Roster) -> Roster {
 }
 
 /// A running cluster whose roster has a unit for the canary.
-pub(crate) struct Night {
+pub(crate) struct CanaryNight {
     pub(crate) cluster: Cluster,
     /// Where each node serves its pages.
     pub(crate) pages: Vec<SocketAddr>,
@@ -37,7 +37,7 @@ pub(crate) struct Night {
     folder: tempfile::TempDir,
 }
 
-impl Night {
+impl CanaryNight {
     /// The election opens so many seconds from now.
     pub(crate) async fn start(units: u64, opens_in: i64) -> Self {
         let folder = tempfile::tempdir().unwrap();
@@ -105,7 +105,7 @@ impl Night {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
-    let night = Night::start(3, 0).await;
+    let night = CanaryNight::start(3, 0).await;
     let (cluster, place) = (&night.cluster, night.canary);
     let running = night.run_canary("--every 1 --wait 2");
     let shows = async |parts: &[&str]| {

@@ -10,13 +10,13 @@ use tests::process::NodeProcess;
 use tests::watching::Watching;
 use tokio::process::Command;
 
-use crate::canary::Night;
+use crate::canary::CanaryNight;
 
 const PATIENCE: Duration = Duration::from_mins(3);
 const HOUR: i64 = 3_600;
 
 /// Starts Prometheus for the nodes and the canary.
-async fn watch(night: &Night) -> Watching {
+async fn watch(night: &CanaryNight) -> Watching {
     let folder = night.path("watching");
     let watching = Watching::start(&night.cluster, &folder).await.unwrap();
     let targets = format!("- targets: [\"{}\"]", night.canary);
@@ -31,7 +31,7 @@ async fn has(watching: &Watching, query: &str) -> Option<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
-    let night = Night::start(20, 3 * HOUR).await;
+    let night = CanaryNight::start(20, 3 * HOUR).await;
     let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
     let watching = watch(&night).await;
     let seen = async || has(&watching, "count(tally_canary_machine_up == 1) == 2").await;
@@ -58,7 +58,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
 }
 
 /// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
-fn start_cache(night: &Night) -> (NodeProcess, String) {
+fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
     let (election, own) = (night.path("election"), night.path("cache"));
     fs::create_dir(&own).unwrap();
     fs::copy(election.join("ca.crt"), own.join("ca.crt")).unwrap();
@@ -81,7 +81,7 @@ fn start_cache(night: &Night) -> (NodeProcess, String) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn each_fault_that_people_meet_reaches_the_pager() {
-    let night = Night::start(20, -2 * HOUR).await;
+    let night = CanaryNight::start(20, -2 * HOUR).await;
     let (nginx, readers) = start_cache(&night);
     let _canary = night.run_canary(&format!("--readers {readers}"));
     let watching = watch(&night).await;

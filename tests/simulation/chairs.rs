@@ -22,7 +22,7 @@ use tokio::time::{sleep, timeout};
 use crate::place::{Place, now_micros};
 use crate::promises::Promises;
 use crate::sim::generator::Generator;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::wire::{self, Request, Silence, Submit};
 
 /// A chair's laptop: a folder that keeps track of what is synced.
@@ -160,7 +160,7 @@ pub struct Observations {
 #[derive(Clone)]
 pub struct Crowd {
     /// The election.
-    pub stage: Arc<Stage>,
+    pub stage: Arc<SimulationStage>,
     /// The clients' observations.
     pub seen: Arc<Mutex<Observations>>,
     /// The receipts that they got.

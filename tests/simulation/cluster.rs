@@ -14,7 +14,7 @@ use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::generator::Generator;
 use crate::sim::net::host as host_name;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::swarm::Plan;
 use crate::torn::Tear;
 
@@ -23,7 +23,7 @@ pub struct Cluster {
     /// The simulation.
     pub sim: turmoil::Sim<'static>,
     /// The election.
-    pub stage: Arc<Stage>,
+    pub stage: Arc<SimulationStage>,
     /// The hosts of the nodes and the spare.
     pub places: Vec<Place>,
     /// The plan of the run.
@@ -40,7 +40,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Creates all nodes. They start with the first step of the simulation.
-    pub fn new(plan: &Plan, stage: &Arc<Stage>, lines: &Lines) -> Self {
+    pub fn new(plan: &Plan, stage: &Arc<SimulationStage>, lines: &Lines) -> Self {
         let mut builder = turmoil::Builder::new();
         builder
             .rng_seed(plan.seed)

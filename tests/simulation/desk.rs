@@ -23,7 +23,7 @@ use witness::gate::Asked;
 use crate::place::{Place, SimFile, Tracer};
 use crate::sim::disk::SimState;
 use crate::sim::mutant;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::states;
 use crate::wire::{self, Head, PORT, Request, Response};
 
@@ -33,7 +33,7 @@ const DISK_PATIENCE: Duration = Duration::from_millis(250);
 /// The parts of a node's service.
 pub struct Desk {
     place: Place,
-    stage: Arc<Stage>,
+    stage: Arc<SimulationStage>,
     replica: Replica<SimState>,
     cosigner: Cosigner<SimFile>,
     tracer: Arc<Tracer>,
@@ -45,7 +45,7 @@ impl Desk {
     /// Opens the cosigner's files and connects the parts.
     pub fn open(
         place: &Place,
-        stage: &Arc<Stage>,
+        stage: &Arc<SimulationStage>,
         replica: Replica<SimState>,
         tracer: Arc<Tracer>,
         fresh: bool,

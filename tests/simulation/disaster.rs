@@ -13,14 +13,18 @@ use replica::{Replica, Role};
 use crate::promises::{Promise, Remains};
 use crate::sim::disk::{SimDisk, SimState};
 use crate::sim::net::{self, SimTransport, host};
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::swarm::Plan;
 
 /// The survivors must elect a leader within this virtual time.
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Tries every majority among the signers. Returns their number.
-pub fn survive(plan: &Plan, stage: &Arc<Stage>, remains: &Remains) -> Result<u64, String> {
+pub fn survive(
+    plan: &Plan,
+    stage: &Arc<SimulationStage>,
+    remains: &Remains,
+) -> Result<u64, String> {
     let majority = (plan.nodes / 2 + 1) as usize;
     let mut choices = 0;
     for chosen in subsets(&remains.disks, majority) {
@@ -49,7 +53,7 @@ type Running = Arc<Mutex<Vec<Replica<SimState>>>>;
 
 fn start_from(
     plan: &Plan,
-    stage: &Arc<Stage>,
+    stage: &Arc<SimulationStage>,
     promise: &Promise,
     chosen: &[(u64, SimDisk)],
     choice: u64,
@@ -115,7 +119,7 @@ async fn node(
     Ok(())
 }
 
-fn has(state: &SimState, stage: &Stage, promise: &Promise) -> Result<(), String> {
+fn has(state: &SimState, stage: &SimulationStage, promise: &Promise) -> Result<(), String> {
     let _ = state.applied();
     let view = View::new(state);
     let leaf = view.leaf(LeafIndex::new(promise.leaf)).unwrap();

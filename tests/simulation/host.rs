@@ -14,7 +14,7 @@ use crate::large_loss::LargeLoss;
 use crate::place::{Order, Place, Tracer};
 use crate::sim::mutant;
 use crate::sim::net::{self, SimTransport, host};
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::{states, voters};
 
 /// The pause before a node asks the others again for a snapshot or for their votes.
@@ -33,7 +33,7 @@ pub fn member(ordinal: u64) -> PeerNode {
 /// Runs a node, and records why it has exited. Does not return while the host is up.
 pub async fn run(
     place: Place,
-    stage: Arc<Stage>,
+    stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<(), Box<dyn std::error::Error>> {
     let Err(end) = Box::pin(run_node(place.clone(), stage, config)).await;
@@ -43,7 +43,7 @@ pub async fn run(
 
 async fn run_node(
     place: Place,
-    stage: Arc<Stage>,
+    stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<Infallible, Box<dyn std::error::Error>> {
     let start = place.starts.fetch_add(1, Ordering::Relaxed) + 1;
@@ -131,7 +131,7 @@ async fn obey(place: Place, replica: Replica<crate::sim::disk::SimState>) {
 struct Faulty {
     inner: SimTransport,
     place: Place,
-    stage: Arc<Stage>,
+    stage: Arc<SimulationStage>,
 }
 
 impl Transport for Faulty {

@@ -8,7 +8,7 @@ use futures::stream::{BoxStream, StreamExt};
 use prost::Message;
 
 use crate::place::Place;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 
 /// The largest message that arrives, in bytes. Every report is larger.
 const LARGEST: usize = 400;
@@ -19,7 +19,7 @@ pub struct LargeLoss {
     /// The host of the calling node.
     pub place: Place,
     /// Knows which nodes lose large messages.
-    pub stage: Arc<Stage>,
+    pub stage: Arc<SimulationStage>,
     /// The called node.
     pub peer: u64,
 }

@@ -19,7 +19,7 @@ use crate::place::Lines;
 use crate::promises::Promises;
 use crate::room;
 use crate::sim::generator::Generator;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
 
 /// After the last fault is removed, the cluster must recover within this time, in virtual
@@ -67,7 +67,7 @@ pub struct Report {
 pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);
-    let stage = Arc::new(Stage::new(plan.nodes, plan.units, plan.replaced));
+    let stage = Arc::new(SimulationStage::new(plan.nodes, plan.units, plan.replaced));
     let lines = Lines::default();
     let mut cluster = Cluster::new(&plan, &stage, &lines);
     let crowd = crowd(&plan, &stage, &cluster);
@@ -140,7 +140,7 @@ pub fn run(seed: u64) -> Report {
     })
 }
 
-fn crowd(plan: &Plan, stage: &Arc<Stage>, cluster: &Cluster) -> Crowd {
+fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> Crowd {
     let promises = Promises {
         keep_after: 1_000_000 + Generator::new(plan.seed + 5).below(plan.heal_at) * 1_000,
         ..Promises::default()
@@ -252,7 +252,7 @@ fn watch(invariants: &mut [Box<dyn Invariant>], cluster: &Cluster, violations: &
 /// The parts of a run after its end.
 struct Ending<'a> {
     plan: &'a Plan,
-    stage: &'a Arc<Stage>,
+    stage: &'a Arc<SimulationStage>,
     cluster: &'a Cluster,
     crowd: &'a Crowd,
     lines: &'a Lines,

@@ -18,7 +18,7 @@ use crate::sim::net::host;
 const KEYS: u64 = 1;
 
 /// The data that all hosts of a run share.
-pub struct Stage {
+pub struct SimulationStage {
     /// The election with its keys.
     pub fixture: Fixture,
     /// Number of nodes.
@@ -48,7 +48,7 @@ pub struct Successor {
     policies: Vec<Vec<u8>>,
 }
 
-impl Stage {
+impl SimulationStage {
     /// Creates an election with `nodes` nodes. Every unit has a report, every second one a
     /// correction, and every fifth a rival of the correction.
     pub fn new(nodes: u64, units: u64, replaced: Option<u64>) -> Self {

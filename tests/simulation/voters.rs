@@ -15,13 +15,13 @@ use tokio::time::sleep;
 
 use crate::host;
 use crate::sim::disk::SimState;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 
 /// The pause between two steps. It is long enough for other faults to start in between.
 const PERIOD: Duration = Duration::from_millis(200);
 
 /// Takes one step after the other whenever this node leads.
-pub async fn follow_manifest(replica: Replica<SimState>, stage: Arc<Stage>) {
+pub async fn follow_manifest(replica: Replica<SimState>, stage: Arc<SimulationStage>) {
     loop {
         sleep(PERIOD).await;
         // After any other error, this node or the next leader repeats the step.
@@ -31,7 +31,7 @@ pub async fn follow_manifest(replica: Replica<SimState>, stage: Arc<Stage>) {
     }
 }
 
-async fn step(replica: &Replica<SimState>, stage: &Stage) -> Result<(), Error> {
+async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<(), Error> {
     if replica.status().role != Role::Leader {
         return Ok(());
     }

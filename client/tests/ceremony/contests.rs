@@ -2,12 +2,12 @@
 
 use caucus::{Roster, Rules};
 
-use super::steps::Stage;
+use super::steps::CeremonyStage;
 
 const IMPORT: &str = "election import list.csv --contests contests.csv --yes";
 
-fn stage() -> Stage {
-    let stage = Stage::new();
+fn stage() -> CeremonyStage {
+    let stage = CeremonyStage::new();
     let list =
         "County,Precinct,Contests\nAlder,North,gov\nAlder,South,gov mayor\nAlder,West,gov mayor\n";
     stage.write("list.csv", list);
@@ -18,7 +18,7 @@ fn stage() -> Stage {
 }
 
 /// The contests and sheets of an import, as `contests.txt` writes them.
-fn imported(stage: &Stage) -> String {
+fn imported(stage: &CeremonyStage) -> String {
     let rules = Rules::parse(&stage.text("caucus/rules.txt")).unwrap();
     let roster = Roster::parse(&stage.text("caucus/roster.txt")).unwrap();
     roster.check(&rules).unwrap();
@@ -41,7 +41,7 @@ fn import_reads_or_refuses_each_table_of_contests() {
         let (head, rest) = case.trim_end().split_once('\n').unwrap();
         let (files, expected) = rest.rsplit_once('\n').unwrap();
         let (contests, list) = files.split_once("\n--\n").unwrap_or((files, "Precinct\nA"));
-        let stage = Stage::new();
+        let stage = CeremonyStage::new();
         stage.write("contests.csv", contests);
         stage.write("list.csv", list);
         let command = format!("{IMPORT} {}", head.split_once(':').unwrap_or_default().1);

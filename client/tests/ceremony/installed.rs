@@ -3,7 +3,7 @@
 use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _};
 use std::path::Path;
 
-use crate::ceremony::steps::Stage;
+use crate::ceremony::steps::CeremonyStage;
 
 use testkit::Program;
 
@@ -11,8 +11,8 @@ const INSTALL: &str = "node install n2 --root root --from n2 --bundle bundle --h
 
 /// An election whose node n2 has encrypted keys and certificates, and a root folder with the
 /// package.
-fn stage() -> (Stage, String) {
-    let stage = Stage::new();
+fn stage() -> (CeremonyStage, String) {
+    let stage = CeremonyStage::new();
     let fingerprint = stage.found().to_string();
     for key in ["log", "cosigner"] {
         stage.tally(&format!(
@@ -189,7 +189,7 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
 }
 
 /// If the second pair of files is not valid, the first one is not installed either.
-fn expect_both_pairs_or_none(stage: &Stage, before: &str) {
+fn expect_both_pairs_or_none(stage: &CeremonyStage, before: &str) {
     for (folder, authority) in [("both", "ca"), ("other", "public")] {
         stage.tally(&format!(
             "cert issue {folder} --ca {authority} --election caucus --id n2 --ordinal 2 --host n2.example"

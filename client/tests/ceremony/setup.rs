@@ -5,7 +5,7 @@ use std::fs;
 use serde_json::Value;
 use testkit::Program;
 
-use super::steps::Stage;
+use super::steps::CeremonyStage;
 
 const FIRST: &str = "election setup list.csv --night vote --candidate Ash --candidate Elmm --election poll \
     --time-zone America/Chicago --opens 2099-01-31T19:00 --pages report.example \
@@ -14,8 +14,8 @@ const AGAIN: &str = "election setup live --passphrases here --yes";
 const AT_HOME: &str = "election setup ben --passphrases home --yes";
 
 /// A list of precincts, and these files with passphrases.
-fn stage(passphrases: &[&str]) -> Stage {
-    let stage = Stage::new();
+fn stage(passphrases: &[&str]) -> CeremonyStage {
+    let stage = CeremonyStage::new();
     stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,South\n");
     for folder in ["here", "home", "root/etc/tally"] {
         fs::create_dir_all(stage.path(folder)).unwrap();
@@ -26,12 +26,12 @@ fn stage(passphrases: &[&str]) -> Stage {
     stage
 }
 
-fn next(stage: &Stage, line: &str) -> Value {
+fn next(stage: &CeremonyStage, line: &str) -> Value {
     let [only] = stage.tally(line).try_into().unwrap();
     only
 }
 
-fn shell(stage: &Stage, script: &str) -> String {
+fn shell(stage: &CeremonyStage, script: &str) -> String {
     let shell = Program::new("sh").words(["-ec", script]);
     shell.folder(stage.path("")).run().exits(0).stdout
 }

@@ -6,7 +6,7 @@ use caucus::{Cell, Rules, Worksheet};
 use ceremony::import::{Ballot, Night};
 use receipt::{Election, Fingerprint};
 
-use super::steps::Stage;
+use super::steps::CeremonyStage;
 
 /// The centre of the upper left mark on Letter and on A4, in points.
 const LETTER: (pdf::Paper, f32, f32) = (pdf::Paper::Letter, 46.0, 38.0);
@@ -35,8 +35,8 @@ fn rules(night: Night, candidates: usize) -> Rules {
     night.rules(&names, &Ballot::default()).unwrap()
 }
 
-fn election(rules: &Rules, roster: &str) -> (Stage, Election) {
-    let stage = Stage::new();
+fn election(rules: &Rules, roster: &str) -> (CeremonyStage, Election) {
+    let stage = CeremonyStage::new();
     stage.write("rules.txt", &rules.to_string());
     stage.write(
         "roster.txt",
@@ -48,7 +48,7 @@ fn election(rules: &Rules, roster: &str) -> (Stage, Election) {
     (stage, Election::open(&bundle, pin).unwrap())
 }
 
-fn poppler(stage: &Stage, line: &str) -> Vec<u8> {
+fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
     let mut words = line.split(' ');
     let output = Command::new(words.next().unwrap())
         .args(words)
@@ -60,7 +60,7 @@ fn poppler(stage: &Stage, line: &str) -> Vec<u8> {
 }
 
 /// The words of the code in the upper right of a page, at 150 dpi.
-fn scan(stage: &Stage, page: usize) -> Vec<String> {
+fn scan(stage: &CeremonyStage, page: usize) -> Vec<String> {
     let picture = poppler(
         stage,
         &format!("pdftoppm -gray -r 150 -f {page} -l {page} -x 720 -W 500 -H 500 s.pdf"),
@@ -73,7 +73,7 @@ fn scan(stage: &Stage, page: usize) -> Vec<String> {
 }
 
 /// The words of a page from left to right. None leaves the sheet or touches another word, a mark or the code.
-fn words(stage: &Stage, page: usize, (left, top): (f32, f32)) -> Vec<(Edges, String)> {
+fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Edges, String)> {
     let listed = poppler(
         stage,
         &format!("pdftotext -tsv -f {page} -l {page} s.pdf -"),
@@ -359,7 +359,7 @@ fn sheets_have_only_their_contests_and_spares_come_in_each_kind() {
 }
 
 /// Runs the command, and returns the text of each page.
-fn print(stage: &Stage, options: &str) -> Vec<String> {
+fn print(stage: &CeremonyStage, options: &str) -> Vec<String> {
     let _ = std::fs::remove_file(stage.path("s.pdf"));
     stage.tally(&format!(
         "election sheets --bundle e/bundle --out s.pdf {options}"

@@ -11,13 +11,13 @@ use testkit::Answer;
 use crate::tally;
 
 /// The folder in which the program runs.
-pub(crate) struct Stage {
+pub(crate) struct CeremonyStage {
     folder: tempfile::TempDir,
 }
 
-impl Stage {
-    pub(crate) fn new() -> Stage {
-        let stage = Stage {
+impl CeremonyStage {
+    pub(crate) fn new() -> CeremonyStage {
+        let stage = CeremonyStage {
             folder: tempfile::tempdir().unwrap(),
         };
         stage.write("passphrase", "correct horse battery\n");
@@ -157,7 +157,7 @@ fn notes(folder: &Path) -> Vec<PathBuf> {
 /// Keys are created and encrypted separately, and two of three members sign separately. The resulting bundle verifies.
 #[test]
 fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     let fingerprint = stage.found();
     let election = stage.open(fingerprint);
     let manifest = election.latest().manifest();
@@ -196,7 +196,7 @@ fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
 /// passphrase. A key of another log is refused. If nodes have different log keys, the program warns.
 #[test]
 fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.write("second", "battery staple horse\n");
     let keygen = |id: &str, how: &str| {
         format!("node keygen --id {id} --origin tally.example/caucus --out {id} {how}")
@@ -223,7 +223,7 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
     assert!(foreign.contains("is not the key of"), "{foreign}");
     assert!(!stage.path("n3").exists());
 
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.prepare();
     let own = stage.tally("node keygen --id n7 --origin tally.example/caucus --out n7 --plain");
     let machines = stage.text("machines.txt");
@@ -239,7 +239,7 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
 /// One signature of two is counted, but does not complete the bundle.
 #[test]
 fn too_few_signatures_make_no_bundle() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.prepare();
     stage.tally("election new --plan election.toml --out one");
     stage.sign("one/manifest.txt", 2, "");
@@ -252,7 +252,7 @@ fn too_few_signatures_make_no_bundle() {
 /// not the pinned manifest. If a file that the manifest names is changed, the program refuses to sign.
 #[test]
 fn a_manifest_with_a_flipped_bit_is_refused() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     let fingerprint = stage.found();
     let sound = client::bundle::read_folder(&stage.path("bundle")).unwrap();
     let bytes = sound.manifests[0].note.bytes().to_vec();
@@ -283,7 +283,7 @@ fn a_manifest_with_a_flipped_bit_is_refused() {
 /// The first replacement has 3 x 2 possibilities, and the second has 3 x 1 for each of these.
 #[test]
 fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     let fingerprint = stage.found();
     let made = stage.tally("election successors one");
     let versions = made[0]["versions"].as_array().unwrap();
@@ -318,7 +318,7 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
 /// Version 2 is created from an edited plan. It differs only in the edited part, and the program lists the changes.
 #[test]
 fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     let fingerprint = stage.found();
     let same = stage.refused("election next --plan election.toml --bundle bundle --out two");
     assert!(same.contains("changes nothing"), "{same}");
@@ -340,7 +340,7 @@ fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
 
 #[test]
 fn sign_shows_the_names_and_next_refuses_to_change_them() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.found();
     let signed = stage.tally(
         "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes --out read.note",
@@ -372,7 +372,7 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
 /// The live election has no secrets in common with its rehearsal, and the rehearsal's names are refused.
 #[test]
 fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.tally("election new --development rehearsal --election dry-run --units 3");
     let promote = "election promote rehearsal --opens 100 --closes 200";
     for (names, shared) in [
@@ -422,7 +422,7 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
 /// it.
 #[test]
 fn a_card_gives_its_key_back_typed_and_scanned() {
-    let stage = Stage::new();
+    let stage = CeremonyStage::new();
     stage.tally("election new --development desk --units 2");
     let made = stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf --paper a4");
     assert_eq!(made[0]["cards"], 8);

@@ -8,13 +8,13 @@ use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, Role, Scope};
 
-use crate::night::fixture::{Night, night};
+use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Manner, Node, authority, start};
 use crate::night::wire::answer_in;
 
 /// A night with a node, and a folder with the keys of all people.
 struct Desk {
-    night: Arc<Mutex<Night>>,
+    night: Arc<Mutex<LedgerNight>>,
     node: Node,
     folder: tempfile::TempDir,
     fingerprint: String,

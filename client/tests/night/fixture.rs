@@ -12,7 +12,7 @@ use receipt::{Election, ElectionKind, UnverifiedReceipt};
 pub(crate) const OPENS: u64 = 1_706_576_400;
 
 /// The ledger of a cluster without nodes. It records notes as a node would.
-pub(crate) struct Night {
+pub(crate) struct LedgerNight {
     pub(crate) made: Made,
     pub(crate) election: Election,
     pub(crate) state: Memory,
@@ -20,18 +20,18 @@ pub(crate) struct Night {
 }
 
 /// The night whose receipts are stored under `cmd/`.
-pub(crate) fn night() -> Night {
+pub(crate) fn night() -> LedgerNight {
     night_of(2028)
 }
 
 /// The same night with keys from this seed.
-pub(crate) fn night_of(seed: u64) -> Night {
+pub(crate) fn night_of(seed: u64) -> LedgerNight {
     let rules = Rules::iowa_2020();
     night_with(seed, small_roster(9, &rules).unwrap(), rules)
 }
 
 /// A night with these units and rules.
-pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> Night {
+pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> LedgerNight {
     let plan = Plan {
         election: ElectionId::parse("golden").unwrap(),
         origin: Origin::parse_election("tally.example/golden").unwrap(),
@@ -47,7 +47,7 @@ pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> Night {
     let mut random = SeededRandom::new(seed);
     let made = make(plan, &mut random, UnixSeconds::new(OPENS - 86_400)).unwrap();
     let election = Election::open(&made.bundle, made.fingerprint).unwrap();
-    let mut night = Night {
+    let mut night = LedgerNight {
         made,
         election,
         state: Memory::new(),
@@ -60,7 +60,7 @@ pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> Night {
     night
 }
 
-impl Night {
+impl LedgerNight {
     pub(crate) fn apply(&mut self, act: Act) -> Outcome {
         let command = Command {
             at: UnixMillis::new(OPENS * 1_000),

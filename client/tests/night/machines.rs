@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use receipt::leaf::Role;
 
-use crate::night::fixture::{Night, night};
+use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Manner, Node, authority, start_three};
 use crate::night::wire::answer_in;
 use crate::tally;
@@ -21,7 +21,7 @@ fn desk(folder: &Path) -> [Node; 3] {
     nodes
 }
 
-fn write(folder: &Path, night: &Night) {
+fn write(folder: &Path, night: &LedgerNight) {
     let admin = &night.made.people[&Role::Admin][0];
     std::fs::write(folder.join("admin.key"), admin.to_secret_text()).unwrap();
     client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();

@@ -29,7 +29,7 @@ use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use crate::night::fixture::Night;
+use crate::night::fixture::LedgerNight;
 
 /// How a node answers its callers.
 #[derive(Debug, Clone)]
@@ -103,7 +103,7 @@ impl Node {
 }
 
 /// Creates an authority for certificates, which clients can pin.
-pub(crate) fn authority(night: &Night) -> Authority {
+pub(crate) fn authority(night: &LedgerNight) -> Authority {
     Authority::new(&night.made.plan.election, now()).unwrap()
 }
 
@@ -113,7 +113,7 @@ pub(crate) fn now() -> UnixSeconds {
 }
 
 /// Starts the three nodes of the night's manifest. The leader is n1.
-pub(crate) fn start_three(night: &Arc<Mutex<Night>>, authority: &Authority) -> [Node; 3] {
+pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority) -> [Node; 3] {
     let node = |ordinal| start_as(night, authority, Manner::Honest, now(), ordinal);
     let nodes = [node(1), node(2), node(3)];
     let addresses = [0, 1, 2].map(|place: usize| nodes[place].address);
@@ -124,13 +124,17 @@ pub(crate) fn start_three(night: &Arc<Mutex<Night>>, authority: &Authority) -> [
 }
 
 /// Starts a node on a free port, with a certificate from this authority.
-pub(crate) fn start(night: &Arc<Mutex<Night>>, authority: &Authority, manner: Manner) -> Node {
+pub(crate) fn start(
+    night: &Arc<Mutex<LedgerNight>>,
+    authority: &Authority,
+    manner: Manner,
+) -> Node {
     start_at(night, authority, manner, now())
 }
 
 /// Like [`start`], with a certificate that was created at this time.
 pub(crate) fn start_at(
-    night: &Arc<Mutex<Night>>,
+    night: &Arc<Mutex<LedgerNight>>,
     authority: &Authority,
     manner: Manner,
     made: UnixSeconds,
@@ -139,7 +143,7 @@ pub(crate) fn start_at(
 }
 
 fn start_as(
-    night: &Arc<Mutex<Night>>,
+    night: &Arc<Mutex<LedgerNight>>,
     authority: &Authority,
     manner: Manner,
     made: UnixSeconds,
@@ -205,7 +209,7 @@ async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Re
 
 #[derive(Clone)]
 struct Api {
-    night: Arc<Mutex<Night>>,
+    night: Arc<Mutex<LedgerNight>>,
     says: Arc<Mutex<Says>>,
     asked: Arc<Mutex<Asked>>,
 }

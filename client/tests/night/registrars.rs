@@ -8,13 +8,13 @@ use note::{KeyName, SignerKey};
 use receipt::leaf::Role as Place;
 use serde_json::Value;
 
-use crate::night::fixture::{Night, night};
+use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Manner, Node, authority, start_three};
 use crate::night::wire::answer_in;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
 /// certificate into a folder.
-fn desk(folder: &Path) -> (Arc<Mutex<Night>>, [Node; 3]) {
+fn desk(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);

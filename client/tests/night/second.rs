@@ -16,7 +16,7 @@ use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedRece
 use serde_json::{Value, json};
 use testkit::Program;
 
-use crate::night::fixture::{Night, night, night_with};
+use crate::night::fixture::{LedgerNight, night, night_with};
 
 /// Number of requests that are sent before their answers are read. It is small enough that no pipe becomes full.
 const BATCH: usize = 16;
@@ -38,7 +38,7 @@ pub(crate) struct Second {
 }
 
 impl Second {
-    fn open(night: &Night) -> Self {
+    fn open(night: &LedgerNight) -> Self {
         let bundle = &night.made.bundle;
         let manifests = bundle.manifests.iter().map(|it| it.note.bytes().to_vec());
         let files: Vec<Vec<u8>> = bundle.files.values().cloned().chain(manifests).collect();
@@ -229,7 +229,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 }
 
 /// The receipt of any text as the leaf after the manifest.
-fn receipt_of(night: &Night, entry: &str, cosigners: &[usize]) -> Vec<u8> {
+fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
     let (first, own) = (night.made.manifest.leaf_hash(), leaf_hash(entry.as_bytes()));
     let root = merkle::node_hash(first.as_hash(), own.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);

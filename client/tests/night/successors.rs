@@ -14,12 +14,12 @@ use receipt::{
     UnverifiedReceipt, Verdict,
 };
 
-use crate::night::fixture::{Night, OPENS, night};
+use crate::night::fixture::{LedgerNight, OPENS, night};
 use crate::night::second::Second;
 
 /// A night with two spares, and two manifest versions. They replace n3 and then n2 with the spares.
 struct Scene {
-    night: Night,
+    night: LedgerNight,
     /// The nodes' keys, in the order of their ordinals from 1.
     nodes: Vec<NodeKeys>,
     bundle: Bundle,
@@ -86,7 +86,7 @@ impl Scene {
 
 /// A version that waits for its activation, signed by the authority before the night.
 fn successor(
-    night: &Night,
+    night: &LedgerNight,
     before: &Manifest,
     nodes: Vec<NodeLine>,
     bundle: &mut Bundle,

@@ -15,7 +15,7 @@ use client::{Client, answer::Effect};
 use note::UnixSeconds;
 use receipt::Leaf;
 
-use crate::night::fixture::{Night, night, night_of};
+use crate::night::fixture::{LedgerNight, night, night_of};
 use crate::night::node::{Manner, authority, now, start, start_at};
 use crate::tally;
 
@@ -30,7 +30,7 @@ fn connect(addresses: &[SocketAddr], authority: &Authority) -> Connections {
     Connections::open(&addresses, authority.pair().certificate.as_bytes()).unwrap()
 }
 
-fn impatient(connections: Connections, night: &Arc<Mutex<Night>>) -> Client {
+fn impatient(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Client {
     let election = Arc::new(night.lock().unwrap().election.clone());
     Client::new(connections, election).with_schedule(Schedule {
         budget: Duration::from_secs(2),
@@ -191,7 +191,7 @@ pub(crate) fn answer_in(folder: &Path, arguments: &[&str]) -> (i32, serde_json::
 }
 
 /// Writes the key, the certificate and the sheet of a unit.
-fn prepare(folder: &Path, night: &mut Night, authority: &Authority, people: i64) {
+fn prepare(folder: &Path, night: &mut LedgerNight, authority: &Authority, people: i64) {
     let note = night.report(1, people);
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")

@@ -21,13 +21,13 @@ const SIZES: [u64; 2] = [1_765, 200_000];
 
 /// A made-up night: 99 counties in four districts. One unit in twenty is a satellite, every fifth unit is under review,
 /// and every seventh of the others is verified.
-struct Night {
+struct InventedNight {
     rules: Rules,
     roster: Roster,
     sheets: Vec<(Unit, Worksheet, Standing)>,
 }
 
-impl Night {
+impl InventedNight {
     fn of(size: u64) -> Self {
         let rules = Rules::iowa_2020_published();
         let counties: Vec<County> = (0..99_u64)
@@ -106,7 +106,7 @@ fn recompute(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("recompute");
     group.sample_size(10);
     for size in SIZES {
-        let night = Night::of(size);
+        let night = InventedNight::of(size);
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             bencher.iter(|| Basis::ALL.map(|basis| black_box(night.results(basis))));
         });
@@ -118,7 +118,7 @@ fn recompute(criterion: &mut Criterion) {
 fn increment(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("increment");
     for size in SIZES {
-        let night = Night::of(size);
+        let night = InventedNight::of(size);
         let scale = Scale::of(night.roster.counties());
         let totals = Basis::ALL
             .map(|basis| Totals::of(basis, &night.rules, &night.roster, night.sheets()).unwrap());
@@ -158,7 +158,7 @@ fn can_still_change(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("outlook");
     group.sample_size(10);
     for size in SIZES {
-        let night = Night::of(size);
+        let night = InventedNight::of(size);
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             bencher.iter_batched(
                 || {

@@ -1,10 +1,10 @@
-//! The authority's amendments. `Night` replays the leaves and checks all sums after every command.
+//! The authority's amendments. `CheckedNight` replays the leaves and checks all sums after every command.
 
 use caucus::{Cell, FindingCode, GroupId, Standing, UnitId};
 use ledger::{Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, premature};
 use receipt::leaf::{Attest, Channel, Leaf, StatedReason, Submission};
 
-use crate::common::Night;
+use crate::common::CheckedNight;
 use crate::common::election::{Election, command, note_id};
 
 const ROSTER: &str = "\
@@ -18,15 +18,15 @@ unit canary precinct canary 1 Test line
 /// Her id sorts before all others, so every row of the sums moves.
 const ADD: &str = "edit add ames Ann Ames";
 
-struct Stage {
+struct AmendmentStage {
     election: Election,
-    night: Night,
+    night: CheckedNight,
 }
 
-impl Stage {
+impl AmendmentStage {
     fn at(level: RuleLevel) -> Self {
         let election = Election::with_roster("amended", ROSTER);
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         night.judge_by(level);
         Self { election, night }
     }
@@ -86,7 +86,7 @@ impl Stage {
 
 #[test]
 fn amend_needs_the_threshold_of_the_authority() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     let leaf = stage.leaf("amend", "edit title Other");
     assert_eq!(stage.send(&leaf, &["A1"]), "too_few_signers");
     assert_eq!(
@@ -105,8 +105,8 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
         "edit title Other",
         "edit unit P-1 Mill",
     ] {
-        let mut stage = Stage::at(RuleLevel::NEWEST);
-        let close = |stage: &Stage, reason: StatedReason| {
+        let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+        let close = |stage: &AmendmentStage, reason: StatedReason| {
             let text = format!(
                 "precinct-tally/close/v1\n{}",
                 stage.election.header(&reason.to_string())
@@ -121,7 +121,7 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
             "applied"
         );
         let is_corrected =
-            |stage: &Stage| stage.view().certification().unwrap().unwrap().is_corrected;
+            |stage: &AmendmentStage| stage.view().certification().unwrap().unwrap().is_corrected;
         assert_eq!(stage.amend("edit telephone 515 555 0100"), "applied");
         assert_eq!(
             stage.report(stage.draft("canary", &[500, 0, 0])),
@@ -140,7 +140,7 @@ fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
         (1, true, "malformed"),
         (2, false, "applied"),
     ] {
-        let mut stage = Stage::at(RuleLevel::new(level));
+        let mut stage = AmendmentStage::at(RuleLevel::new(level));
         let (leaf, state) = (stage.leaf("amend", ADD), &stage.night.state);
         assert_eq!(
             premature(state, leaf.text().as_bytes()).unwrap().is_some(),
@@ -156,7 +156,7 @@ fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
 
 #[test]
 fn amend_gives_no_candidate_the_name_of_another() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     for (edits, outcome) in [
         ("edit group yang Joe Biden", "bad_amendment"),
         ("edit add joe JOE  BIDEN.", "bad_amendment"),
@@ -179,7 +179,7 @@ fn amend_gives_no_candidate_the_name_of_another() {
 
 #[test]
 fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     assert_eq!(stage.report(stage.draft("canary", &[3])), "recorded");
     assert_eq!(stage.amend(ADD), "applied");
     assert_eq!(stage.report(stage.draft("canary", &[])), "corrected");
@@ -201,7 +201,7 @@ fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
 
 #[test]
 fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     assert_eq!(stage.amend(ADD), "applied");
     let short = stage.draft("P-1", &[16, 24]);
     let second = Leaf::Attest(Box::new(Attest {
@@ -223,7 +223,7 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
 
 #[test]
 fn report_without_a_candidate_of_the_manifest_is_refused() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     assert_eq!(stage.amend(ADD), "applied");
     let mut report = stage.draft("P-1", &[16, 24]);
     let yang = GroupId::parse("yang").ok();
@@ -237,7 +237,7 @@ fn report_without_a_candidate_of_the_manifest_is_refused() {
 
 #[test]
 fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
-    let mut stage = Stage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     let mut successor = stage.election.manifest.clone();
     successor.version = 2;
     successor.effect = receipt::Effect::OnceActivated;

@@ -1,4 +1,4 @@
-//! Elections with several contests. `Night` replays the leaves and checks all sums after every command.
+//! Elections with several contests. `CheckedNight` replays the leaves and checks all sums after every command.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -8,7 +8,7 @@ use ledger::{Memory, Outcome, RuleLevel, UnitView, View, apply};
 use merkle::LeafIndex;
 use receipt::leaf::{Figures, Leaf, Submission};
 
-use crate::common::Night;
+use crate::common::CheckedNight;
 use crate::common::election::{Election, command};
 
 const FORM: &str = "\
@@ -49,19 +49,19 @@ unit P-4 precinct C2/s13 - Four
 type Numbers = [u64; 7];
 const SOUND: Numbers = [57, 16, 36, 5, 20, 30, 7];
 
-struct Stage {
+struct ContestsStage {
     election: Election,
-    night: Night,
+    night: CheckedNight,
 }
 
-impl Stage {
+impl ContestsStage {
     fn new() -> Self {
         Self::of(&format!("{FORM}{OTHERS}"), ROSTER)
     }
 
     fn of(rules: &str, roster: &str) -> Self {
         let election = Election::with_rules("polls", Rules::parse(rules).unwrap(), roster);
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         night.judge_by(RuleLevel::NEWEST);
         Self { election, night }
     }
@@ -138,7 +138,7 @@ impl Stage {
 
 #[test]
 fn report_counts_in_the_contests_of_its_sheet_and_a_correction_moves_no_other() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     assert_eq!(stage.report("P-1", SOUND), "recorded");
     assert_eq!(stage.report("P-2", [10, 1, 9, 0, 4, 5, 1]), "recorded");
     assert_eq!(stage.totals("governor"), [17, 45, 67, 5]);
@@ -154,7 +154,7 @@ fn report_counts_in_the_contests_of_its_sheet_and_a_correction_moves_no_other() 
 
 #[test]
 fn report_with_the_cells_of_another_sheet_is_refused_also_for_a_closed_unit() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     assert_eq!(stage.report_like("P-1", "P-2", SOUND), "wrong_groups");
     assert_eq!(stage.act("roster", "close unit P-3"), "applied");
     assert_eq!(stage.report_like("P-3", "P-1", SOUND), "wrong_groups");
@@ -163,7 +163,7 @@ fn report_with_the_cells_of_another_sheet_is_refused_also_for_a_closed_unit() {
 
 #[test]
 fn error_in_one_contest_puts_the_unit_under_review_in_all_of_its_contests() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     stage.report("P-2", [57, 16, 36, 5, 21, 30, 7]);
     stage.report("P-3", [5, 2, 3, 0, 0, 0, 5]);
     let held = ["", "governor", "dues", "house12"].map(|id| stage.view(id).counts().unwrap().held);
@@ -181,7 +181,7 @@ fn error_in_one_contest_puts_the_unit_under_review_in_all_of_its_contests() {
 
 #[test]
 fn released_results_of_each_contest_follow_the_gates_of_its_units() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     stage.report("P-1", SOUND);
     stage.report("P-2", [10, 1, 9, 0, 4, 5, 1]);
     stage.report("P-3", [20, 8, 12, 0, 11, 9, 0]);
@@ -203,7 +203,7 @@ fn released_results_of_each_contest_follow_the_gates_of_its_units() {
 
 #[test]
 fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     stage.report("P-1", SOUND);
     stage.act("publish", "scope all");
     let view = stage.view("");
@@ -235,7 +235,7 @@ fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
 
 #[test]
 fn roster_changes_keep_each_precinct_on_one_sheet() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     for (change, outcome) in [
         ("add unit P-5 precinct C1 - Five", "bad_amendment"),
         ("add unit P-5 precinct C1/s99 - Five", "bad_amendment"),
@@ -257,7 +257,7 @@ fn roster_changes_keep_each_precinct_on_one_sheet() {
 fn roster_add_with_a_sheet_leaves_no_trace_in_an_election_without_contests() {
     let rules =
         "precinct-tally/rules/v1\ntitle Poll\ncolumn votes Votes\nresult votes\ngroup a A\n";
-    let mut stage = Stage::of(rules, &ROSTER.replace("/s12", "").replace("/s13", ""));
+    let mut stage = ContestsStage::of(rules, &ROSTER.replace("/s12", "").replace("/s13", ""));
     assert_eq!(
         stage.act("roster", "add unit P-5 precinct C1/s12 - Five"),
         "malformed"
@@ -267,7 +267,7 @@ fn roster_add_with_a_sheet_leaves_no_trace_in_an_election_without_contests() {
 
 #[test]
 fn added_candidate_is_missed_only_on_sheets_with_her_contest() {
-    let mut stage = Stage::new();
+    let mut stage = ContestsStage::new();
     assert_eq!(
         stage.act("amend", "edit add house12.beech Beech"),
         "applied"
@@ -284,8 +284,8 @@ fn added_candidate_is_missed_only_on_sheets_with_her_contest() {
 
 #[test]
 fn memory_parses_the_rules_once_and_follows_an_amendment() {
-    let mut stage = Stage::new();
-    let rules = |stage: &Stage| stage.view("").shared_rules().unwrap().unwrap();
+    let mut stage = ContestsStage::new();
+    let rules = |stage: &ContestsStage| stage.view("").shared_rules().unwrap().unwrap();
     assert!(Arc::ptr_eq(&rules(&stage), &rules(&stage)));
     stage.act("amend", "edit group dues Fees");
     assert!(rules(&stage).to_string().contains("contest dues Fees\n"));
@@ -304,7 +304,7 @@ fn report_writes_as_much_with_100_contests_as_with_2() {
             writeln!(sheets, "sheet s{number:02} governor d{number:02}").unwrap();
         }
         let roster = ROSTER.replace("/s12", "/s01").replace("/s13", "/s01");
-        let stage = Stage::of(&(rules + &sheets), &roster);
+        let stage = ContestsStage::of(&(rules + &sheets), &roster);
         let note = stage
             .election
             .sign(&stage.draft("P-1", "P-1", SOUND), &["P-1/a"]);

@@ -7,20 +7,20 @@ use note::{SignedNote, UnixSeconds};
 use receipt::leaf::{Attest, Channel, KeyReference, Leaf, Role, Scope};
 use receipt::{PersonKey, ReadRequest};
 
-use crate::common::Night;
+use crate::common::CheckedNight;
 use crate::common::election::{Election, command};
 
 const PUBLISHERS: [&str; 2] = ["publisher1", "publisher2"];
 const REGISTRARS: [&str; 2] = ["registrar1", "registrar2"];
 
-struct Stage {
+struct EmbargoStage {
     election: Election,
-    night: Night,
+    night: CheckedNight,
 }
 
-impl Stage {
+impl EmbargoStage {
     fn of(election: Election) -> Self {
-        let night = Night::of(&election);
+        let night = CheckedNight::of(&election);
         Self { election, night }
     }
 
@@ -98,7 +98,7 @@ impl Stage {
 
 #[test]
 fn embargo_ends_only_with_a_publish_of_all_and_never_returns() {
-    let mut stage = Stage::embargoed();
+    let mut stage = EmbargoStage::embargoed();
     for (kind, scope, outcome, lasts) in [
         ("publish", "county C1", "embargoed", true),
         ("publish", "unit P-1", "embargoed", true),
@@ -120,7 +120,7 @@ fn embargo_ends_only_with_a_publish_of_all_and_never_returns() {
 
 #[test]
 fn amendment_keeps_the_embargo() {
-    let mut stage = Stage::embargoed();
+    let mut stage = EmbargoStage::embargoed();
     assert_eq!(
         stage.act("amend", "edit add ames Ann Ames", &["A1", "A2"]),
         "applied"
@@ -130,7 +130,7 @@ fn amendment_keeps_the_embargo() {
 
 #[test]
 fn reach_of_follows_the_place_of_the_key() {
-    let mut stage = Stage::embargoed();
+    let mut stage = EmbargoStage::embargoed();
     let own = Reach::Unit(UnitId::parse("P-1").unwrap());
     for (keys, reach) in [
         (
@@ -159,7 +159,7 @@ fn reach_of_follows_the_place_of_the_key() {
 
 #[test]
 fn reach_of_refuses_other_times_and_elections() {
-    let stage = Stage::embargoed();
+    let stage = EmbargoStage::embargoed();
     let changes: [fn(&mut ReadRequest); 5] = [
         |it| it.until = it.header.time,
         |it| it.until = UnixSeconds::new(it.until.get() + 1),
@@ -174,7 +174,7 @@ fn reach_of_refuses_other_times_and_elections() {
 
 #[test]
 fn reader_without_an_embargo_is_refused_without_a_trace() {
-    let mut stage = Stage::of(Election::new("open"));
+    let mut stage = EmbargoStage::of(Election::new("open"));
     assert_eq!(stage.enrol_reader(), "malformed");
     assert_eq!(stage.view().refused_counts(), Ok(Vec::new()));
 
@@ -184,7 +184,7 @@ fn reader_without_an_embargo_is_refused_without_a_trace() {
     );
     stage.election.manifest.keys.push(PersonKey { role, key });
     stage.election.manifest.keys.sort_by_key(|it| it.role);
-    let first = Night::empty().apply(&stage.election.begin());
+    let first = CheckedNight::empty().apply(&stage.election.begin());
     assert!(
         matches!(first, Outcome::Refused { refusal, .. } if refusal.to_string().contains("has readers"))
     );
@@ -196,7 +196,7 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
         (Election::new("open"), false),
         (Election::with_safeguards("guarded"), true),
     ] {
-        let mut stage = Stage::embargoed_from(election);
+        let mut stage = EmbargoStage::embargoed_from(election);
         let report = stage.election.report("a", "P-1", &[16, 24]);
         stage.night.apply(&command(&report));
         assert_eq!(stage.act("hold", "scope all", &PUBLISHERS), "applied");
@@ -216,7 +216,7 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
 
 #[test]
 fn secretary_may_mend_a_slip_before_the_report_and_has_sixteen_entries() {
-    let mut stage = Stage::embargoed_from(Election::with_safeguards("guarded"));
+    let mut stage = EmbargoStage::embargoed_from(Election::with_safeguards("guarded"));
     stage.enter("slip", &[61, 24]);
     stage.enter("mended", &[16, 24]);
     let report = stage.election.report("a", "P-1", &[16, 24]);

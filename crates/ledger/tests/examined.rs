@@ -15,16 +15,16 @@ mod tests {
     use receipt::Leaf;
     use receipt::leaf::{Close, StatedReason};
 
-    use crate::common::Night;
+    use crate::common::CheckedNight;
     use crate::common::election::{Election, command};
 
     /// A weak key, the identity of the curve: signatures that it never made can verify.
     const WEAK: &str = "night/P-1/a+0fa6edda+AQEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
     const AT: UnixMillis = UnixMillis::new(1_000);
 
-    fn night() -> (Election, Night) {
+    fn night() -> (Election, CheckedNight) {
         let election = Election::new("night");
-        let night = Night::of(&election);
+        let night = CheckedNight::of(&election);
         (election, night)
     }
 
@@ -37,7 +37,7 @@ mod tests {
     }
 
     /// The result with these known keys. It must equal the result without any.
-    fn answer(night: &Night, bytes: &[u8], known: &KnownKeys) -> (Outcome, Changes) {
+    fn answer(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> (Outcome, Changes) {
         let examined = Examined::of(bytes, known);
         assert_eq!(examined.bytes(), bytes);
         assert_eq!(*examined.leaf_hash(), merkle::leaf_hash(bytes));
@@ -47,7 +47,7 @@ mod tests {
         knowing
     }
 
-    fn code(night: &Night, bytes: &[u8], known: &KnownKeys) -> &'static str {
+    fn code(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> &'static str {
         let outcome = answer(night, bytes, known).0;
         let Outcome::Refused { refusal, .. } = outcome else {
             panic!("not refused: {outcome:?}");

@@ -9,7 +9,7 @@ mod tests {
     use receipt::Leaf;
     use receipt::leaf::{Close, StatedReason};
 
-    use crate::common::Night;
+    use crate::common::CheckedNight;
     use crate::common::election::{Election, command};
 
     /// Several chairs report the largest allowed number. The statewide sums are larger than any number that a sheet may
@@ -17,7 +17,7 @@ mod tests {
     #[test]
     fn totals_above_what_a_sheet_may_state_can_be_read_again() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         for (id, unit) in [("a", "P-1"), ("b", "P-2"), ("c", "S-1"), ("d", "S-3")] {
             let report = election.report(id, unit, &[MAX_WRITTEN]);
             assert_eq!(night.apply(&command(&report)).name(), "recorded");
@@ -62,7 +62,7 @@ mod tests {
     #[test]
     fn predecessors_that_arrived_late_are_not_looked_at_again() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let mut chain = Vec::new();
         let mut before = None;
         for seq in 1..=40 {

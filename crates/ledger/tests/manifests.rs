@@ -10,7 +10,7 @@ mod tests {
     };
     use receipt::{CountedFile, Effect, Leaf, Manifest, Policy, Recovered};
 
-    use crate::common::Night;
+    use crate::common::CheckedNight;
     use crate::common::election::{Election, command, node_line, note_id, voucher};
 
     fn reason() -> StatedReason {
@@ -38,12 +38,12 @@ mod tests {
         manifest.final_policy = bind(election, Policy::final_file(manifest));
     }
 
-    fn applied(night: &mut Night, command: &Command) {
+    fn applied(night: &mut CheckedNight, command: &Command) {
         let outcome = night.apply(command);
         assert_eq!(outcome.name(), "applied", "{outcome:?}");
     }
 
-    fn refused(night: &mut Night, command: &Command) -> &'static str {
+    fn refused(night: &mut CheckedNight, command: &Command) -> &'static str {
         let outcome = night.apply(command);
         let Outcome::Refused { refusal, .. } = outcome else {
             panic!("not refused: {outcome:?}");
@@ -115,7 +115,7 @@ mod tests {
     #[test]
     fn later_version_keeps_the_changes_of_leaves() {
         let mut election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         applied(&mut night, &revoke(&election, "P-1/a"));
         applied(&mut night, &revoke(&election, "operator1"));
         applied(&mut night, &enrol(&election, "P-2", "P-2/a/2"));
@@ -145,7 +145,7 @@ mod tests {
     #[test]
     fn later_version_applies_its_differences() {
         let mut election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let second = second_version(&mut election);
         applied(
             &mut night,
@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn a_later_version_gives_no_second_name_to_a_key() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let leaf = Leaf::Enrol(Enrol {
             header: election.header("enrol operator4"),
             place: Place::Role(Role::Operator),
@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn a_used_voucher_does_not_come_back_with_a_later_version() {
         let mut election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let by_phone = |election: &Election, id: &str| {
             let mut submission = election.submission(id, "P-5", &[5, 5]);
             submission.channel = Some(receipt::leaf::Channel::Phone);
@@ -239,7 +239,7 @@ mod tests {
     #[test]
     fn a_successor_replaces_a_node_only_after_it_was_activated() {
         let mut election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let mut successor = next(&election, &election.manifest);
         successor.effect = Effect::OnceActivated;
         successor.nodes[2] = successor.spares.remove(0);
@@ -274,7 +274,7 @@ mod tests {
     #[test]
     fn a_recovered_log_goes_on_where_its_manifest_says() {
         let mut election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
         let (size, root) = {
             let view = View::new(&night.state);
@@ -323,7 +323,7 @@ mod tests {
     #[test]
     fn recovery_restores_amendments_and_makes_an_earlier_publish_stale() {
         let mut election = Election::with_safeguards("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         let first = View::new(&night.state).leaf(LeafIndex::new(0)).unwrap();
         let first = merkle::leaf_hash(&first.unwrap());
         let act = |kind: &str, line: &str, signers: [&str; 2]| {
@@ -371,7 +371,7 @@ mod tests {
     #[test]
     fn replay_compares_derived_leaves_and_misses_files() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
         let close = Leaf::Close(Close {
             header: election.header("close"),

@@ -7,13 +7,13 @@ mod tests {
     use receipt::Leaf;
     use receipt::leaf::{Gate, Scope, StatedReason};
 
-    use crate::common::Night;
+    use crate::common::CheckedNight;
     use crate::common::election::{Election, command};
 
     #[test]
     fn a_tried_hold_withholds_without_a_leaf_and_changes_nothing() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         night.apply(&command(&election.report("a", "P-1", &[50, 30, 20])));
         night.apply(&command(&election.report("b", "P-4", &[40, 40, 20])));
         let publish = Gate {

@@ -15,7 +15,7 @@ mod tests {
 
     use crate::common::cast::{Action, Cast, actions};
     use crate::common::election::Election;
-    use crate::common::{Night, leaf_rows};
+    use crate::common::{CheckedNight, leaf_rows};
 
     fn leaves(state: &Memory) -> Vec<Vec<u8>> {
         state
@@ -58,7 +58,7 @@ mod tests {
         #[test]
         fn invariants_hold_after_every_command(actions in actions()) {
             let (_, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in commands {
                 let before = leaves(&night.state);
                 let time = View::new(&night.state).last_time().unwrap();
@@ -101,7 +101,7 @@ mod tests {
         #[test]
         fn replay_gives_the_same_state(actions in actions()) {
             let (election, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -124,7 +124,7 @@ mod tests {
             place in any::<prop::sample::Index>(),
         ) {
             let (election, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -144,7 +144,7 @@ mod tests {
         #[test]
         fn leaves_and_subtrees_are_found(actions in actions()) {
             let (_, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -173,7 +173,7 @@ mod tests {
         #[test]
         fn replay_notices_another_history(actions in actions(), place in any::<prop::sample::Index>()) {
             let (election, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -206,7 +206,7 @@ mod tests {
                     merkle::sha256(format!("{seed} {unit}").as_bytes())
                 })
             });
-            let (mut one, mut other) = (Night::empty(), Night::empty());
+            let (mut one, mut other) = (CheckedNight::empty(), CheckedNight::empty());
             for command in &commands {
                 one.apply_unchecked(command);
             }
@@ -232,7 +232,7 @@ mod tests {
         #[test]
         fn proofs_hold_at_every_size(actions in actions()) {
             let (_, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -260,7 +260,7 @@ mod tests {
             byte in any::<prop::sample::Index>(),
         ) {
             let (_, commands) = Cast::new().play(&actions);
-            let mut night = Night::empty();
+            let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
@@ -308,9 +308,9 @@ mod tests {
     fn the_side_digest_covers_what_has_no_leaf() {
         let election = Election::new("night");
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        let mut early = Night::of(&election);
-        let mut late = Night::of(&election);
-        let digest = |night: &Night| View::new(&night.state).side_digest().unwrap();
+        let mut early = CheckedNight::of(&election);
+        let mut late = CheckedNight::of(&election);
+        let digest = |night: &CheckedNight| View::new(&night.state).side_digest().unwrap();
         assert_eq!(digest(&early), digest(&late));
         early.apply(&Command::note(UnixMillis::new(10), note.bytes()));
         late.apply(&Command::note(UnixMillis::new(20), note.bytes()));
@@ -327,7 +327,7 @@ mod tests {
     #[test]
     fn the_digests_of_a_fixed_night_are_these() {
         let election = Election::new("night");
-        let mut night = Night::of(&election);
+        let mut night = CheckedNight::of(&election);
         for (id, unit) in [("a", "P-1"), ("b", "S-1"), ("c", "P-4")] {
             night.apply(&Command::note(
                 UnixMillis::new(9),

@@ -12,7 +12,7 @@ mod tests {
     use receipt::leaf::{Attest, Channel, Enrol, Place, StatedReason};
     use receipt::{Effect, Leaf};
 
-    use crate::common::Night;
+    use crate::common::CheckedNight;
     use crate::common::election::{Election, command, node_line, photograph, voucher};
 
     fn refusal(outcome: Outcome) -> Refusal {
@@ -22,13 +22,13 @@ mod tests {
         }
     }
 
-    fn code(night: &mut Night, bytes: &[u8]) -> &'static str {
+    fn code(night: &mut CheckedNight, bytes: &[u8]) -> &'static str {
         refusal(night.apply_unchecked(&Command::note(UnixMillis::new(5), bytes))).code()
     }
 
-    fn night() -> (Election, Night) {
+    fn night() -> (Election, CheckedNight) {
         let election = Election::new("night");
-        let night = Night::of(&election);
+        let night = CheckedNight::of(&election);
         (election, night)
     }
 
@@ -213,7 +213,7 @@ mod tests {
     #[test]
     fn nothing_is_recorded_before_the_first_manifest() {
         let election = Election::new("night");
-        let mut night = Night::empty();
+        let mut night = CheckedNight::empty();
         let note = election.report("a", "P-1", &[50, 30, 20]);
         assert_eq!(code(&mut night, note.bytes()), "no_manifest");
         let Command { act, .. } = election.begin();
@@ -237,7 +237,7 @@ mod tests {
         second.header.genesis = Some(election.genesis());
         second.previous = Some(election.genesis());
         second.header.id = crate::common::election::note_id("second");
-        let answer = |night: &mut Night, manifest: &receipt::Manifest, signers: &[&str]| {
+        let answer = |night: &mut CheckedNight, manifest: &receipt::Manifest, signers: &[&str]| {
             refusal(night.apply(&election.manifest_command(manifest, signers))).code()
         };
         assert_eq!(answer(&mut night, &second, &["A1"]), "too_few_signers");

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use acts::{Act, Signed};
 use guarantees::{Guarantee, Record};
-use stage::{Ids, Stage, Start, Unchecked};
+use stage::{Ids, SearchStage, Start, Unchecked};
 
 /// A state, and what the people who led to it know.
 #[derive(Clone)]
@@ -20,7 +20,7 @@ struct Point {
 }
 
 struct Search<'s> {
-    stage: &'s Stage,
+    stage: &'s SearchStage,
     /// The states from the start to the current one.
     points: Vec<Point>,
     /// The steps between them, in words.
@@ -83,7 +83,7 @@ fn search(has_safeguards: bool, ids: Ids, depth: usize) -> BTreeMap<Guarantee, S
     let mut broken = BTreeMap::new();
     for has_embargo in [true, false] {
         for start in [Start::Empty, Start::Confirmed, Start::Certified] {
-            let stage = Stage::new(has_safeguards, has_embargo, ids, start);
+            let stage = SearchStage::new(has_safeguards, has_embargo, ids, start);
             let state = stage.state.clone();
             let record = Record::at_start(&state);
             let mut search = Search {

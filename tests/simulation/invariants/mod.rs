@@ -18,7 +18,7 @@ use crate::cluster::Cluster;
 use crate::place::Line;
 use crate::promises::Promises;
 use crate::sim::disk::SimState;
-use crate::stage::Stage;
+use crate::stage::SimulationStage;
 
 /// A condition that every run must satisfy.
 pub trait Invariant {
@@ -40,7 +40,7 @@ pub trait Invariant {
 /// The results of a run.
 pub struct Rest<'a> {
     /// The election.
-    pub stage: &'a Stage,
+    pub stage: &'a SimulationStage,
     /// The nodes.
     pub cluster: &'a Cluster,
     /// The clients' observations.

@@ -9,10 +9,10 @@ use headquarters::Desk;
 use note::b64;
 
 use super::Api;
-use crate::night::fixture::Night;
+use crate::night::fixture::LedgerNight;
 
 /// Headquarters without signed-in people, with the fields of the first release that had it.
-pub(super) fn empty(night: &Night) -> Desk {
+pub(super) fn empty(night: &LedgerNight) -> Desk {
     let desk = serde_json::json!({
         "election": night.election.id().to_string(),
         "genesis": b64::encode_hash(night.election.genesis()),

@@ -9,10 +9,10 @@ use proto::v1::node_status::Member;
 use tonic::{Request, Response, Status};
 
 use super::{Api, now};
-use crate::night::fixture::Night;
+use crate::night::fixture::LedgerNight;
 
 /// The status of a healthy node. There are three nodes, and n1 is the leader.
-pub(super) fn status(night: &Night, ordinal: u64) -> v1::NodeStatus {
+pub(super) fn status(night: &LedgerNight, ordinal: u64) -> v1::NodeStatus {
     let view = View::new(&night.state);
     let member = |ordinal: u64| Member {
         ordinal,

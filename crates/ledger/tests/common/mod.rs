@@ -13,11 +13,11 @@ use election::Election;
 
 /// A state in memory. Its invariants are checked after every command, and a refused command must not change it.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Night {
+pub(crate) struct CheckedNight {
     pub(crate) state: Memory,
 }
 
-impl Night {
+impl CheckedNight {
     /// The state before the first command.
     pub(crate) fn empty() -> Self {
         Self {

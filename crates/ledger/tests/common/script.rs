@@ -38,15 +38,15 @@ use ledger::RuleLevel;
 use note::SignedNote;
 use receipt::Header;
 
-use super::Night;
+use super::CheckedNight;
 use super::election::{self, Election};
 use answers::told;
 
 /// Runs a script. The panic lists the lines with another outcome than expected.
 pub(crate) fn run(script: &str) {
     let election = Election::new("night");
-    let mut stage = Stage {
-        night: Night::of(&election),
+    let mut stage = ScriptStage {
+        night: CheckedNight::of(&election),
         election,
         notes: BTreeMap::new(),
     };
@@ -73,8 +73,8 @@ pub(crate) fn run(script: &str) {
     );
 }
 
-struct Stage {
-    night: Night,
+struct ScriptStage {
+    night: CheckedNight,
     election: Election,
     /// Notes by unit and id.
     notes: BTreeMap<(String, String), SignedNote>,
@@ -122,7 +122,7 @@ impl<'s> Words<'s> {
     }
 }
 
-impl Stage {
+impl ScriptStage {
     /// The header of a note. Its id is made from the subject and the id in the script.
     fn header(&self, subject: &str, words: &Words<'_>) -> Header {
         self.election.header(&format!("{subject} {}", words.id))
@@ -138,7 +138,7 @@ impl Stage {
             "is" if *subject == "night" => Some(self.night_is()),
             "has" if *subject == "night" => {
                 self.election = Election::with_safeguards("night");
-                self.night = Night::of(&self.election);
+                self.night = CheckedNight::of(&self.election);
                 None
             }
             "uncounted" => Some(self.night_uncounted()),

@@ -4,7 +4,7 @@ use merkle::{LeafHash, leaf_hash};
 use note::{SignedNote, UnixSeconds, b64};
 use receipt::Header;
 
-use super::stage::{Ids, Stage, Unchecked};
+use super::stage::{Ids, SearchStage, Unchecked};
 use crate::common::election::note_id;
 
 const PUBLISHERS: &[&str] = &["publisher1", "publisher2"];
@@ -78,7 +78,7 @@ impl Act {
     /// `None` if a person who sees `state` cannot make this act.
     pub(super) fn sign(
         self,
-        stage: &Stage,
+        stage: &SearchStage,
         state: &Unchecked,
         made_in: usize,
         sent_in: usize,
@@ -132,7 +132,7 @@ impl Act {
 }
 
 /// An act that waits was signed before the act that is sent in the same state.
-fn header(stage: &Stage, state: &Unchecked, moment: u64, waits: bool) -> Header {
+fn header(stage: &SearchStage, state: &Unchecked, moment: u64, waits: bool) -> Header {
     let seconds = 10 * moment + if waits { 1 } else { 2 };
     let mut header = stage.header.clone();
     header.id = note_id(&seconds.to_string());

@@ -4,7 +4,7 @@ use caucus::{Basis, Refusal, Standing};
 use ledger::{Outcome, Reach, Release};
 
 use super::acts::{Act, Signed, votes};
-use super::stage::{Stage, Unchecked, unit_id};
+use super::stage::{SearchStage, Unchecked, unit_id};
 
 /// The first seven are numbered as in the manual.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -21,7 +21,7 @@ pub(super) enum Guarantee {
 }
 
 pub(super) struct Step<'s> {
-    pub(super) stage: &'s Stage,
+    pub(super) stage: &'s SearchStage,
     pub(super) signed: &'s Signed,
     pub(super) outcome: &'s Outcome,
     pub(super) at_signing: &'s Unchecked,

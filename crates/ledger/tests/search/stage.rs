@@ -43,7 +43,7 @@ pub(super) enum Ids {
     Random,
 }
 
-pub(super) struct Stage {
+pub(super) struct SearchStage {
     pub(super) name: String,
     pub(super) header: Header,
     pub(super) ids: Ids,
@@ -55,7 +55,7 @@ pub(super) struct Stage {
     keys: BTreeMap<&'static str, VerifierKey>,
 }
 
-impl Stage {
+impl SearchStage {
     /// Without an embargo everything is published.
     pub(super) fn new(has_safeguards: bool, has_embargo: bool, ids: Ids, start: Start) -> Self {
         let line = |has, text| if has { text } else { "" };

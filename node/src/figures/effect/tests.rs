@@ -7,13 +7,13 @@ use testkit::{Fixture, Person};
 
 use super::*;
 
-struct Night {
+struct PreviewedNight {
     fixture: Fixture,
     state: Memory,
     acts: u32,
 }
 
-impl Night {
+impl PreviewedNight {
     /// All twenty units have reported.
     fn reported() -> Self {
         Self::of(Fixture::small())
@@ -144,7 +144,7 @@ fn scopes(effect: &ActEffect) -> Vec<(&str, u64)> {
 
 #[test]
 fn hold_of_all_names_what_stays_public() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, county) = night.precinct();
     let in_county = published(&night.publish(Scope::County(county.clone())));
     night.publish(Scope::Unit(unit.clone()));
@@ -167,11 +167,11 @@ fn hold_of_all_names_what_stays_public() {
 
 #[test]
 fn effect_names_the_later_act_that_an_old_one_would_undo() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (_, county) = night.precinct();
     let (in_county, everywhere) = (night.gate(Scope::County(county)), night.gate(Scope::All));
     let made = everywhere.header.time.get();
-    let undoes = |night: &Night, leaf: Leaf, recorded: u64| {
+    let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
         let undone = undone(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
@@ -201,7 +201,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
 
 #[test]
 fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let mut report = night.fixture.night.reports[0].clone();
     let head = View::new(&night.state).head(&report.unit).unwrap().unwrap();
     let Gate { header, reason, .. } = night.gate(Scope::All);
@@ -215,7 +215,8 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
         reason,
     });
     let recorded_at = |index| Some(if index == head.index { made } else { later });
-    let undoes = |night: &Night| undone(&View::new(&night.state), &acceptance, &recorded_at);
+    let undoes =
+        |night: &PreviewedNight| undone(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
@@ -233,7 +234,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
 
 #[test]
 fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     night.publish(Scope::All);
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
     let certify = night.close(Some(totals.reason()));
@@ -258,7 +259,7 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
 
 #[test]
 fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, _) = night.precinct();
     let (first, second) = (night.void(&unit), night.void(&unit));
     night.sign(&first, Role::Registrar);
@@ -269,7 +270,7 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
 
 #[test]
 fn effect_of_a_void_has_the_totals_and_the_headline() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
     let effect = night.sign(&void, Role::Registrar);
@@ -284,7 +285,7 @@ fn effect_of_a_void_has_the_totals_and_the_headline() {
 
 #[test]
 fn headline_of_a_hold_of_all_does_not_deny_the_reports() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let effect = night.hold(Scope::All);
     let ranking = effect.summaries[0].ranking.as_ref().unwrap();
     assert_eq!(ranking.headline, "No votes are published.");
@@ -292,7 +293,7 @@ fn headline_of_a_hold_of_all_does_not_deny_the_reports() {
 
 #[test]
 fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, _) = night.precinct();
     let sheet = View::new(&night.state).unit(&unit).unwrap().unwrap();
     let sheet = sheet.worksheet.unwrap();
@@ -332,7 +333,7 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
 
 #[test]
 fn effect_ranks_candidates_within_each_contest() {
-    let mut night = Night::of(Fixture::new(testkit::Night::straw_polls(), 3, 1));
+    let mut night = PreviewedNight::of(Fixture::new(testkit::Night::straw_polls(), 3, 1));
     let unit = UnitId::parse("alder-001").unwrap();
     let leads = |effect: &ActEffect| -> Vec<String> {
         let leads = effect.leads.iter();
@@ -385,7 +386,7 @@ fn effect_ranks_candidates_within_each_contest() {
 
 #[test]
 fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, county) = night.precinct();
     night.publish(Scope::Unit(unit.clone()));
     let early = Leaf::Hold(night.gate(Scope::All));
@@ -410,7 +411,7 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
 
 #[test]
 fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let random = Leaf::Publish(night.gate(Scope::All));
     let named = night.named(random.clone());
     assert_eq!(codes(&night.effect(&named)), [""; 0]);
@@ -423,7 +424,7 @@ fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
 
 #[test]
 fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let mut gate = night.gate(Scope::All);
     gate.header.time = UnixSeconds::new(gate.header.time.get() + 3600);
     let publish = Leaf::Publish(gate);
@@ -433,7 +434,7 @@ fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
 
 #[test]
 fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
     night.sign(&void, Role::Registrar);
@@ -466,7 +467,7 @@ fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
 fn close_names_the_reports_that_came_after_the_first_close() {
     let mut fixture = Fixture::small();
     let report = fixture.night.reports.remove(0);
-    let mut night = Night::of(fixture);
+    let mut night = PreviewedNight::of(fixture);
     let close = night.close(None);
     let first = night.sign(&close, Role::Publisher);
     assert!(!codes(&first).contains(&"late_reports"));
@@ -484,7 +485,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
 
 #[test]
 fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
-    let mut night = Night::reported();
+    let mut night = PreviewedNight::reported();
     let mut report = night.fixture.night.reports[0].clone();
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
     let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {

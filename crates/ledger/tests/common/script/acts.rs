@@ -12,9 +12,9 @@ use receipt::leaf::{
 use receipt::{Header, Leaf};
 
 use super::super::election;
-use super::{Stage, Words};
+use super::{ScriptStage, Words};
 
-impl Stage {
+impl ScriptStage {
     /// The signed note of an act.
     pub(super) fn note(&self, subject: &str, act: &str, words: &Words<'_>) -> SignedNote {
         let (mut leaf, default) = match act {

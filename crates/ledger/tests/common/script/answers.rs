@@ -3,9 +3,9 @@
 use caucus::{Refusal, UnitId};
 use ledger::{Effect, FindingState, LeafChange, Marks, Membership, Outcome, Release, View};
 
-use super::Stage;
+use super::ScriptStage;
 
-impl Stage {
+impl ScriptStage {
     /// A unit's standing and the facts that explain it.
     pub(super) fn unit_is(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
