@@ -3,7 +3,7 @@
 /** @param {NodeListOf<Element>} blocks */
 async function drawDiagrams(blocks) {
   const { mermaid } = globalThis;
-  mermaid.initialize({ startOnLoad: false, theme: "neutral", look: "classic" });
+  mermaid.initialize({ startOnLoad: false, theme: "neutral", look: "classic", flowchart: { wrappingWidth: 280 } });
   for (const [number, block] of blocks.entries()) {
     const figure = document.createElement("div");
     figure.className = "diagram";
