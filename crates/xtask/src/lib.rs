@@ -3,9 +3,7 @@
 mod boards;
 mod cycles;
 pub mod dashboards;
-pub mod diagrams;
 mod footprint;
-pub mod licenses;
 pub mod manual;
 mod metadata;
 pub mod openapi;

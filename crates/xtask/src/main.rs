@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
 
-use xtask::{dashboards, diagrams, testing, tidy};
+use xtask::{dashboards, testing, tidy};
 
 const USAGE: &str = "\
 usage: cargo xtask <task>
@@ -14,8 +14,6 @@ usage: cargo xtask <task>
   tidy               check dependencies, source files and documents against the project's rules
   codegen            write proto/src/gen from the .proto files
   dashboards         write the dashboards into ops/grafana/dashboards
-  diagrams           draw the pictures in docs/images from their texts
-  licenses FILE      write the licences of all crates that the programs contain
   dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse
   test [SELECTOR]... run the Rust tests whose prerequisites are met, for ./ops/test
   summary FILE       count the results in the output of ./ops/test";
@@ -49,12 +47,7 @@ fn run(arguments: &[String]) -> anyhow::Result<()> {
                 .run()
                 .context("generate proto/src/gen")
         }
-        ["licenses", file] => {
-            let text = xtask::licenses::text(&xtask::root())?;
-            std::fs::write(file, text).with_context(|| format!("write `{file}`"))
-        }
         ["dashboards"] => dashboards::write(&xtask::root()),
-        ["diagrams"] => diagrams::write(&xtask::root()),
         ["dashboard-rules", folder] => {
             dashboards::write_rules(&xtask::root(), &PathBuf::from(folder))
         }

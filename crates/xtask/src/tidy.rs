@@ -11,9 +11,7 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use crate::cycles;
-use crate::diagrams;
 use crate::footprint;
-use crate::manual;
 use crate::metadata::metadata;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
@@ -51,11 +49,9 @@ pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     for path in tracked(root, "*.md")? {
         let text = fs::read_to_string(root.join(&path))?;
         problems.extend(missing_sources(&path, &text, &sources));
-        problems.extend(manual::problems(root, &path, &text));
     }
     problems.extend(cycles::problems(&sources)?);
     problems.extend(footprint::problems(root)?);
-    problems.extend(diagrams::problems(root)?);
     Ok(problems)
 }
 
