@@ -35,7 +35,7 @@ test("the sidebar has every page, and the search finds a finding's code", async 
   assert.deepEqual(missing, []);
 
   await page.getByRole("button", { name: "Toggle Searchbar" }).click();
-  await page.getByRole("searchbox").pressSequentially("duplicate_row");
+  await page.getByRole("searchbox").pressSequentially("E_rival_differs");
   await page.locator('#mdbook-searchresults a[href*="findings.html"]').first().waitFor();
   assert.deepEqual(faults, []);
 });
