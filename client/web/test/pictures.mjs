@@ -1,5 +1,5 @@
 // Takes the manual's screenshots. Runs a night, opens its pages and writes `docs/images/*.png`.
-// `node test/pictures.mjs desk` only takes those of `desk`.
+// `node test/pictures.mjs desk` only takes those of `desk`. With Python's Pillow the files are much smaller.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -22,12 +22,31 @@ process.env.TALLY_KEPT = JSON.stringify(kept);
 // These modules read the nodes' addresses when they are loaded.
 const { launch, open } = await import("./browser.mjs");
 const { beginning, en, fill } = await import("./sheet.mjs");
-const { figuresOf, gridIsReady, say, signIn, unitOf } = await import("./desks.mjs");
+const { button, figuresOf, gridIsReady, next, say, signIn, unitOf } = await import("./desks.mjs");
+const { publish } = await import("./publishers.mjs");
+const { code, tally } = await import("./receipt.mjs");
 const browser = await launch();
+
+/** Gives a picture a palette of 256 colours. Without Pillow it stays as it is. */
+function shrink(name) {
+  const script = "import sys; from PIL import Image; file = sys.argv[1]; Image.open(file).convert('RGB').quantize(256, Image.Quantize.FASTOCTREE).save(file, optimize=True)";
+  if (spawnSync("python3", ["-c", script, picture(name)]).status !== 0) console.warn(`${name}.png keeps its size: Pillow could not shrink it`);
+}
 
 async function take(page, name) {
   await page.waitForTimeout(SETTLED_MS);
   await page.screenshot({ path: picture(name) });
+  shrink(name);
+}
+
+/** The first page of the PDF that this command of `tally` writes. */
+function print(name, command) {
+  const folder = mkdtempSync(join(tmpdir(), "tally-print-"));
+  const pdf = join(folder, `${name}.pdf`);
+  tally(`${command} --out '${pdf}'`);
+  execFileSync("pdftoppm", ["-png", "-r", "90", "-singlefile", "-f", "1", pdf, picture(name).replace(/\.png$/, "")]);
+  shrink(name);
+  rmSync(folder, { recursive: true });
 }
 
 async function results() {
@@ -63,6 +82,54 @@ async function desk() {
   await take(page, "desk");
 }
 
+async function review() {
+  const page = await signIn(browser, kept.headquarters.reviewers[0], "desk 3", { size: LAPTOP });
+  await next(page, "review");
+  await unitOf(page);
+  await take(page, "review");
+}
+
+async function room() {
+  const page = await signIn(browser, kept.headquarters.supervisor, "desk 5", { size: LAPTOP });
+  await page.getByText(/precincts have reported/).first().waitFor();
+  await take(page, "room");
+}
+
+async function check() {
+  const page = await open(browser, `${kept.verifier}#code=${code}`, { size: { width: 760, height: 900 } });
+  await page.getByRole("heading", { name: /Genuine/ }).waitFor();
+  await take(page, "check");
+}
+
+const sheet = () => print("sheet", "election sheets --unit c01-001");
+
+/** Signs and sends an act with the key files of both publishers. */
+function asPublishers(command) {
+  const [, election] = /^\. (.+)\/tally\.env$/.exec(kept.commands[0]);
+  const keys = [1, 2].map((number) => `--key ${election}/keys/publisher/publisher-${number}.key`);
+  tally(`${command} ${keys.join(" ")} --yes`);
+}
+
+/** The page on which a publisher shows a withheld county again. */
+async function preview() {
+  const { counties } = await (await fetch(new URL("/v1/results", kept.board))).json();
+  const county = counties.find(({ units_released: published }) => published > 0);
+  asPublishers(`hold --county ${county.id} --reason 'the county checks its sheets'`);
+  const page = await signIn(browser, kept.headquarters.publishers[0], "desk 6", { size: { width: 1000, height: 960 } });
+  await button(page, `${publish.release} ${publish.countyOf(county.name)}`).click();
+  await page.getByLabel(publish.reason).fill("the county has checked its sheets");
+  await page.locator("[data-signs]").waitFor();
+  await take(page, "preview");
+  asPublishers(`publish --county ${county.id} --reason 'the county has checked its sheets'`);
+}
+
+/** It certifies the night, so it comes after the pictures of an open one. */
+function statement() {
+  asPublishers("close --reason 'all have reported'");
+  asPublishers("certify");
+  print("statement", "statement");
+}
+
 /** The first card of a rehearsal, as `tally key cards` prints it. */
 function card() {
   const folder = mkdtempSync(join(tmpdir(), "tally-card-"));
@@ -84,7 +151,7 @@ async function health() {
 
 try {
   const named = process.argv.slice(2);
-  for (const one of [results, chair, desk, card, health]) if (named.length === 0 || named.includes(one.name)) await one();
+  for (const one of [results, check, chair, desk, review, room, sheet, card, preview, statement, health]) if (named.length === 0 || named.includes(one.name)) await one();
 } finally {
   await browser.close();
   spawnSync("sh", ["-c", kept.stop]);
