@@ -89,7 +89,7 @@ fn import_reads_or_refuses_each_list() {
 
 #[test]
 fn import_reads_precincts_and_candidates_from_one_workbook() {
-    let book = include_bytes!("../../crates/release/tests/files/workbooks/party.xlsx");
+    let book = include_bytes!("../../crates/spreadsheet/tests/files/workbooks/party.xlsx");
     let (folder, options) = (Folder::new(), "--night vote --candidates list");
     folder.import(book, "out", options).unwrap();
     assert_eq!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{Cell, GroupId};
-use release::{Row, is_sum_label};
+use spreadsheet::{Row, is_sum_label};
 
 use super::headings::{Heading, Headings};
 use super::layout::Layout;

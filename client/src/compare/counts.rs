@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Cell, ColumnId, GroupId, Roster, Rules, UnitId};
 use ceremony::import::{RowSubject, UnitFinder};
-use release::Row;
 use serde::Serialize;
+use spreadsheet::Row;
 
 use super::cells::{COMPUTED, CellFinder, Miss};
 use super::headings::Heading;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use caucus::{Cell, Column, ColumnId, ContestId, Group, GroupId, Rules};
 use ceremony::import::{Choice, ColumnKind, Columns};
-use release::{Likeness, ReleaseError, Table};
+use spreadsheet::{Likeness, Table, TableError};
 
 use super::contest_name::{loose_key, loose_keys};
 use super::names::Name;
@@ -295,7 +295,7 @@ impl Headings {
         file: &Path,
         sheet: Option<&str>,
         places: &[Choice],
-    ) -> Result<Table, ReleaseError> {
+    ) -> Result<Table, TableError> {
         let table = Table::read_any(file, sheet, |cell| match self.find(cell) {
             Some(_) => Some(Likeness::Exact),
             None => Columns::likeness(PLACE_KINDS, cell, places),

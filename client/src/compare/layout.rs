@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use caucus::{ColumnId, Rules};
 use ceremony::import::{Choice, ColumnKind, Columns};
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 
 use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, names_contests};
 use super::splits::{Splits, names_parts};

@@ -3,7 +3,7 @@
 //! Two rows for one figure may also be two copies of it, and a wrong guess invents a difference. So a column splits
 //! only if its name or its values say so.
 
-use release::{Table, is_sum_word};
+use spreadsheet::{Table, is_sum_word};
 use text::words;
 
 use super::no_figure::is_no_figure;

@@ -4,8 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{MAX_WRITTEN, UnitId};
-use release::Row;
 use serde::Serialize;
+use spreadsheet::Row;
 use text::words;
 
 use super::layout::Layout;

@@ -22,9 +22,9 @@ use caucus::{
     Worksheet,
 };
 
-use crate::error::{ReleaseError, Wrong};
-use crate::table::Table;
 use files::{files, name_of, turnout_of};
+use spreadsheet::Table;
+use spreadsheet::{TableError, Wrong};
 use votes::{ListedPrecinct, Turnout, VOTES, VotesFile, key};
 
 /// The count of a night.
@@ -76,13 +76,13 @@ pub fn has_votes(file: &Path) -> bool {
 
 impl NightCount {
     /// Reads the first vote of a folder.
-    pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
+    pub fn read(folder: &Path) -> Result<Self, TableError> {
         Self::of_files(folder, &files(folder, "votes-")?, None)
     }
 
     /// Reads the count of a file in `folder`: all states if it is named as one, or else the file alone. `office`
     /// chooses among several contests in one file.
-    pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, ReleaseError> {
+    pub fn of_file(folder: &Path, file: &Path, office: Option<&str>) -> Result<Self, TableError> {
         let mut states = files(folder, "votes-")?;
         // The same state may also be there in another format.
         states.retain(|state| {
@@ -102,7 +102,7 @@ impl NightCount {
         folder: &Path,
         paths: &[impl AsRef<Path>],
         office: Option<&str>,
-    ) -> Result<Self, ReleaseError> {
+    ) -> Result<Self, TableError> {
         let paths = || paths.iter().map(AsRef::as_ref);
         let tables: Vec<Table> = paths()
             .map(|path| Table::read(path, &VOTES))
@@ -136,7 +136,7 @@ impl NightCount {
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
-            return Err(ReleaseError::NoSnapshot { folder });
+            return Err(TableError::NoSnapshot { folder });
         }
         places.put_together(states, others)
     }
@@ -165,7 +165,7 @@ impl PlaceNames {
         known.is_empty() || candidates.any(|candidate| known.contains(candidate))
     }
 
-    fn state(&mut self, file: VotesFile<'_>) -> Result<CountFiles, ReleaseError> {
+    fn state(&mut self, file: VotesFile<'_>) -> Result<CountFiles, TableError> {
         let mut precincts = BTreeMap::new();
         for listed in &file.precincts {
             let mut votes = BTreeMap::new();
@@ -195,7 +195,7 @@ impl PlaceNames {
         })
     }
 
-    fn unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, ReleaseError> {
+    fn unit(&mut self, listed: &ListedPrecinct<'_>) -> Result<UnitId, TableError> {
         let row = listed.row;
         let county = row.parse(
             "county",
@@ -243,7 +243,7 @@ impl PlaceNames {
         self,
         states: Vec<CountFiles>,
         others: Vec<String>,
-    ) -> Result<NightCount, ReleaseError> {
+    ) -> Result<NightCount, TableError> {
         let all = || states.iter().flat_map(|state| &state.precincts);
         let has = |field: fn(&Turnout) -> Option<u64>| {
             all().any(|(_, precinct)| field(&precinct.turnout).is_some())
@@ -314,7 +314,7 @@ fn rules(
     groups: &BTreeMap<GroupId, String>,
     attended: bool,
     rejected: bool,
-) -> Result<Rules, ReleaseError> {
+) -> Result<Rules, TableError> {
     let (room, checks) = match (attended, rejected) {
         (false, _) => ("", ""),
         (true, false) => (
@@ -335,6 +335,6 @@ fn rules(
     Rules::parse(&text).map_err(|error| made(error.to_string()))
 }
 
-fn made(what: String) -> ReleaseError {
-    ReleaseError::NotMade { what }
+fn made(what: String) -> TableError {
+    TableError::NotMade { what }
 }

@@ -1,4 +1,4 @@
-//! Reads, checks and compares published releases of results.
+//! Reads, checks and compares the published results of earlier nights.
 //!
 //! ```text
 //! precincts.csv   precinct_id, county, county_fips, congressional_district, kind, code, …, name, delegates, …, published_batch_utc
@@ -8,9 +8,7 @@
 //!
 //! [`Places`] reads the first two files, and [`Snapshot`] reads one of the third. A [`Series`] is all snapshots in the
 //! order of their numbers, with what each adds and changes. Columns are found by name and can have any order. Columns
-//! that are not named above are ignored. A table can come from any spreadsheet: as a workbook, or with commas,
-//! semicolons or tabs, a title above the header, empty rows, or `1,060` for 1060. Input that does not fit returns a
-//! [`ReleaseError`], which names the file, line and field and explains how to fix it.
+//! that are not named above are ignored.
 //!
 //! A release contains less than a chair reports, so [`Sheets`] infers the rest. Attendance was never published. It is
 //! inferred as the total of a unit's first alignment, or of the final one if the first is empty. If a satellite's
@@ -25,7 +23,6 @@
 mod arrivals;
 mod audit;
 mod counted;
-mod error;
 mod places;
 mod pools;
 mod published;
@@ -33,18 +30,19 @@ mod series;
 mod sheets;
 mod snapshot;
 mod stamp;
-mod sum_label;
-mod table;
 
 pub use arrivals::{Arrival, arrivals};
 pub use audit::{Audit, Part, PlacedFinding, Population, Reproduction, Subject, Worth};
 pub use counted::{NightCount, State, has_votes, is_counted};
-pub use error::{Limit, Place, ReleaseError, SkippedLines, WorkbookError, Wrong};
 pub use places::{Places, UnitLabel};
 pub use published::Published;
 pub use series::{Series, Step, numbered};
 pub use sheets::Sheets;
 pub use snapshot::{Equivalents, Snapshot};
 pub use stamp::Stamp;
-pub use sum_label::{is_sum_label, is_sum_word};
-pub use table::{Likeness, Row, Table, table_in};
+
+// Released signatures of `client` name these types, and this crate, by these paths.
+pub use spreadsheet::{
+    Likeness, Limit, Place, Row, SkippedLines, Table, TableError as ReleaseError, WorkbookError,
+    Wrong, is_sum_label, is_sum_word, table_in,
+};

@@ -8,9 +8,9 @@ use caucus::{
     UnitId, parse_name,
 };
 
-use crate::error::{ReleaseError, SkippedLines, Wrong};
 use crate::stamp::Stamp;
-use crate::table::{Row, Table, table_in};
+use spreadsheet::{Row, Table, table_in};
+use spreadsheet::{SkippedLines, TableError, Wrong};
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",
@@ -57,7 +57,7 @@ pub struct UnitLabel {
 
 impl Places {
     /// Reads `precincts.csv` and `counties.csv` from a folder. The pools of satellites come from `rules`.
-    pub fn read(dir: &Path, rules: &Rules) -> Result<Self, ReleaseError> {
+    pub fn read(dir: &Path, rules: &Rules) -> Result<Self, TableError> {
         let county_table = Table::read(&table_in(dir, "counties"), &COUNTY_COLUMNS)?;
         let counties = counties(&county_table)?;
         let table = Table::read(&table_in(dir, "precincts"), &UNIT_COLUMNS)?;
@@ -82,7 +82,7 @@ impl Places {
         }
         let roster = Roster::new(counties.into_values(), units.into_values());
         // The county of every unit was looked up above, so the only remaining error is an empty table.
-        let roster = roster.map_err(|what| ReleaseError::Unreadable {
+        let roster = roster.map_err(|what| TableError::Unreadable {
             path: dir.join("precincts.csv").display().to_string(),
             source: std::io::Error::other(what),
         })?;
@@ -107,7 +107,7 @@ impl Places {
     }
 }
 
-fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, ReleaseError> {
+fn counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableError> {
     let mut counties = BTreeMap::new();
     for row in table.rows() {
         let county = County {
@@ -131,7 +131,7 @@ fn unit(
     row: Row<'_>,
     rules: &Rules,
     counties: &BTreeMap<CountyId, County>,
-) -> Result<Unit, ReleaseError> {
+) -> Result<Unit, TableError> {
     let kind = match row.text("kind") {
         "precinct" => precinct(row, counties)?,
         "satellite_in_state" => {
@@ -153,7 +153,7 @@ fn unit(
     })
 }
 
-fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, ReleaseError> {
+fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, TableError> {
     let county = row.parse("county_fips", CountyId::parse, Wrong::NotAnId)?;
     if !counties.contains_key(&county) {
         return Err(row.wrong("county_fips", Wrong::UnknownPlace(county.to_string())));
@@ -171,7 +171,7 @@ fn precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind,
     })
 }
 
-fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kind, ReleaseError> {
+fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kind, TableError> {
     let unknown = || row.wrong(field, Wrong::UnknownPlace(pool.to_owned()));
     let pool = PoolId::parse(pool).map_err(|_| unknown())?;
     rules.pool(&pool).ok_or_else(unknown)?;
@@ -180,7 +180,7 @@ fn satellite(row: Row<'_>, rules: &Rules, field: &str, pool: &str) -> Result<Kin
 
 /// `<county>-<code>` for a precinct, `sat-<id>` for a satellite. Characters that an id cannot contain
 /// become `-`.
-fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, ReleaseError> {
+fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, TableError> {
     let (field, text) = match kind {
         Kind::Precinct { county, .. } => ("code", format!("{county}-{}", row.text("code"))),
         Kind::Satellite { .. } => ("precinct_id", format!("sat-{}", row.text("precinct_id"))),
@@ -194,7 +194,7 @@ fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, ReleaseError> {
 }
 
 /// A county's district. The field is empty in a contest without districts.
-fn district(row: Row<'_>) -> Result<Option<DistrictId>, ReleaseError> {
+fn district(row: Row<'_>) -> Result<Option<DistrictId>, TableError> {
     let field = "congressional_district";
     if row.text(field).is_empty() {
         return Ok(None);

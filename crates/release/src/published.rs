@@ -2,8 +2,8 @@
 
 use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
 
-use crate::error::{Wrong, has_exponent};
 use crate::stamp::Stamp;
+use spreadsheet::{Wrong, has_exponent};
 
 /// One unit's published figures.
 #[derive(Debug, Clone, PartialEq, Eq)]

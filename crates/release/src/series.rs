@@ -5,10 +5,10 @@ use std::path::{Path, PathBuf};
 
 use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_after_publication};
 
-use crate::error::ReleaseError;
 use crate::places::Places;
 use crate::snapshot::{Equivalents, Snapshot};
-use crate::table::is_table;
+use spreadsheet::TableError;
+use spreadsheet::is_table;
 
 /// Snapshots in the order of their numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -32,7 +32,7 @@ pub struct Step {
 
 impl Series {
     /// Reads all numbered snapshots of `<dir>/snapshots`.
-    pub fn read(dir: &Path, places: &Places, rules: &Rules) -> Result<Self, ReleaseError> {
+    pub fn read(dir: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
         let files = numbered(&dir.join("snapshots"))?;
         let read = |file: &PathBuf| Snapshot::read(file, places, rules);
         let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;
@@ -138,7 +138,7 @@ impl Step {
 }
 
 /// The snapshots of a folder in their order: files whose names begin with a digit and end in `.csv`.
-pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
+pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
     let mut files = paths_in(folder)?;
     files.retain(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy();
@@ -147,16 +147,16 @@ pub fn numbered(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
     files.sort();
     if files.is_empty() {
         let folder = folder.display().to_string();
-        return Err(ReleaseError::NoSnapshot { folder });
+        return Err(TableError::NoSnapshot { folder });
     }
     Ok(files)
 }
 
 /// Everything in a folder, in any order.
-pub(crate) fn paths_in(folder: &Path) -> Result<Vec<PathBuf>, ReleaseError> {
+pub(crate) fn paths_in(folder: &Path) -> Result<Vec<PathBuf>, TableError> {
     let paths = std::fs::read_dir(folder)
         .and_then(|entries| entries.map(|entry| Ok(entry?.path())).collect());
-    paths.map_err(|source| ReleaseError::Unreadable {
+    paths.map_err(|source| TableError::Unreadable {
         path: folder.display().to_string(),
         source,
     })

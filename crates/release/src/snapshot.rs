@@ -7,10 +7,10 @@ use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
 };
 
-use crate::error::{ReleaseError, SkippedLines, Wrong};
 use crate::places::{Places, UnitLabel};
 use crate::published::{Published, four_decimals};
-use crate::table::{Row, Table};
+use spreadsheet::{Row, Table};
+use spreadsheet::{SkippedLines, TableError, Wrong};
 
 const COLUMNS: [&str; 6] = [
     "precinct_id",
@@ -49,7 +49,7 @@ pub struct Snapshot {
 impl Snapshot {
     /// Reads a snapshot. Every unit in it must be in `places` and must have every group of `rules`
     /// exactly once.
-    pub fn read(path: &Path, places: &Places, rules: &Rules) -> Result<Self, ReleaseError> {
+    pub fn read(path: &Path, places: &Places, rules: &Rules) -> Result<Self, TableError> {
         let table = Table::read(path, &COLUMNS)?.with_decimals_in(SDE);
         let equivalents = if table.lacks(SDE) {
             Equivalents::Absent
@@ -112,10 +112,7 @@ impl Snapshot {
 
 /// Finds the row's unit. The row's county and code must match it, because a wrong id with valid
 /// figures would pass every other check.
-fn sited<'a>(
-    row: Row<'_>,
-    places: &'a Places,
-) -> Result<(&'a String, &'a UnitLabel), ReleaseError> {
+fn sited<'a>(row: Row<'_>, places: &'a Places) -> Result<(&'a String, &'a UnitLabel), TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
         return Err(row.wrong("precinct_id", Wrong::NoUnit));
@@ -144,7 +141,7 @@ fn is_same(here: &str, listed: &str) -> bool {
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
-fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, ReleaseError> {
+fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
     let text = row.text("candidate");
     let id = text.to_lowercase();
     let called = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
@@ -154,7 +151,7 @@ fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, ReleaseError> {
         .ok_or_else(|| row.wrong("candidate", Wrong::UnknownGroup(text.to_owned())))
 }
 
-fn attendees(row: Row<'_>) -> Result<Option<People>, ReleaseError> {
+fn attendees(row: Row<'_>) -> Result<Option<People>, TableError> {
     match row.optional("attendees") {
         None | Some("") => Ok(None),
         Some(_) => row.count("attendees").map(People::new),
@@ -165,7 +162,7 @@ fn cell(
     row: Row<'_>,
     attendees: Option<People>,
     equivalents: Equivalents,
-) -> Result<PublishedFigure, ReleaseError> {
+) -> Result<PublishedFigure, TableError> {
     let people = |field| {
         let count = row.count(field)?;
         match attendees {

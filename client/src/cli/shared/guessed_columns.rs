@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use ceremony::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
-use release::{ReleaseError, Table, WorkbookError};
+use spreadsheet::{Table, TableError, WorkbookError};
 
 use super::{Exit, Failure, Outcome, Output, table, warn};
 
@@ -20,14 +20,14 @@ pub(crate) fn read_list(
 
 /// Explains why a list of `what` could not be read, or warns of what was left out.
 pub(crate) fn checked_list(
-    read: Result<Table, ReleaseError>,
+    read: Result<Table, TableError>,
     file: &Path,
     what: &str,
 ) -> Outcome<Table> {
     let table = read.map_err(|error| {
         let failure =
             Failure::new(Exit::Usage, format!("the list of {what} cannot be read")).because(&error);
-        if let ReleaseError::Workbook {
+        if let TableError::Workbook {
             source: WorkbookError::SeveralSheets(_),
             ..
         } = error

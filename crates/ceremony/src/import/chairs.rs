@@ -8,7 +8,7 @@ use headquarters::{ChairContact, ListedChair};
 use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan as _};
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 
 use super::Problem;
 use super::column_kind::ColumnKind;

@@ -1,6 +1,6 @@
 //! The kinds of columns in a list, and the names that such columns have.
 
-use release::Likeness;
+use spreadsheet::Likeness;
 
 /// What is added to the fit of a header that has other words next to a known name.
 const OTHER_WORDS: usize = 200;

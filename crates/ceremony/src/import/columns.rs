@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use release::{Likeness, Row, Table};
+use spreadsheet::{Likeness, Row, Table};
 use text::words;
 
 use super::column_kind::{ColumnKind, header_words};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::ContestId;
-use release::Table;
+use spreadsheet::Table;
 
 use super::column_kind::ColumnKind;
 use super::columns::Columns;

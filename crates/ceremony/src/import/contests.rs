@@ -10,7 +10,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{MAX_CONTESTS, MAX_GROUPS};
-use release::Table;
+use spreadsheet::Table;
 use text::words;
 
 use super::Problem;

@@ -1,7 +1,7 @@
 //! Guesses the columns that a person has not chosen: first by their names, then by their values. Last, it revises a
 //! guess under which precincts cannot be told apart.
 
-use release::Table;
+use spreadsheet::Table;
 
 use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
 use super::columns::{Choice, Columns};

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use release::{Row, Table, is_sum_label};
+use spreadsheet::{Row, Table, is_sum_label};
 use text::words;
 
 use super::Problem;

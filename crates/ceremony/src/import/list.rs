@@ -1,6 +1,6 @@
 //! Reads the rows of a list as precincts, and separates the rows that are headings, notes or sums of others.
 
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 use text::{DecimalMark, whole_digits};
 
 use super::Problem;

@@ -92,10 +92,10 @@ impl Problem {
 
 /// Reads a text as a list with columns of these kinds.
 #[cfg(test)]
-fn table_of(text: &str, kinds: &[ColumnKind]) -> release::Table {
+fn table_of(text: &str, kinds: &[ColumnKind]) -> spreadsheet::Table {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, text).unwrap();
-    release::Table::read_any(file.path(), None, |cell| {
+    spreadsheet::Table::read_any(file.path(), None, |cell| {
         Columns::likeness(kinds, cell, &[])
     })
     .unwrap()

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use release::{Row, Table, is_sum_word};
+use spreadsheet::{Row, Table, is_sum_word};
 use text::words;
 
 use super::column_kind::ColumnKind::{Contests, County, Id, Name};

@@ -1,6 +1,6 @@
 //! Reads which precinct a row is about, in the same way for lists of precincts and of chairs.
 
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::{Columns, join};

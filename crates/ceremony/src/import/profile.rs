@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use release::{Likeness, Table};
+use spreadsheet::{Likeness, Table};
 
 use super::column_kind::{ColumnKind, header_words};
 use super::phone;

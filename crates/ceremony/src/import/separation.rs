@@ -2,7 +2,7 @@
 
 use std::collections::HashMap;
 
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 
 use super::column_kind::ColumnKind::{self, County, District, Id, Name};
 use super::columns::Columns;

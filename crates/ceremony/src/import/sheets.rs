@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{ContestId, Kind, Roster, Rules, SheetId};
-use release::Table;
+use spreadsheet::Table;
 
 use super::Problem;
 use super::column_kind::ColumnKind;

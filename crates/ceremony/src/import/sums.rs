@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use release::{is_sum_label, is_sum_word};
+use spreadsheet::{is_sum_label, is_sum_word};
 use text::words;
 
 use super::Problem;

@@ -1,7 +1,7 @@
 //! Finds the unit of each row in a table of figures, by the same names as in a list of chairs.
 
 use caucus::{Roster, UnitId};
-use release::{Row, Table};
+use spreadsheet::{Row, Table};
 
 use super::columns::Columns;
 use super::places::Places;

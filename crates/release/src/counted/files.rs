@@ -3,12 +3,12 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use crate::error::ReleaseError;
 use crate::series::paths_in;
-use crate::table::is_table;
+use spreadsheet::TableError;
+use spreadsheet::is_table;
 
 /// The tables whose names begin with `prefix`, in the order of their days.
-pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, ReleaseError> {
+pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
     let mut found = BTreeSet::new();
     for path in paths_in(folder)? {
         let name = name_of(&path);

@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use text::words;
 
 use super::votes::{ListedPrecinct, VotesFile, warning};
-use crate::sum_label::is_sum_label;
-use crate::table::Row;
+use spreadsheet::Row;
+use spreadsheet::is_sum_label;
 
 /// Rows about the whole precinct that public files list among the candidates.
 const NO_CANDIDATES: [&str; 4] = [

@@ -7,11 +7,11 @@ use std::path::Path;
 use super::files::name_of;
 use super::sums::is_labelled;
 use super::votes::{ListedPrecinct, Turnout, VotesFile, key, warning};
-use crate::error::{ReleaseError, Wrong};
-use crate::table::{Row, Table};
+use spreadsheet::{Row, Table};
+use spreadsheet::{TableError, Wrong};
 
 /// Gives the precincts their turnout.
-pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), ReleaseError> {
+pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let (table, name) = (Table::read(file, &["county"])?, name_of(file));
     let index = Index::of(&votes.precincts);
     let (mut unmatched, mut sums) = (Vec::new(), Vec::new());
@@ -51,7 +51,7 @@ pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), ReleaseE
     Ok(())
 }
 
-fn turnout(row: Row<'_>) -> Result<Turnout, ReleaseError> {
+fn turnout(row: Row<'_>) -> Result<Turnout, TableError> {
     let number = |field: &str| match row.text(field) {
         "" => Ok(None),
         _ => row.count(field).map(Some),

@@ -6,8 +6,8 @@ use std::path::Path;
 use text::words;
 
 use super::files::name_of;
-use crate::error::{ReleaseError, Wrong};
-use crate::table::{Row, Table};
+use spreadsheet::{Row, Table};
+use spreadsheet::{TableError, Wrong};
 
 /// The required columns.
 pub(super) const VOTES: [&str; 4] = ["county", "precinct", "candidate", "votes"];
@@ -45,7 +45,7 @@ impl<'a> VotesFile<'a> {
         path: &Path,
         table: &'a Table,
         office: Option<&str>,
-    ) -> Result<Self, ReleaseError> {
+    ) -> Result<Self, TableError> {
         let mut precincts = BTreeMap::new();
         for row in rows_of_office(path, table, office)? {
             let (county, name) = (key(row.text("county")), key(row.text("precinct")));
@@ -99,7 +99,7 @@ fn rows_of_office<'a>(
     path: &Path,
     table: &'a Table,
     chosen: Option<&str>,
-) -> Result<Vec<Row<'a>>, ReleaseError> {
+) -> Result<Vec<Row<'a>>, TableError> {
     let offices: BTreeSet<&str> = table
         .rows()
         .map(|row| row.text("office"))
@@ -115,7 +115,7 @@ fn rows_of_office<'a>(
     };
     if rows.is_empty() {
         let offices: Vec<String> = offices.iter().map(|office| format!("`{office}`")).collect();
-        return Err(ReleaseError::Offices {
+        return Err(TableError::Offices {
             path: path.display().to_string(),
             offices: offices.join(", "),
         });

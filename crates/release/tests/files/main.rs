@@ -6,13 +6,8 @@
 )]
 
 mod counts;
-mod joined;
-mod limits;
-mod made;
-mod marks;
 mod spreadsheets;
 mod votes;
-mod workbooks;
 
 use std::fs;
 use std::path::Path;

@@ -6,7 +6,7 @@ use std::path::Path;
 use ceremony::import::{
     ContestColumns, Winning, heading, is_no_candidate, is_question, other_method,
 };
-use release::{Likeness, Table};
+use spreadsheet::{Likeness, Table};
 use text::NotText;
 
 use super::questions;

@@ -5,7 +5,7 @@ use std::path::Path;
 use ceremony::import::{
     self, Columns, Contest, ContestColumns, ContestMarks, List, Problem, SheetProblems, Sheets,
 };
-use release::{ReleaseError, Table, WorkbookError};
+use spreadsheet::{Table, TableError, WorkbookError};
 
 use crate::cli::shared::guessed_columns::{checked_list, unusable};
 use crate::cli::shared::{Exit, Failure, Outcome, names, warn};
@@ -24,7 +24,7 @@ impl<'f> ContestFile<'f> {
         let read = Table::read_any(file, None, ContestColumns::likeness);
         let has_several = matches!(
             read,
-            Err(ReleaseError::Workbook {
+            Err(TableError::Workbook {
                 source: WorkbookError::SeveralSheets(_),
                 ..
             })

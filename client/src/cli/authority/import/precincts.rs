@@ -7,7 +7,7 @@ use ceremony::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
 use clap::Args;
-use release::Table;
+use spreadsheet::Table;
 
 use super::contests::{Assigned, ContestFile};
 use super::questions;

@@ -3,7 +3,7 @@
 use caucus::{Roster, Unit};
 use ceremony::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
 use client_core::shell;
-use release::Table;
+use spreadsheet::Table;
 
 use crate::cli::shared::names;
 use crate::cli::shared::output::counted;

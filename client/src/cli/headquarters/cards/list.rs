@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use headquarters::Role;
-use release::{ReleaseError, Row, Table};
+use spreadsheet::{Row, Table, TableError};
 use text::words;
 
 use crate::cli::shared::wrong_file::ExpectedFileKind;
@@ -84,7 +84,7 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
 }
 
 /// Reads the table with the roles and some column of names. The error is that for the usual column.
-fn read_table(path: &Path) -> Result<Table, ReleaseError> {
+fn read_table(path: &Path) -> Result<Table, TableError> {
     let read = |name: &str| Table::read(path, &[name, "role"]);
     read("name").or_else(|error| {
         let mut others = WHOLE_NAMES.into_iter().skip(1).chain(FIRST_NAMES);

@@ -1,7 +1,7 @@
 //! One workbook in three formats. Its sheets are `Notes`, `Precincts`, `Damaged` and `Candidates`; the .xlsx file also
 //! has a hidden copy of `Precincts`.
 
-use release::{Likeness, ReleaseError, Table, WorkbookError};
+use spreadsheet::{Likeness, Table, TableError, WorkbookError};
 
 const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.xlsx"),
@@ -9,11 +9,7 @@ const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.ods"),
 ];
 
-pub(super) fn read(
-    bytes: &[u8],
-    sheet: Option<&str>,
-    known: &[&str],
-) -> Result<Table, ReleaseError> {
+pub(super) fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<Table, TableError> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     Table::read_any(file.path(), sheet, |cell| {

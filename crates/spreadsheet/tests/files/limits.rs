@@ -1,6 +1,6 @@
 //! Small files that would take gigabytes are refused with the limit that they are above.
 
-use release::{Likeness, Limit, ReleaseError, Table, WorkbookError};
+use spreadsheet::{Likeness, Limit, Table, TableError, WorkbookError};
 
 use super::made::{archive, ods, record, sheet, text_record, xls, xlsx};
 use super::workbooks::{read, refusal};
@@ -24,7 +24,7 @@ fn read_any_refuses_a_text_with_too_many_rows_or_columns() {
     ] {
         let error = read(text.as_bytes(), None, &["Precinct"]).unwrap_err();
         assert!(
-            matches!(error, ReleaseError::TooLarge { source, .. } if source == limit),
+            matches!(error, TableError::TooLarge { source, .. } if source == limit),
             "{error}"
         );
     }

@@ -26,7 +26,7 @@ use std::path::{Path, PathBuf};
 use caucus::{Delegates, MAX_WRITTEN};
 use text::{DecimalMark, NotText, whole_digits};
 
-use crate::error::{Limit, Place, ReleaseError, SkippedLines, Wrong, has_exponent};
+use crate::error::{Limit, Place, SkippedLines, TableError, Wrong, has_exponent};
 use body::Body;
 pub use header::Likeness;
 use header::{Judge, normal};
@@ -70,7 +70,7 @@ pub struct Row<'a> {
 
 impl Table {
     /// Reads a whole file. Every name in `columns` must be in the header exactly once.
-    pub fn read(path: &Path, columns: &[&str]) -> Result<Self, ReleaseError> {
+    pub fn read(path: &Path, columns: &[&str]) -> Result<Self, TableError> {
         let judge = &|name: &str| {
             columns
                 .contains(&normal(name).as_str())
@@ -93,7 +93,7 @@ impl Table {
         path: &Path,
         sheet: Option<&str>,
         judge: impl Fn(&str) -> Option<Likeness>,
-    ) -> Result<Self, ReleaseError> {
+    ) -> Result<Self, TableError> {
         let (columns, judge) = (&[][..], &judge);
         Self::open(
             path,
@@ -105,12 +105,12 @@ impl Table {
         )
     }
 
-    fn open(path: &Path, sought: Sought<'_>) -> Result<Self, ReleaseError> {
+    fn open(path: &Path, sought: Sought<'_>) -> Result<Self, TableError> {
         let file = path.display().to_string();
         let mut bytes = Vec::new();
         File::open(path)
             .and_then(|it| it.take(limits::too_many_bytes()).read_to_end(&mut bytes))
-            .map_err(|source| ReleaseError::Unreadable {
+            .map_err(|source| TableError::Unreadable {
                 path: file.clone(),
                 source,
             })?;
@@ -122,14 +122,14 @@ impl Table {
             }
             Err(NotText::Workbook) => match Source::workbook(&bytes, sought.sheet, sought.judge) {
                 Ok((source, body)) => Self::new(&file, source, body, sought),
-                Err(source) => Err(ReleaseError::Workbook { path: file, source }),
+                Err(source) => Err(TableError::Workbook { path: file, source }),
             },
             Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, sought)),
-            Err(source) => Err(ReleaseError::NotText { path: file, source }),
+            Err(source) => Err(TableError::NotText { path: file, source }),
         }
     }
 
-    fn parse(file: &str, text: &str, sought: Sought<'_>) -> Result<Self, ReleaseError> {
+    fn parse(file: &str, text: &str, sought: Sought<'_>) -> Result<Self, TableError> {
         let separator =
             Source::separator(text, sought.judge).map_err(|limit| too_large(file, limit))?;
         let (source, body) = Source::csv(text, separator, sought.judge).map_err(|error| {
@@ -139,12 +139,7 @@ impl Table {
         Self::new(file, source, body, sought)
     }
 
-    fn new(
-        file: &str,
-        source: Source,
-        body: Body,
-        sought: Sought<'_>,
-    ) -> Result<Self, ReleaseError> {
+    fn new(file: &str, source: Source, body: Body, sought: Sought<'_>) -> Result<Self, TableError> {
         let Body {
             skipped,
             header,
@@ -190,7 +185,7 @@ impl Table {
 
     /// A row must have every named column. A spreadsheet writes a separator for every column that was ever touched, so
     /// values after the last name are a column without a name only if the header has separators for them.
-    fn check_length(&self, row: &Record, header: &Record) -> Result<(), ReleaseError> {
+    fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
         let named = self.columns.get(..header.width()).unwrap_or_default();
         if let Some(missing) = named.get(row.cells.len()) {
             return Err(self.wrong(row.line, missing, Wrong::RowTooShort));
@@ -240,7 +235,8 @@ impl Table {
 
     /// Sets the decimal mark from a column of decimal numbers. It is a comma if the column contains commas
     /// and no points. If the column contains both, the commas are errors.
-    pub(crate) fn with_decimals_in(mut self, field: &str) -> Self {
+    #[must_use]
+    pub fn with_decimals_in(mut self, field: &str) -> Self {
         let has = |sign| self.rows().any(|row| row.text(field).contains(sign));
         if has(',') && !has('.') {
             self.decimal_mark = DecimalMark::Comma;
@@ -249,7 +245,7 @@ impl Table {
     }
 
     /// Whether there are rows and none of them has a value in this column.
-    pub(crate) fn lacks(&self, field: &str) -> bool {
+    pub fn lacks(&self, field: &str) -> bool {
         !self.rows.is_empty() && self.rows().all(|row| row.text(field).is_empty())
     }
 
@@ -267,13 +263,13 @@ impl Table {
         })
     }
 
-    fn wrong(&self, line: u64, field: &str, what: Wrong) -> ReleaseError {
+    fn wrong(&self, line: u64, field: &str, what: Wrong) -> TableError {
         wrong(&self.file, line, field, what)
     }
 }
 
 /// Whether a file's name says that it is a table.
-pub(crate) fn is_table(path: &Path) -> bool {
+pub fn is_table(path: &Path) -> bool {
     let ending = path.extension().unwrap_or_default();
     ENDINGS
         .iter()
@@ -295,13 +291,13 @@ fn one_line(cell: &str) -> String {
     lines.collect::<Vec<_>>().join(" ")
 }
 
-fn too_large(file: &str, source: Limit) -> ReleaseError {
+fn too_large(file: &str, source: Limit) -> TableError {
     let path = file.to_owned();
-    ReleaseError::TooLarge { path, source }
+    TableError::TooLarge { path, source }
 }
 
-fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> ReleaseError {
-    ReleaseError::Field {
+fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
+    TableError::Field {
         place: Place {
             file: file.to_owned(),
             line,
@@ -312,7 +308,7 @@ fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> ReleaseError {
 }
 
 /// Names the field that contains the invalid UTF-8, if the rest of the file can be read.
-fn not_utf8(file: &str, bytes: &[u8], line: u64, sought: Sought<'_>) -> ReleaseError {
+fn not_utf8(file: &str, bytes: &[u8], line: u64, sought: Sought<'_>) -> TableError {
     let lossy = text::decode(String::from_utf8_lossy(bytes).as_bytes());
     let table = lossy
         .ok()
@@ -366,7 +362,7 @@ impl<'a> Row<'a> {
     }
 
     /// A count, as [`whole_digits`] reads it.
-    pub fn count(self, field: &str) -> Result<u64, ReleaseError> {
+    pub fn count(self, field: &str) -> Result<u64, TableError> {
         count(self.text(field), self.table.decimal_mark).map_err(|wrong| self.wrong(field, wrong))
     }
 
@@ -377,7 +373,7 @@ impl<'a> Row<'a> {
     }
 
     /// A decimal number with a point, even if the file uses commas.
-    pub(crate) fn decimal(self, field: &str) -> String {
+    pub fn decimal(self, field: &str) -> String {
         let text = self.text(field);
         match self.table.decimal_mark {
             DecimalMark::Point => text.to_owned(),
@@ -386,13 +382,13 @@ impl<'a> Row<'a> {
     }
 
     /// A name for people, such as that of a county or candidate.
-    pub fn name(self, field: &str) -> Result<String, ReleaseError> {
+    pub fn name(self, field: &str) -> Result<String, TableError> {
         let name = |text| caucus::parse_name(&self.unwrapped(text));
         self.parse(field, name, Wrong::NotAName)
     }
 
     /// A number of delegates that is at least `least`.
-    pub(crate) fn delegates(self, field: &str, least: u64) -> Result<Delegates, ReleaseError> {
+    pub fn delegates(self, field: &str, least: u64) -> Result<Delegates, TableError> {
         let number = self.count(field)?;
         Delegates::new(number)
             .filter(|_| number >= least)
@@ -405,14 +401,14 @@ impl<'a> Row<'a> {
         field: &str,
         parse: impl FnOnce(&'a str) -> P,
         wrong: fn(String) -> Wrong,
-    ) -> Result<T, ReleaseError> {
+    ) -> Result<T, TableError> {
         let text = self.text(field);
         let value = parse(text).into_iter().next();
         value.ok_or_else(|| self.wrong(field, wrong(text.to_owned())))
     }
 
     /// This row's error at a field.
-    pub fn wrong(self, field: &str, wrong: Wrong) -> ReleaseError {
+    pub fn wrong(self, field: &str, wrong: Wrong) -> TableError {
         self.table.wrong(self.line, field, wrong)
     }
 }

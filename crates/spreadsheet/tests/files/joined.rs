@@ -1,6 +1,6 @@
 //! A workbook with a sheet for each county.
 
-use release::WorkbookError;
+use spreadsheet::WorkbookError;
 
 use super::made::{sheet, xlsx};
 use super::workbooks::{read, refusal, rows};

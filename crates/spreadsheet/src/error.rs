@@ -1,4 +1,4 @@
-//! Errors in release files: where they are, what is wrong, and how to fix it.
+//! Errors in tables: where they are, what is wrong, and how to fix it.
 
 use std::fmt;
 use std::io;
@@ -58,7 +58,7 @@ impl fmt::Display for SkippedLines {
 
 /// Why a release cannot be read.
 #[derive(Debug, thiserror::Error)]
-pub enum ReleaseError {
+pub enum TableError {
     /// A file or folder does not exist or cannot be read.
     #[error("read `{path}`; check that it exists and that you may read it")]
     Unreadable {
@@ -347,7 +347,7 @@ impl Wrong {
 }
 
 /// Whether a number is written with an exponent.
-pub(crate) fn has_exponent(text: &str) -> bool {
+pub fn has_exponent(text: &str) -> bool {
     let digits = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     text.split_once(['e', 'E'])
         .is_some_and(|(number, exponent)| {

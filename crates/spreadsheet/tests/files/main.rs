@@ -1,0 +1,7 @@
+//! Reads workbooks and tables at their limits.
+
+mod joined;
+mod limits;
+mod made;
+mod marks;
+mod workbooks;
