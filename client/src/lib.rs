@@ -15,6 +15,12 @@ pub mod headquarters {
     pub use desk_client::*;
 }
 
+/// Makes an election from a plan or from a list of precincts.
+pub mod election {
+    pub use ceremony::*;
+    pub use lists::import;
+}
+
 /// The earlier name of [`log::fetch`].
 #[deprecated(note = "it is called `log::fetch`")]
 pub mod audit {
@@ -23,8 +29,6 @@ pub mod audit {
 
 pub use admin::{cluster, members};
 pub use auditor::{backup, log};
-#[doc(inline)]
-pub use ceremony as election;
 #[doc(inline)]
 pub use certificate;
 pub use client_core::{

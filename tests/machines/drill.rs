@@ -15,14 +15,13 @@ const PAGE: &str = include_str!("../../docs/drill.md");
 /// Installs a rehearsal with a full roster, which replaces the guide's three precincts.
 fn install(desk: &Machine) {
     let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
-    let roster =
-        ceremony::import::with_canary(&night.roster, ceremony::import::Night::Iowa2020).unwrap();
+    let roster = lists::import::with_canary(&night.roster, lists::import::Night::Iowa2020).unwrap();
     desk.copy(&package::package(), "tally_1.deb");
     // These machines leave out the packages that `tally` recommends.
     desk.run("apt-get install --yes -qq poppler-utils; mkdir ours");
     desk.write("ours/roster.txt", &roster.to_string());
     desk.write("ours/rules.txt", &night.rules.to_string());
-    desk.write("ours/staff.csv", &ceremony::import::staff(12));
+    desk.write("ours/staff.csv", &lists::import::staff(12));
     desk.write(
         "players.csv",
         "Name,Phone\nAna,515 555 0101\nBen,515 555 0102\n",

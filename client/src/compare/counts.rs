@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{Cell, ColumnId, GroupId, Roster, Rules, UnitId};
-use ceremony::import::{RowSubject, UnitFinder};
+use lists::import::{RowSubject, UnitFinder};
 use serde::Serialize;
 use spreadsheet::Row;
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{Cell, Column, ColumnId, ContestId, Group, GroupId, Rules};
-use ceremony::import::{Choice, ColumnKind, Columns};
+use lists::import::{Choice, ColumnKind, Columns};
 use spreadsheet::{Likeness, Table, TableError};
 
 use super::contest_name::{loose_key, loose_keys};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{ColumnId, Rules};
-use ceremony::import::{Choice, ColumnKind, Columns};
+use lists::import::{Choice, ColumnKind, Columns};
 use spreadsheet::{Row, Table};
 
 use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, names_contests};

@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use caucus::{Cell, Rules, Worksheet};
-use ceremony::import::{Ballot, Night};
+use lists::import::{Ballot, Night};
 use receipt::{Election, Fingerprint};
 
 use super::steps::CeremonyStage;

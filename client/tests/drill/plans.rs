@@ -3,10 +3,10 @@
 use std::net::TcpListener;
 
 use caucus::{Roster, Rules, Worksheet};
-use ceremony::import::{Ballot, Night as Template};
 use client::compare::{Choices, Counts, Headings, Layout};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
+use lists::import::{Ballot, Night as Template};
 use testkit::{Contest, Night, Scale, shared_data};
 
 use super::{generated, plan_of};

@@ -13,8 +13,8 @@ const read = (path) => readFileSync(crate(path), "utf8").split("#[cfg(test)]")[0
 const namesIn = (text, pattern) => [...text.matchAll(pattern)].map(([, name]) => name);
 
 test("every name that the import writes has its Spanish", () => {
-  const nights = readdirSync(crate("ceremony/src/import/nights")).map((it) => read(`ceremony/src/import/nights/${it}`));
-  const code = read("ceremony/src/import/night.rs");
+  const nights = readdirSync(crate("lists/src/import/nights")).map((it) => read(`lists/src/import/nights/${it}`));
+  const code = read("lists/src/import/night.rs");
   const sources = [
     namesIn(nights.join(""), /^(?:title|(?:room|each|column) \S+) (.+)$/gm),
     namesIn(code, /(?:room|each) [a-z-]+ ([A-Z][^\\"]+)\\n/g),

@@ -12,13 +12,10 @@
 //! Parts ─► draft(parts, before, …) ─► Draft      the unsigned text of a version, and its files
 //! Manifest ─► successors(before, deep, …)        versions that are ready in case a node is lost
 //! ```
-//!
-//! `import` makes the roster and the rules from a party's list of precincts.
 
 mod differences;
 mod draft;
 mod error;
-pub mod import;
 mod make;
 mod plan;
 mod promote;

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use caucus::{Cell, Unit, UnitId, Worksheet};
-use ceremony::import::WHOLE;
+use lists::import::WHOLE;
 use merkle::sha256;
 use pdf::{Paper, ReportingSheet};
 use pdf_writer::{Content, Name, Pdf, Rect, Ref};

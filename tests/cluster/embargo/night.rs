@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use ceremony::import;
 use futures::StreamExt as _;
 use headquarters::{Queue, Role as DeskRole, Wish};
+use lists::import;
 use reqwest::{Method, StatusCode};
 use testkit::Night;
 use tests::desks::Headquarters;

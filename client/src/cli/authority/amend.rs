@@ -126,7 +126,7 @@ impl AmendElection {
             let mut group = new_group(written, &groups)?;
             if let Some(contest) = contest {
                 let own = part.part_group(&group.id).unwrap_or(group.id);
-                group.id = ceremony::import::fitted(contest, &own);
+                group.id = lists::import::fitted(contest, &own);
             }
             let id = part.whole_group(&group.id);
             edits.push(edit(EditSubject::NewGroup(id), &group.name)?);
@@ -251,7 +251,7 @@ async fn precinct(session: &SigningSession, written: &str) -> Outcome<UnitId> {
 fn new_group(written: &str, others: &[Group]) -> Outcome<Group> {
     let (id, name) = match written.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (ceremony::import::added_id(written, others), written),
+        None => (lists::import::added_id(written, others), written),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {

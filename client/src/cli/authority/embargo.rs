@@ -1,12 +1,12 @@
 //! The options and questions with which a new election gets an embargo.
 
 use caucus::{LocalTime, Rules};
-use ceremony::import::Night;
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use dialoguer::Input;
 use export::Moment;
 use jiff::tz::TimeZone;
+use lists::import::Night;
 use note::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};

@@ -14,10 +14,10 @@ mod written;
 use std::path::{Path, PathBuf};
 
 use caucus::{Rules, Telephone};
-use ceremony::import::{self, Ballot, Contest, Night, Sheets, Winning};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
+use lists::import::{self, Ballot, Contest, Night, Sheets, Winning};
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 
 use caucus::{CountyId, Roster, Rules, Unit, UnitId};
-use ceremony::import::WHOLE;
 use clap::Args;
+use lists::import::WHOLE;
 use pdf::ReportingSheet;
 use receipt::{Election, Leaf};
 

@@ -7,9 +7,9 @@ use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use caucus::{ContestId, Roster, Rules, UnitId};
-use ceremony::import::Choice;
 use clap::Args;
 use client_core::connection::Connections;
+use lists::import::Choice;
 use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;

@@ -3,13 +3,13 @@
 
 use std::path::PathBuf;
 
-use ceremony::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use clap::Args;
 use client_core::clock::timestamp;
 use desk_client::chair_lists;
 use headquarters::ListedChair;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use lists::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use receipt::{Election, ElectionKind};
 
 use super::not_done;

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceremony::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
+use lists::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
 use spreadsheet::{Table, TableError, WorkbookError};
 
 use super::{Exit, Failure, Outcome, Output, table, warn};

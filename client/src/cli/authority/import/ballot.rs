@@ -1,7 +1,7 @@
 //! The options for the title and the lines of the sheet, and their defaults.
 
-use ceremony::import::{Ballot, Night, is_write_ins};
 use clap::{Args, ValueEnum};
+use lists::import::{Ballot, Night, is_write_ins};
 
 use super::questions;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};

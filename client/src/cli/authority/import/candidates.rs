@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use ceremony::import::{
-    ContestColumns, Winning, heading, is_no_candidate, is_question, other_method,
-};
+use lists::import::{ContestColumns, Winning, heading, is_no_candidate, is_question, other_method};
 use spreadsheet::{Likeness, Table};
 use text::NotText;
 

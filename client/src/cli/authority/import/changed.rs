@@ -1,7 +1,7 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
 use caucus::{Roster, Rules};
-use ceremony::import::{Ballot, Contest, Night, Sheets, Winning};
+use lists::import::{Ballot, Contest, Night, Sheets, Winning};
 
 use super::contests::ContestFile;
 use super::{ListOptions, PrecinctOptions, candidates, questions, safeguards, winning};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use ceremony::import::{
+use lists::import::{
     self, Columns, Contest, ContestColumns, ContestMarks, List, Problem, SheetProblems, Sheets,
 };
 use spreadsheet::{Table, TableError, WorkbookError};

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use caucus::Roster;
-use ceremony::import::{
+use clap::Args;
+use lists::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
-use clap::Args;
 use spreadsheet::Table;
 
 use super::contests::{Assigned, ContestFile};

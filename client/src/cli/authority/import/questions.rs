@@ -1,9 +1,9 @@
 //! What `tally election import` shows and asks before it writes anything.
 
 use caucus::{Roster, Rules, Telephone};
-use ceremony::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Input, Select};
+use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 
 use crate::cli::shared::contests::how_won;
 use crate::cli::shared::guessed_columns::named_lines;

@@ -1,8 +1,8 @@
 //! Advises on a list in which names or codes repeat. Every option is tried on the list before it is printed.
 
 use caucus::{Roster, Unit};
-use ceremony::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
 use client_core::shell;
+use lists::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
 use spreadsheet::Table;
 
 use crate::cli::shared::names;

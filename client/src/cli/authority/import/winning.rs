@@ -1,8 +1,8 @@
 //! The options for seats and thresholds, and the question about a threshold that was not stated.
 
-use ceremony::import::{Threshold, Winning, other_method};
 use clap::Args;
 use dialoguer::Input;
+use lists::import::{Threshold, Winning, other_method};
 
 use super::questions::STOPPED;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::{Roster, Rules};
-use ceremony::import::{Night, Reading, staff};
 use client_core::shell;
 use export::page::{Map, NoMap};
+use lists::import::{Night, Reading, staff};
 
 use crate::cli::shared::contests::{sheets, with_contests};
 use crate::cli::shared::{Exit, Facts, Outcome, Output, files};

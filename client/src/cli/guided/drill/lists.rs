@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{Roster, Rules, UnitId, Worksheet};
-use ceremony::import::{ColumnKind, Columns, RowSubject, UnitFinder, phone_numbers};
 use drill::Player;
 use drill::sheets::complete;
+use lists::import::{ColumnKind, Columns, RowSubject, UnitFinder, phone_numbers};
 use release::{Row, Table};
 
 use crate::cli::shared::guessed_columns::{checked_list, read_list};

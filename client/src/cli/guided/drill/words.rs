@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 use caucus::{Roster, Unit};
-use ceremony::import::WHOLE;
 use drill::Mistake;
 use drill::score::Task;
+use lists::import::WHOLE;
 
 /// The drill's clock as minutes and seconds, such as `7:05`.
 pub(super) fn clock(time: Duration) -> String {

@@ -190,7 +190,7 @@ impl Setup {
         }
         warn_of_lost_lines(&earlier, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
-            folder.write("staff.csv", ceremony::import::staff(roster.unit_count()))?;
+            folder.write("staff.csv", lists::import::staff(roster.unit_count()))?;
         }
         if self.source.is_dir() {
             folder.remove(LIST_HASH)

@@ -2,8 +2,8 @@
 //! `pdf` draws them.
 
 use caucus::{Roster, Slot, Unit};
-use ceremony::import::WHOLE;
 use client_core::chair;
+use lists::import::WHOLE;
 use note::SignerKey;
 use pdf::{Card, Notice, NoticeKind, banner};
 use receipt::leaf::Role;

@@ -9,7 +9,7 @@ use super::column_kind::ColumnKind;
 use super::contest::{Contest, Sheets};
 use super::districts::District;
 use super::winning::Winning;
-use crate::size::check_size;
+use ceremony::size::check_size;
 
 /// What the precincts report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
