@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Facts, describe};
-use crate::compare::{
+use comparison::{
     AddedRows, Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift,
     cell_name,
 };

@@ -20,7 +20,7 @@ use super::shared::{
     Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, Signers, SigningSession, current_report, files, signing_session, trust,
 };
-use crate::compare::{
+use comparison::{
     AddedRows, Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets,
     template, template_of,
 };

@@ -1,4 +1,4 @@
-//! Compares a campaign's own figures with the published ones. This module uses no network and signs nothing.
+//! Compares a campaign's own figures with the published ones. This crate uses no network and signs nothing.
 //!
 //! ```text
 //! file ─► Headings::open ─► Table ─► Layout ─► Counts ─┐
