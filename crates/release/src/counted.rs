@@ -23,8 +23,7 @@ use caucus::{
 };
 
 use files::{files, name_of, turnout_of};
-use spreadsheet::Table;
-use spreadsheet::{TableError, Wrong};
+use spreadsheet::{Table, TableError, Wrong};
 use votes::{ListedPrecinct, Turnout, VOTES, VotesFile, key};
 
 /// The count of a night.

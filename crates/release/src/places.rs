@@ -7,10 +7,9 @@ use caucus::{
     County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, Rules, Unit,
     UnitId, parse_name,
 };
+use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong, table_in};
 
 use crate::stamp::Stamp;
-use spreadsheet::{Row, Table, table_in};
-use spreadsheet::{SkippedLines, TableError, Wrong};
 
 const UNIT_COLUMNS: [&str; 9] = [
     "precinct_id",

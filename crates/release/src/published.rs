@@ -1,9 +1,9 @@
 //! The figures that a party published about a unit.
 
 use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
+use spreadsheet::{Wrong, has_exponent};
 
 use crate::stamp::Stamp;
-use spreadsheet::{Wrong, has_exponent};
 
 /// One unit's published figures.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,11 +4,10 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_after_publication};
+use spreadsheet::{TableError, is_table};
 
 use crate::places::Places;
 use crate::snapshot::{Equivalents, Snapshot};
-use spreadsheet::TableError;
-use spreadsheet::is_table;
 
 /// Snapshots in the order of their numbers.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -6,11 +6,10 @@ use std::path::Path;
 use caucus::{
     GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
 };
+use spreadsheet::{Row, SkippedLines, Table, TableError, Wrong};
 
 use crate::places::{Places, UnitLabel};
 use crate::published::{Published, four_decimals};
-use spreadsheet::{Row, Table};
-use spreadsheet::{SkippedLines, TableError, Wrong};
 
 const COLUMNS: [&str; 6] = [
     "precinct_id",

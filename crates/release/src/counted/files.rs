@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
+use spreadsheet::{TableError, is_table};
+
 use crate::series::paths_in;
-use spreadsheet::TableError;
-use spreadsheet::is_table;
 
 /// The tables whose names begin with `prefix`, in the order of their days.
 pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {

@@ -2,11 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use spreadsheet::{Row, is_sum_label};
 use text::words;
 
 use super::votes::{ListedPrecinct, VotesFile, warning};
-use spreadsheet::Row;
-use spreadsheet::is_sum_label;
 
 /// Rows about the whole precinct that public files list among the candidates.
 const NO_CANDIDATES: [&str; 4] = [

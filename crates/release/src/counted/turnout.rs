@@ -4,11 +4,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use spreadsheet::{Row, Table, TableError, Wrong};
+
 use super::files::name_of;
 use super::sums::is_labelled;
 use super::votes::{ListedPrecinct, Turnout, VotesFile, key, warning};
-use spreadsheet::{Row, Table};
-use spreadsheet::{TableError, Wrong};
 
 /// Gives the precincts their turnout.
 pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {

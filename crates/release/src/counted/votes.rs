@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use spreadsheet::{Row, Table, TableError, Wrong};
 use text::words;
 
 use super::files::name_of;
-use spreadsheet::{Row, Table};
-use spreadsheet::{TableError, Wrong};
 
 /// The required columns.
 pub(super) const VOTES: [&str; 4] = ["county", "precinct", "candidate", "votes"];

@@ -1,4 +1,8 @@
 //! Reads workbooks and tables at their limits.
+#![expect(
+    clippy::unwrap_used,
+    reason = "a test fails by panicking, in its helpers too"
+)]
 
 mod joined;
 mod limits;
