@@ -8,6 +8,7 @@ use std::io::{self, IsTerminal, Write};
 use printable::journal::{self, Priority};
 use serde::Serialize;
 use serde_json::{Value, json};
+pub(crate) use text::counted;
 
 use super::{Exit, Facts, Failure, OrFail, Outcome};
 
@@ -113,14 +114,6 @@ impl Output {
             .wait_for_newline(true)
             .interact_opt()?;
         Ok(answer.unwrap_or(false))
-    }
-}
-
-/// `1 precinct`, `2 precincts`.
-pub(crate) fn counted(number: impl std::fmt::Display, noun: &str) -> String {
-    match number.to_string().as_str() {
-        "1" => format!("1 {noun}"),
-        number => format!("{number} {noun}s"),
     }
 }
 
