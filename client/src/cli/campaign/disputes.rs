@@ -5,15 +5,16 @@
 
 use caucus::{Difference, Unit, UnitId};
 use client_core::connection::Connections;
+use comparison::Listing;
 use futures::future::try_join_all;
 use merkle::leaf_hash;
 use note::SignedNote;
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Dispute, StatedReason};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::SCHEMA;
-use super::listing::Listing;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
@@ -21,6 +22,16 @@ use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe
 
 /// How many calls are under way at the same time. A node takes eight acts of one source at once.
 const AT_ONCE: usize = 6;
+
+#[derive(Serialize)]
+struct DisputeFacts<'a> {
+    #[serde(flatten)]
+    listing: &'a Listing<'a>,
+    disputes: Value,
+    cells_disputed_before: usize,
+    cells_in_outbox: usize,
+    units_changed: &'a [String],
+}
 
 /// The disputes to sign, and the differences that get none.
 #[derive(Default)]
@@ -80,12 +91,13 @@ pub(super) async fn raise(
     let disputes = plan.disputes.iter().enumerate().map(|(index, leaf)| {
         json!({ "unit": leaf.unit().map(UnitId::as_str), "text": leaf.text(), "sent": sent.get(index) })
     });
-    let facts = listing
-        .facts()
-        .with("disputes", disputes.collect::<Value>())
-        .with("cells_disputed_before", plan.repeated)
-        .with("cells_in_outbox", plan.waiting)
-        .with("units_changed", &plan.changed);
+    let facts = DisputeFacts {
+        listing,
+        disputes: disputes.collect(),
+        cells_disputed_before: plan.repeated,
+        cells_in_outbox: plan.waiting,
+        units_changed: &plan.changed,
+    };
     session.output.result(SCHEMA, &facts, || lines.join("\n"))?;
     let unfinished = [
         Exit::NoAnswer.unless(plan.waiting == 0),

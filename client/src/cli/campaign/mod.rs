@@ -1,7 +1,6 @@
 //! `tally compare`: checks a campaign's spreadsheet against the published results, and disputes the differences.
 
 mod disputes;
-mod listing;
 
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
@@ -9,6 +8,10 @@ use std::path::PathBuf;
 use caucus::{ContestId, Roster, Rules, UnitId};
 use clap::Args;
 use client_core::connection::Connections;
+use comparison::{
+    AddedRows, Choices, Comparison, Counts, Headings, Layout, Listing, PLACE_KINDS, PartListing,
+    PublishedSheets, template, template_of,
+};
 use lists::import::Choice;
 use proto::v1;
 use receipt::Election;
@@ -20,11 +23,6 @@ use super::shared::{
     Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, Signers, SigningSession, current_report, files, signing_session, trust,
 };
-use comparison::{
-    AddedRows, Choices, Comparison, Counts, Headings, Layout, PLACE_KINDS, PublishedSheets,
-    template, template_of,
-};
-use listing::{Listing, PartListing};
 
 /// Compare a campaign's own figures with the published results.
 #[derive(Debug, Args)]
@@ -120,19 +118,8 @@ impl Compare {
             .collect::<Result<Vec<_>, _>>()
             .or_fail(Exit::Usage, "the figures are too large to add up")
             .now("look for a column of other numbers under a candidate's heading")?;
-        let parts = parts
-            .iter()
-            .zip(&comparisons)
-            .map(|((_, published), comparison)| {
-                let top = self
-                    .top
-                    .and_then(|top| comparison.differing.get(..top.get()));
-                PartListing {
-                    published,
-                    comparison,
-                    listed: top.unwrap_or(&comparison.differing),
-                }
-            });
+        let parts = parts.iter().zip(&comparisons);
+        let parts = parts.map(|((_, published), it)| PartListing::new(published, it, self.top));
         let listing = Listing {
             tree_size,
             layout: &layout,
@@ -142,7 +129,7 @@ impl Compare {
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
-            None => output.result(SCHEMA, &listing.facts(), || listing.words_with_next_step()),
+            None => output.result(SCHEMA, &listing, || listing.words_with_next_step()),
         }
     }
 

@@ -1,63 +1,79 @@
 //! A comparison as text and as JSON. The text shortens long lists of what was not compared; the JSON has all.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::num::NonZeroUsize;
 
 use caucus::{Difference, GroupId, Rules, Sde, Unit, UnitId};
 use export::page::area_name;
+use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
+use text::counted;
 
-use crate::cli::shared::output::counted;
-use crate::cli::shared::{Facts, describe};
-use comparison::{
-    AddedRows, Comparison, DifferingUnit, Effect, Layout, Lead, LeftOut, PublishedSheets, Shift,
-    cell_name,
-};
+use crate::comparison::{Comparison, DifferingUnit};
+use crate::counts::LeftOut;
+use crate::effect::{Effect, Lead, Shift};
+use crate::headings::cell_name;
+use crate::layout::Layout;
+use crate::published::PublishedSheets;
+use crate::statements::AddedRows;
 
 /// How many causes or precincts the text names in one list, and how many lines for one cause.
 const MOST_NAMED: usize = 30;
 const MOST_LINES: usize = 5;
 
-/// Everything that the command shows.
-pub(super) struct Listing<'a> {
-    pub(super) tree_size: u64,
-    pub(super) layout: &'a Layout<'a>,
-    pub(super) left_out: &'a [LeftOut],
-    pub(super) added: &'a [AddedRows],
+/// Everything that `tally compare` shows.
+#[derive(Debug)]
+pub struct Listing<'a> {
+    /// The size of the log that the published figures are from.
+    pub tree_size: u64,
+    /// How the campaign's table was read.
+    pub layout: &'a Layout<'a>,
+    /// The rows and cells that were not compared.
+    pub left_out: &'a [LeftOut],
+    /// The rows that were added up.
+    pub added: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
-    pub(super) parts: Vec<PartListing<'a>>,
+    pub parts: Vec<PartListing<'a>>,
 }
 
 /// The comparison of one count.
-pub(super) struct PartListing<'a> {
-    pub(super) published: &'a PublishedSheets,
-    pub(super) comparison: &'a Comparison<'a>,
-    /// The differing units that `--top` leaves.
-    pub(super) listed: &'a [DifferingUnit<'a>],
+#[derive(Debug)]
+pub struct PartListing<'a> {
+    published: &'a PublishedSheets,
+    comparison: &'a Comparison<'a>,
+    listed: &'a [DifferingUnit<'a>],
+}
+
+/// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
+impl Serialize for Listing<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("tree_size", &self.tree_size)?;
+        if let [only] = self.parts.as_slice() {
+            for (name, value) in only.facts() {
+                map.serialize_entry(name, &value)?;
+            }
+        }
+        if self.parts.iter().any(|it| it.rules().contest().is_some()) {
+            map.serialize_entry("contests", &self.parts)?;
+        }
+        map.serialize_entry("unread_columns", &self.layout.unread_columns())?;
+        // `json!` sorts the fields by name, as the released format has them.
+        map.serialize_entry("left_out", &json!(self.left_out))?;
+        map.serialize_entry("added", &json!(self.added))?;
+        map.end()
+    }
+}
+
+impl Serialize for PartListing<'_> {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(self.facts())
+    }
 }
 
 impl<'a> Listing<'a> {
-    /// The facts of a single comparison stand at the top level. Those of contests are also in `contests`.
-    pub(super) fn facts(&self) -> Facts {
-        let mut facts = Facts::default().with("tree_size", self.tree_size);
-        if let [only] = self.parts.as_slice() {
-            facts = only.add_to(facts);
-        }
-        let contests = self
-            .parts
-            .iter()
-            .filter(|it| it.rules().contest().is_some());
-        let contests: Vec<Facts> = contests.map(|it| it.add_to(Facts::default())).collect();
-        if !contests.is_empty() {
-            facts = facts.with_each("contests", contests);
-        }
-        facts
-            .with("unread_columns", self.layout.unread_columns())
-            .with("left_out", self.left_out)
-            .with("added", self.added)
-    }
-
     /// The listed differences of each unit in all its contests, with the cells of its report.
-    pub(super) fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
+    pub fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
         let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
         let mut places: BTreeMap<&UnitId, usize> = BTreeMap::new();
         for part in &self.parts {
@@ -76,7 +92,8 @@ impl<'a> Listing<'a> {
         units
     }
 
-    pub(super) fn words_with_next_step(&self) -> String {
+    /// The text, and how to dispute the differences.
+    pub fn words_with_next_step(&self) -> String {
         if self.parts.iter().all(|it| it.listed.is_empty()) {
             return self.words();
         }
@@ -87,7 +104,7 @@ impl<'a> Listing<'a> {
     }
 
     /// The summary is last, where it stays on the screen.
-    pub(super) fn words(&self) -> String {
+    pub fn words(&self) -> String {
         let units = self.parts.iter();
         let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
         let places = self.layout.place_columns().join("`, `");
@@ -155,35 +172,47 @@ impl<'a> Listing<'a> {
     }
 }
 
-impl PartListing<'_> {
-    fn add_to(&self, mut facts: Facts) -> Facts {
-        if let Some(contest) = self.rules().contest() {
-            facts = facts
-                .with("contest", contest.id.as_str())
-                .with("contest_name", &contest.name);
+impl<'a> PartListing<'a> {
+    /// Lists the first `top` units that differ, or all.
+    pub fn new(
+        published: &'a PublishedSheets,
+        comparison: &'a Comparison<'a>,
+        top: Option<NonZeroUsize>,
+    ) -> Self {
+        let top = top.and_then(|top| comparison.differing.get(..top.get()));
+        Self {
+            published,
+            comparison,
+            listed: top.unwrap_or(&comparison.differing),
         }
+    }
+
+    fn facts(&self) -> impl Iterator<Item = (&'static str, Value)> {
+        let contest = self.rules().contest().into_iter();
+        let contest = contest.flat_map(|it| {
+            [
+                ("contest", json!(it.id.as_str())),
+                ("contest_name", json!(it.name)),
+            ]
+        });
         let comparison = self.comparison;
-        let ids = |units: &[&Unit]| {
-            units
-                .iter()
-                .map(|unit| unit.id.to_string())
-                .collect::<Vec<_>>()
-        };
+        let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
         let lead = |lead: &Lead| {
             let leaders: Vec<&str> = lead.leaders.iter().map(GroupId::as_str).collect();
             json!({ "leaders": leaders, "margin": self.amount(&lead.margin) })
         };
-        let differences: Vec<Value> = self.listed.iter().map(|it| self.unit_facts(it)).collect();
-        facts
-            .with("units_compared", comparison.units)
-            .with("cells_compared", comparison.cells)
-            .with("units_differing", comparison.differing.len())
-            .with("measure", self.measure())
-            .with("lead", lead(&comparison.lead))
-            .with("claimed_lead", lead(&comparison.claimed_lead))
-            .with("differences", differences)
-            .with("withheld", ids(&comparison.withheld))
-            .with("unreported", ids(&comparison.unreported))
+        let differences = self.listed.iter().map(|it| self.unit_facts(it));
+        contest.chain([
+            ("units_compared", json!(comparison.units)),
+            ("cells_compared", json!(comparison.cells)),
+            ("units_differing", json!(comparison.differing.len())),
+            ("measure", json!(self.measure())),
+            ("lead", lead(&comparison.lead)),
+            ("claimed_lead", lead(&comparison.claimed_lead)),
+            ("differences", differences.collect()),
+            ("withheld", ids(&comparison.withheld)),
+            ("unreported", ids(&comparison.unreported)),
+        ])
     }
 
     fn unit_facts(&self, differing: &DifferingUnit<'_>) -> Value {
@@ -238,11 +267,9 @@ impl PartListing<'_> {
 
     fn effect(&self, effect: &Effect) -> String {
         let shifts = effect.shifts.iter().map(|(group, shift)| {
-            format!(
-                "{} {}",
-                describe::group(self.rules(), group),
-                self.shift(shift)
-            )
+            let known = self.rules().group(group);
+            let name = known.map_or_else(|| group.as_str(), |it| &it.name);
+            format!("{name} {}", self.shift(shift))
         });
         let undecided = (effect.undecided > 0).then(|| {
             format!(
