@@ -2,3 +2,4 @@
 //! and prints nothing. Only [`import`] is released, as `client::election::import`.
 
 pub mod import;
+pub mod names;

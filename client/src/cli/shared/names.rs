@@ -1,23 +1,8 @@
-//! Checks the names of units, counties, groups and people in new elections. Existing elections keep their names.
-//!
-//! Each error has the line, the cause and the remedy.
+//! Warns of names that printed papers cannot show.
 
-use caucus::{LineError, Roster, Rules};
-
-use super::output::counted;
-
-/// Characters with which a formula begins in spreadsheets.
-const FORMULA: [char; 5] = ['=', '+', '-', '@', '\t'];
-
-/// Reads the roster of a new election.
-pub(crate) fn roster(text: &str) -> Result<Roster, LineError> {
-    in_one_direction(text)?;
-    let roster = Roster::parse(text)?;
-    let counties = roster.counties().map(|county| county.name.as_str());
-    of_lines(text, counties, fault)?;
-    of_lines(text, roster.units().map(|unit| unit.name.as_str()), fault)?;
-    Ok(roster)
-}
+use caucus::{Roster, Rules};
+pub(crate) use lists::names::{fault, printed, roster, rules};
+use text::counted;
 
 /// Warns of the names of precincts and counties that the printed font lacks.
 pub(crate) fn warn_of_unprintable(roster: &Roster) {
@@ -33,51 +18,6 @@ pub(crate) fn warn_of_unprintable(roster: &Roster) {
             counted(names.count().saturating_add(1), "name")
         ));
     }
-}
-
-/// Reads the rules of a new election.
-pub(crate) fn rules(text: &str) -> Result<Rules, LineError> {
-    in_one_direction(text)?;
-    let rules = Rules::parse(text)?;
-    let groups = rules.parts().flat_map(Rules::groups);
-    of_lines(text, groups.map(|group| group.name.as_str()), fault)?;
-    let contests = rules.parts().filter_map(Rules::contest);
-    of_lines(text, contests.map(|it| it.name.as_str()), fault)?;
-    of_lines(
-        text,
-        rules.pools().iter().map(|pool| pool.name.as_str()),
-        fault,
-    )?;
-    Ok(rules)
-}
-
-/// Why a name is refused in a new election, and what to do; `None` if it is accepted.
-pub(crate) fn fault(name: &str) -> Option<String> {
-    if let Some(first) = name.chars().next().filter(|first| FORMULA.contains(first)) {
-        return Some(format!(
-            "`{name}` begins with `{first}`, and spreadsheets would calculate it as a formula; begin the name with a \
-             letter, a digit or a quotation mark"
-        ));
-    }
-    let mark = name.chars().find(|sign| turns_direction(*sign))?;
-    Some(format!(
-        "`{name}` contains an invisible character (U+{:04X}) that reverses the reading direction; type the name again",
-        u32::from(mark)
-    ))
-}
-
-/// As [`fault`], for a name that is also printed on cards.
-pub(crate) fn printed(name: &str) -> Option<String> {
-    fault(name).or_else(|| {
-        let letters = pdf::unprintable(name);
-        let letters: String = letters.into_iter().collect();
-        (!letters.is_empty()).then(|| {
-            format!(
-                "`{name}` cannot be printed on cards, because the font has no letters `{letters}`; write it in Latin, \
-                 Greek or Cyrillic letters"
-            )
-        })
-    })
 }
 
 /// Warns of the names in these rules that printed papers cannot show.
@@ -100,106 +40,5 @@ pub(crate) fn warn_of_missing_letters(rules: &Rules) {
              shows their numbers; a name can also have Latin, Greek or Cyrillic letters beside them",
             names.join("`, `")
         ));
-    }
-}
-
-/// The error for the first name with a fault, with its line.
-fn of_lines<'n>(
-    text: &str,
-    names: impl Iterator<Item = &'n str>,
-    fault: impl Fn(&str) -> Option<String>,
-) -> Result<(), LineError> {
-    let mut faults = names.filter_map(|name| {
-        let what = fault(name)?;
-        let is_its = |line: &str| {
-            line.strip_suffix(name)
-                .is_some_and(|before| before.ends_with(' '))
-        };
-        let before = text.lines().take_while(|line| !is_its(line)).count();
-        let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
-        Some(LineError { line, what })
-    });
-    faults.next().map_or(Ok(()), Err)
-}
-
-/// The parser refuses such characters too, but its error does not name them.
-fn in_one_direction(text: &str) -> Result<(), LineError> {
-    for (line, number) in text.lines().zip(1..) {
-        if line.contains(turns_direction) {
-            let name = line.split(' ').rfind(|word| word.contains(turns_direction));
-            let what = name.and_then(fault).unwrap_or_default();
-            return Err(LineError { line: number, what });
-        }
-    }
-    Ok(())
-}
-
-const fn turns_direction(sign: char) -> bool {
-    matches!(sign, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const ROSTER: &str = "precinct-tally/roster/v1\n";
-
-    #[test]
-    fn a_new_roster_has_names_that_tables_and_cards_can_show() {
-        let rules = Rules::iowa_2020();
-        let made = ceremony::small_roster(4, &rules).unwrap().to_string();
-        assert!(made.starts_with(ROSTER));
-        assert!(roster(&made).is_ok());
-        let unit = made
-            .lines()
-            .position(|line| line.starts_with("unit "))
-            .unwrap();
-        let county = made
-            .lines()
-            .position(|line| line.starts_with("county "))
-            .unwrap();
-        for (place, name, words) in [
-            (unit, "=HYPERLINK(1)", "formula"),
-            (unit, "+1", "formula"),
-            (county, "-1", "formula"),
-            (county, "@SUM(A1)", "formula"),
-            (unit, "safe\u{202e}exe", "U+202E"),
-            (county, "\u{2067}x", "U+2067"),
-        ] {
-            let lines = made.lines().enumerate().map(|(at, line)| {
-                let (before, _) = line.split_at(if at == place {
-                    last_name(line)
-                } else {
-                    line.len()
-                });
-                format!("{before}{}\n", if at == place { name } else { "" })
-            });
-            let error = roster(&lines.collect::<String>()).unwrap_err();
-            assert_eq!(
-                usize::try_from(error.line).unwrap(),
-                place + 1,
-                "{name}: {error}"
-            );
-            assert!(
-                error.what.contains(words) && error.what.contains("; "),
-                "{error}"
-            );
-        }
-    }
-
-    /// Where the last name in a line begins: after the five words before it in a unit's or county's line.
-    fn last_name(line: &str) -> usize {
-        line.match_indices(' ').nth(4).unwrap().0 + 1
-    }
-
-    #[test]
-    fn new_rules_have_no_such_group() {
-        let good = Rules::iowa_2020().to_string();
-        assert!(rules(&good).is_ok());
-        let error = rules(&good.replacen(" Joe Biden\n", " =Joe Biden\n", 1)).unwrap_err();
-        assert!(
-            error.what.contains("`=Joe Biden` begins with `=`"),
-            "{error}"
-        );
     }
 }
