@@ -4,7 +4,7 @@
 //! what was not synced may then be lost, torn or complete.
 
 use std::fs::{File, OpenOptions};
-use std::io::{self, Write};
+use std::io::{self, Read as _, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
@@ -118,6 +118,21 @@ impl Disk for Directory {
     fn sync_directory(&self) -> io::Result<()> {
         File::open(&self.path)?.sync_all()
     }
+}
+
+/// The largest file that [`read_input`] reads. Receipts, keys, sheets and rosters are much smaller.
+pub const LARGEST_INPUT: u64 = 64 * 1024 * 1024;
+
+/// Reads a file that a person names; `-` is standard input. Returns `None` if it is too large.
+pub fn read_input(path: &Path) -> io::Result<Option<Vec<u8>>> {
+    let input: Box<dyn io::Read> = if path == Path::new("-") {
+        Box::new(io::stdin().lock())
+    } else {
+        Box::new(File::open(path)?)
+    };
+    let (mut input, mut bytes) = (input.take(LARGEST_INPUT + 1), Vec::new());
+    input.read_to_end(&mut bytes)?;
+    Ok((input.limit() > 0).then_some(bytes))
 }
 
 /// The folder that a file is in.

@@ -1,5 +1,12 @@
 //! Reads the lists that people make: precincts, candidates, contests, chairs and staff. This crate asks no questions
 //! and prints nothing. Only [`import`] is released, as `client::election::import`.
 
+mod error;
+pub mod file_kind;
 pub mod import;
 pub mod names;
+
+pub use error::ListError;
+
+/// Takes a warning as soon as it is found, because it may explain an error that follows.
+pub type Warn = fn(&str);

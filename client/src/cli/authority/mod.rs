@@ -24,6 +24,7 @@ use client_core::bundle::{self, FetchError};
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::random::{SeededRandom, SystemRandom};
 use client_core::shell;
+use lists::file_kind::ExpectedFileKind;
 use note::{Origin, UnixSeconds, b64};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
@@ -31,7 +32,7 @@ use release::Places;
 
 use super::on_network;
 use super::shared::args::{self, remark_on};
-use super::shared::wrong_file::{self, ExpectedFileKind};
+use super::shared::wrong_file;
 use super::shared::{amended, files, names, trust};
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};

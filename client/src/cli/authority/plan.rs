@@ -6,6 +6,7 @@ use caucus::{ElectionId, LineError, Roll, Roster, Rules};
 use ceremony::Parts;
 use clap::Args;
 use jiff::tz::TimeZone;
+use lists::file_kind::ExpectedFileKind;
 use note::{Origin, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Manifest, NodeId, NodeLine, PersonKey, WitnessLine};
@@ -13,7 +14,6 @@ use serde::Deserialize;
 
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
-use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Exit, Failure, Outcome, calendar, files};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a

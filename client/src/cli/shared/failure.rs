@@ -4,6 +4,7 @@ use std::error::Error;
 use std::fmt;
 use std::path::Path;
 
+use lists::ListError;
 use serde::Serialize;
 
 use super::{Exit, causes};
@@ -111,6 +112,18 @@ pub(crate) trait Advise {
 impl<T> Advise for Outcome<T> {
     fn now(self, now: impl Into<String>) -> Self {
         self.map_err(|failure| failure.now(now))
+    }
+}
+
+impl From<ListError> for Failure {
+    fn from(ListError { what, why, now }: ListError) -> Failure {
+        let exit = Exit::Usage;
+        Failure {
+            what,
+            why,
+            now,
+            exit,
+        }
     }
 }
 

@@ -1,37 +1,23 @@
 //! Reads and writes the files that are named on the command line.
 
 use std::fs::Permissions;
-use std::io::{Read as _, Write as _};
+use std::io::Write as _;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use caucus::LineError;
-use client_core::disk::create_new;
+use client_core::disk::{LARGEST_INPUT, create_new, read_input};
 use note::VerifierKey;
 
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
 
-/// The largest file that is read. Receipts, keys, sheets and rosters are much smaller.
-const LARGEST: u64 = 64 * 1024 * 1024;
-
 /// Reads all bytes of a file; `-` is standard input.
 pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
-    let mut bytes = Vec::new();
-    let result = if path == Path::new("-") {
-        std::io::stdin()
-            .lock()
-            .take(LARGEST + 1)
-            .read_to_end(&mut bytes)
-    } else {
-        std::fs::File::open(path).and_then(|file| file.take(LARGEST + 1).read_to_end(&mut bytes))
-    };
-    result.or_unreadable(path)?;
-    if u64::try_from(bytes.len()).is_ok_and(|length| length <= LARGEST) {
-        return Ok(bytes);
-    }
-    let what = format!("`{}` is larger than {} MiB", path.display(), LARGEST >> 20);
-    Err(Failure::new(Exit::Usage, what)
-        .now("check that it is the right file; no file of an election is so large"))
+    read_input(path).or_unreadable(path)?.ok_or_else(|| {
+        let (path, most) = (path.display(), LARGEST_INPUT >> 20);
+        Failure::new(Exit::Usage, format!("`{path}` is larger than {most} MiB"))
+            .now("check that it is the right file; no file of an election is so large")
+    })
 }
 
 /// Reads a file that a person wrote as text; see [`text::decode`] for the encodings. Read signed or hashed files with

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use caucus::Roster;
 use clap::Args;
+use lists::file_kind::ExpectedFileKind;
 use lists::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
@@ -16,7 +17,7 @@ use super::written::{ROSTER, RULES};
 use crate::cli::shared::guessed_columns::{
     GuessedColumns, choices, known_columns, read_list, unusable,
 };
-use crate::cli::shared::wrong_file::{self, ExpectedFileKind};
+use crate::cli::shared::wrong_file;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, names, warn};
 
 /// How many precincts or lines a message names.

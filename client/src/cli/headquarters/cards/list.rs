@@ -3,10 +3,10 @@
 use std::path::Path;
 
 use headquarters::Role;
+use lists::file_kind::ExpectedFileKind;
 use spreadsheet::{Row, Table, TableError};
 use text::words;
 
-use crate::cli::shared::wrong_file::ExpectedFileKind;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names, warn};
 
 /// The highest number of a card.

@@ -1,0 +1,32 @@
+//! Why a list cannot be used.
+
+/// A file that a person must correct, or give with other options.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{what}")]
+pub struct ListError {
+    /// What is wrong, in one line.
+    pub what: String,
+    /// The causes, one in each line.
+    pub why: Vec<String>,
+    /// What to do next.
+    pub now: Option<String>,
+}
+
+pub(crate) type Result<T> = std::result::Result<T, ListError>;
+
+impl ListError {
+    pub(crate) fn new(what: impl Into<String>) -> Self {
+        let (what, why, now) = (what.into(), Vec::new(), None);
+        Self { what, why, now }
+    }
+
+    pub(crate) fn why(mut self, causes: impl IntoIterator<Item = impl ToString>) -> Self {
+        self.why.extend(causes.into_iter().map(|it| it.to_string()));
+        self
+    }
+
+    pub(crate) fn now(mut self, now: impl Into<String>) -> Self {
+        self.now = Some(now.into());
+        self
+    }
+}

@@ -1,0 +1,156 @@
+//! Detects a file of the wrong kind, and says what it is and how to get the right one.
+
+use std::path::Path;
+
+use client_core::{disk, shell};
+use text::NotText;
+
+use crate::error::{ListError, Result};
+
+/// The kind of file that a command expects.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ExpectedFileKind {
+    /// Counties and units.
+    Roster,
+    /// A rule file.
+    Rules,
+    /// The public keys that may report for each unit.
+    Roll,
+    /// The people at headquarters.
+    People,
+    /// A folder with published releases.
+    Releases,
+    /// A party's list of precincts.
+    Precincts,
+}
+
+/// The kind of file that was found.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum FoundFileKind {
+    Roster,
+    Rules,
+    Table,
+    Workbook,
+    Releases,
+    Folder,
+}
+
+impl ExpectedFileKind {
+    /// Refuses a file of another kind.
+    pub fn check(self, path: &Path) -> Result<()> {
+        let Some(found) = FoundFileKind::at(path).filter(|found| !self.may_be(*found)) else {
+            return Ok(());
+        };
+        let path_shown = path.display();
+        let what = format!("`{path_shown}` is {}, not {}", found.about(), self.about());
+        Err(ListError::new(what).now(self.remedy(found, path)))
+    }
+
+    /// Returns an error that names the wrong kind of file, if it is one; else the given error.
+    pub fn or_other<E: From<ListError>>(self, path: &Path, error: E) -> E {
+        self.check(path).err().map_or(error, E::from)
+    }
+
+    const fn may_be(self, found: FoundFileKind) -> bool {
+        matches!(
+            (self, found),
+            (Self::Roster, FoundFileKind::Roster)
+                | (Self::Rules, FoundFileKind::Rules)
+                | (
+                    Self::People | Self::Precincts,
+                    FoundFileKind::Table | FoundFileKind::Workbook
+                )
+                | (Self::Releases, FoundFileKind::Releases)
+        )
+    }
+
+    const fn about(self) -> &'static str {
+        match self {
+            Self::Roster => "a roster",
+            Self::Rules => "a rule file",
+            Self::Roll => "a roll",
+            Self::People => "a list of people",
+            Self::Releases => "published releases",
+            Self::Precincts => "a list of precincts",
+        }
+    }
+
+    /// How to get the right file.
+    fn remedy(self, found: FoundFileKind, path: &Path) -> String {
+        let file = shell::path(path);
+        let text = match (self, found) {
+            (Self::Roster | Self::Releases, FoundFileKind::Table | FoundFileKind::Workbook) => {
+                return format!(
+                    "`tally election import {file}` makes a roster from a list of precincts"
+                );
+            }
+            (Self::Precincts, FoundFileKind::Roster) => {
+                return format!(
+                    "`tally election new --development DIR --roster {file}` makes an election from it"
+                );
+            }
+            (Self::Roster, _) => {
+                "a roster begins with `precinct-tally/roster/v1`; `tally election import` makes one from a list of precincts"
+            }
+            (Self::Rules, _) => {
+                "a rule file begins with `precinct-tally/rules/v1`; `tally election import` writes one for each kind of night"
+            }
+            (Self::Roll, _) => "`tally election chairs` makes the roll with the chairs' keys",
+            (Self::People, _) => {
+                "give a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in"
+            }
+            (Self::Releases, _) => {
+                "give a folder with precincts.csv, counties.csv and snapshots/, as `tally audit --help` describes it; if you \
+                 only have a list of precincts, use `tally election import`"
+            }
+            (Self::Precincts, _) => "give a workbook or a CSV file with a row for each precinct",
+        };
+        text.to_owned()
+    }
+}
+
+impl FoundFileKind {
+    /// Guesses the kind of a file from its first lines; `None` if it cannot be read or is of an unknown kind.
+    fn at(path: &Path) -> Option<Self> {
+        // Standard input can be read only once.
+        if path == Path::new("-") {
+            return None;
+        }
+        if path.is_dir() {
+            let has = |name: &str| path.join(name).exists();
+            let is_release = has("precincts.csv") && has("counties.csv");
+            return Some(if is_release {
+                Self::Releases
+            } else {
+                Self::Folder
+            });
+        }
+        let text = match text::decode(&disk::read_input(path).ok()??) {
+            Ok(text) => text,
+            Err(NotText::Workbook) => return Some(Self::Workbook),
+            Err(NotText::Encoding { .. } | NotText::Zero { .. } | NotText::HalfCharacter) => {
+                return None;
+            }
+        };
+        let mut lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
+        let first = lines.next()?;
+        if first.starts_with("precinct-tally/roster/") {
+            Some(Self::Roster)
+        } else if first.starts_with("precinct-tally/rules/") {
+            Some(Self::Rules)
+        } else {
+            let is_row = |line: &str| line.contains([',', ';', '\t']);
+            (is_row(first) || lines.take(3).any(is_row)).then_some(Self::Table)
+        }
+    }
+
+    const fn about(self) -> &'static str {
+        match self {
+            Self::Roster => "a roster",
+            Self::Rules => "a rule file",
+            Self::Table => "a table",
+            Self::Workbook => "a workbook of a spreadsheet program",
+            Self::Releases | Self::Folder => "a folder",
+        }
+    }
+}
