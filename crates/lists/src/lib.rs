@@ -1,10 +1,12 @@
 //! Reads the lists that people make: precincts, candidates, contests, chairs and staff. This crate asks no questions
 //! and prints nothing. Only [`import`] is released, as `client::election::import`.
 
+pub mod card_numbers;
 mod error;
 pub mod file_kind;
 pub mod import;
 pub mod names;
+pub mod people;
 
 pub use error::ListError;
 

@@ -1,20 +1,17 @@
 //! `tally headquarters cards`: makes cards from a list of people.
 
-mod list;
-mod numbers;
-
 use std::path::{Path, PathBuf};
 
 use clap::Args;
 use client_core::random::SystemRandom;
 use desk_client::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use headquarters::CardHolders;
+use lists::card_numbers::{self, NumberedPerson};
+use lists::people::{people, role_name};
 use note::SignerKey;
-use pdf::Card as Sheet;
 use receipt::Election;
 use receipt::leaf::Role;
 
-use self::numbers::NumberedPerson;
 use super::admit::{self, Enrolment, Sending};
 use super::{not_done, restore};
 use crate::cli::on_network;
@@ -90,7 +87,7 @@ pub(crate) struct StaffCards {
 
 impl StaffCards {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
-        let people = list::people(&self.list)?;
+        let people = people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_folder(&self.remote.trust)?.election;
         let (numbered, proven, signing) = on_network(async {
@@ -98,7 +95,7 @@ impl StaffCards {
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
             let known = card_holders(&desks, &election, registrar).await?;
-            let numbered = numbers::assign(people, self.first, &known)?;
+            let numbered = card_numbers::assign(people, self.first, &known)?;
             warn_of_key_holders(&election, &numbered);
             self.confirm(output, &numbered)?;
             self.confirm_roles(output, &numbered)?;
@@ -171,7 +168,7 @@ impl StaffCards {
     /// Names the cards that will end, and asks unless the list names each by its number.
     fn confirm(&self, output: Output, numbered: &[NumberedPerson]) -> Outcome<()> {
         if !self.replace {
-            numbers::check_owners(numbered)?;
+            card_numbers::check_owners(numbered)?;
         }
         let unnamed = numbered.iter().filter(|card| card.person.number.is_none());
         let ending: Vec<String> = unnamed.filter_map(NumberedPerson::ending).collect();
@@ -197,7 +194,7 @@ impl StaffCards {
         let rows = numbered
             .iter()
             .map(|NumberedPerson { person, number, .. }| {
-                let role = list::role_name(person.role);
+                let role = role_name(person.role);
                 [number.to_string(), person.name.clone(), role]
             });
         let people = table(["card", "name", "role"], rows);
@@ -326,7 +323,7 @@ pub(crate) async fn proofs_since(desks: &Desks) -> Option<u64> {
 
 /// New cards for the people in a list, numbered from 1.
 pub(crate) fn first_cards(list: &Path) -> Outcome<Vec<Card>> {
-    let people = (1..).zip(list::people(list)?);
+    let people = (1..).zip(people(list, warn)?);
     let cards = people
         .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom));
     Ok(cards.collect())
@@ -339,7 +336,7 @@ pub(crate) fn draw(
     pages: Option<&CardAddresses>,
     paper: PaperSize,
 ) -> Outcome<Vec<u8>> {
-    let sheets: Vec<Sheet> = cards
+    let sheets: Vec<pdf::Card> = cards
         .iter()
         .map(|card| sheet(election, card, pages))
         .collect();
@@ -351,7 +348,7 @@ pub(crate) fn sign_in_link(pages: &str, card: &Card) -> String {
     format!("{}/desk#card={}", pages.trim_end_matches('/'), card.code)
 }
 
-fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> Sheet {
+fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> pdf::Card {
     let code = card.code.to_string();
     let advice = [
         "With this card you sign in at headquarters; no phone is needed. Open the page, scan the code or type it, and choose \
@@ -374,7 +371,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> She
         let page = format!("{}/desk", pages.first);
         facts.push(("page / página".to_owned(), page));
     }
-    Sheet {
+    pdf::Card {
         banner: pdf::banner(election),
         title: "Card for headquarters / Tarjeta de la sede".to_owned(),
         notice: None,
@@ -390,7 +387,7 @@ fn sheet(election: &Election, card: &Card, pages: Option<&CardAddresses>) -> She
 fn warn_of_key_holders(election: &Election, numbered: &[NumberedPerson]) {
     let manifest = election.latest().manifest();
     for NumberedPerson { person, .. } in numbered {
-        let role = list::role_name(person.role);
+        let role = role_name(person.role);
         let mut keys = Role::parse(&role)
             .into_iter()
             .flat_map(|it| manifest.keys_of(it));

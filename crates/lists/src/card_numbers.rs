@@ -2,27 +2,29 @@
 
 use headquarters::{CardHolder, CardHolders};
 
-use super::list::{LAST_NUMBER, ListedPerson, role_name};
-use crate::cli::shared::{Exit, Failure, Outcome};
+use crate::error::{ListError, Result};
+use crate::people::{LAST_NUMBER, ListedPerson, role_name, wrong};
 
 /// A person with the number of the new card.
 #[derive(Debug)]
-pub(super) struct NumberedPerson {
-    pub(super) person: ListedPerson,
-    pub(super) number: u32,
+pub struct NumberedPerson {
+    /// The person, as the list has them.
+    pub person: ListedPerson,
+    /// The number of the new card.
+    pub number: u32,
     /// The holder of the card that ends.
-    pub(super) ends: Option<CardHolder>,
+    pub ends: Option<CardHolder>,
 }
 
 impl NumberedPerson {
     /// Whether the number passes to a person of another name.
-    pub(super) fn is_taken_over(&self) -> bool {
+    pub fn is_taken_over(&self) -> bool {
         let ends = self.ends.as_ref();
         ends.is_some_and(|holder| !is_same_name(&holder.name, &self.person.name))
     }
 
     /// Names the card that ends.
-    pub(super) fn ending(&self) -> Option<String> {
+    pub fn ending(&self) -> Option<String> {
         let CardHolder { name, role, .. } = self.ends.as_ref()?;
         let role = role_name(*role);
         let card = format!("card {} of {name} ({role})", self.number);
@@ -36,11 +38,11 @@ impl NumberedPerson {
 
 /// Numbers the people. A number in the list counts first, then `first`. Otherwise a person who has a card keeps its
 /// number, and a new name gets a number that was never used.
-pub(super) fn assign(
+pub fn assign(
     people: Vec<ListedPerson>,
     first: Option<u32>,
     known: &CardHolders,
-) -> Outcome<Vec<NumberedPerson>> {
+) -> Result<Vec<NumberedPerson>> {
     let given: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
     let mut unused = (known.last_number.saturating_add(1)..).filter(|it| !given.contains(it));
     let mut numbered: Vec<NumberedPerson> = Vec::with_capacity(people.len());
@@ -58,10 +60,13 @@ pub(super) fn assign(
             .filter(|number| *number <= LAST_NUMBER);
         let Some(number) = number else {
             let why = format!("no card number up to {LAST_NUMBER} is left");
-            return Err(person.wrong(&why));
+            return Err(wrong(person.line, &why));
         };
         if !is_free(number) {
-            return Err(person.wrong(&format!("two people have the number {number}")));
+            return Err(wrong(
+                person.line,
+                &format!("two people have the number {number}"),
+            ));
         }
         let ends = known.holders.iter().find(|it| it.number.0 == number);
         numbered.push(NumberedPerson {
@@ -74,14 +79,14 @@ pub(super) fn assign(
 }
 
 /// Refuses to give a person's number to another.
-pub(super) fn check_owners(numbered: &[NumberedPerson]) -> Outcome<()> {
+pub fn check_owners(numbered: &[NumberedPerson]) -> Result<()> {
     let taken = numbered.iter().filter(|card| card.is_taken_over());
     let taken: Vec<String> = taken.filter_map(NumberedPerson::ending).collect();
     if taken.is_empty() {
         return Ok(());
     }
     let what = "this list would end other people's cards; no card was made";
-    Err(Failure::new(Exit::Usage, what).why_each(taken).now(
+    Err(ListError::new(what).why(taken).now(
         "leave out the numbers and --first, so that new names get new numbers; \
          or give --replace to end these cards",
     ))
@@ -100,7 +105,7 @@ mod tests {
     use super::*;
 
     /// Ana has card 1 and Bo card 2. Number 3 was used by a person who is no longer known.
-    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Outcome<Vec<NumberedPerson>> {
+    fn assigned(list: &[(&str, Option<u32>)], first: Option<u32>) -> Result<Vec<NumberedPerson>> {
         let holder = |number, name: &str| CardHolder {
             number: PersonNumber(number),
             name: name.to_owned(),
@@ -137,7 +142,7 @@ mod tests {
     fn check_owners_refuses_the_number_of_another_person() {
         for (number, first) in [(Some(1), None), (None, Some(1))] {
             let cards = assigned(&[("Cy", number)], first).unwrap();
-            let failure = check_owners(&cards).unwrap_err().to_string();
+            let failure = check_owners(&cards).unwrap_err().why.concat();
             assert!(failure.contains("card 1 of Ana (supervisor)"), "{failure}");
         }
     }

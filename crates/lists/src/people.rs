@@ -2,15 +2,17 @@
 
 use std::path::Path;
 
+use client_core::cause::causes;
 use headquarters::Role;
-use lists::file_kind::ExpectedFileKind;
 use spreadsheet::{Row, Table, TableError};
 use text::words;
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, names, warn};
+use crate::error::{ListError, Result};
+use crate::file_kind::ExpectedFileKind;
+use crate::{Warn, names};
 
 /// The highest number of a card.
-pub(super) const LAST_NUMBER: u32 = 10_000;
+pub(crate) const LAST_NUMBER: u32 = 10_000;
 
 /// What the columns with whole, first and last names may be called.
 const WHOLE_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
@@ -19,31 +21,27 @@ const LAST_NAMES: [&str; 5] = ["last_name", "lastname", "surname", "family_name"
 
 /// A person in the list.
 #[derive(Debug)]
-pub(super) struct ListedPerson {
-    pub(super) line: u64,
-    pub(super) name: String,
-    pub(super) role: Role,
-    pub(super) number: Option<u32>,
+pub struct ListedPerson {
+    pub(crate) line: u64,
+    /// The whole name.
+    pub name: String,
+    /// The role at headquarters.
+    pub role: Role,
+    pub(crate) number: Option<u32>,
 }
 
 /// A role as the list writes it.
-pub(super) fn role_name(role: Role) -> String {
+pub fn role_name(role: Role) -> String {
     format!("{role:?}").to_lowercase()
 }
 
-impl ListedPerson {
-    /// The failure if this person cannot get a card.
-    pub(super) fn wrong(&self, why: &str) -> Failure {
-        wrong(self.line, why)
-    }
-}
-
 /// Reads the list.
-pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
-    let table = read_table(path)
-        .or_fail(Exit::Usage, "the list of people cannot be read")
-        .now("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in")
-        .map_err(|failure| ExpectedFileKind::People.or_other(path, failure))?;
+pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
+    let table = read_table(path).map_err(|error| {
+        let error = ListError::new("the list of people cannot be read").why(causes(&error))
+            .now("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in");
+        ExpectedFileKind::People.or_other(path, error)
+    })?;
     table.warnings().for_each(|warning| warn(&warning));
     let mut people = Vec::new();
     for row in table.rows() {
@@ -78,13 +76,13 @@ pub(super) fn people(path: &Path) -> Outcome<Vec<ListedPerson>> {
         });
     }
     if people.is_empty() {
-        return Err(Failure::new(Exit::Usage, "the list is empty"));
+        return Err(ListError::new("the list is empty"));
     }
     Ok(people)
 }
 
 /// Reads the table with the roles and some column of names. The error is that for the usual column.
-fn read_table(path: &Path) -> Result<Table, TableError> {
+fn read_table(path: &Path) -> std::result::Result<Table, TableError> {
     let read = |name: &str| Table::read(path, &[name, "role"]);
     read("name").or_else(|error| {
         let mut others = WHOLE_NAMES.into_iter().skip(1).chain(FIRST_NAMES);
@@ -110,9 +108,10 @@ fn whole_name(row: Row<'_>) -> String {
     parts.map(|(part, _)| part).collect::<Vec<_>>().join(" ")
 }
 
-fn wrong(line: u64, why: &str) -> Failure {
+/// The error for a person who cannot get a card.
+pub(crate) fn wrong(line: u64, why: &str) -> ListError {
     let what = format!("line {line} of the list cannot be used");
-    Failure::new(Exit::Usage, what).why(why)
+    ListError::new(what).why([why])
 }
 
 /// Parses a role in English or Spanish.
@@ -131,11 +130,11 @@ fn role(text: &str) -> Option<Role> {
 mod tests {
     use super::*;
 
-    fn listed(text: &str) -> Outcome<Vec<ListedPerson>> {
+    fn listed(text: &str) -> Result<Vec<ListedPerson>> {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("people.csv");
         std::fs::write(&file, text).unwrap();
-        people(&file)
+        people(&file, |_| ())
     }
 
     #[test]
