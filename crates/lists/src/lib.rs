@@ -1,12 +1,18 @@
 //! Reads the lists that people make: precincts, candidates, contests, chairs and staff. This crate asks no questions
 //! and prints nothing. Only [`import`] is released, as `client::election::import`.
 
+pub mod candidates;
 pub mod card_numbers;
+pub mod chair_file;
+pub mod contest_file;
 mod error;
 pub mod file_kind;
 pub mod import;
 pub mod names;
 pub mod people;
+pub mod precinct_file;
+mod repeats;
+pub mod table;
 
 pub use error::ListError;
 

@@ -1,13 +1,10 @@
-//! `tally election import`: makes roster, rules and staff list from a party's list of precincts. `election/import`
+//! `tally election import`: makes roster, rules and staff list from a party's list of precincts. The crate `lists`
 //! parses the list; this module handles files and questions.
 
 mod ballot;
-mod candidates;
 mod changed;
-mod contests;
 mod precincts;
 mod questions;
-mod repeats;
 mod winning;
 mod written;
 
@@ -17,17 +14,18 @@ use caucus::{Rules, Telephone};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
-use lists::import::{self, Ballot, Contest, Night, Sheets, Winning};
+use lists::candidates;
+use lists::contest_file::{self, ContestFile};
+use lists::import::{self, Night, Winning};
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
-use self::contests::ContestFile;
 use self::precincts::PrecinctOptions;
 use self::winning::WinningOptions;
 pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
 use super::safeguards::{self, SafeguardOptions};
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, names, warn};
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const USUAL_NAME: &str = "caucus-desk";
@@ -188,11 +186,8 @@ impl ListOptions {
     ) -> Outcome<ImportResult> {
         let night = self.night(output)?;
         self.ballot.check(night)?;
-        let contests = self
-            .contests
-            .as_deref()
-            .map(ContestFile::read)
-            .transpose()?;
+        let contests = self.contests.as_deref();
+        let contests = contests.map(|it| ContestFile::read(it, warn)).transpose()?;
         let contests = contests.as_ref();
         let (reading, mut roster, (mut assigned, sheets)) = self
             .precincts
@@ -208,12 +203,12 @@ impl ListOptions {
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         let rules = match contests {
             Some(_) => {
-                contests::warn_of_unassigned(&assigned, &sheets);
+                contest_file::warn_of_unassigned(&assigned, &sheets, warn);
                 self.complete_questions(&mut assigned, output)?;
                 let ballot =
                     self.ballot
                         .ballot(night, &[], defaults, (!self.yes).then_some(output))?;
-                Self::rules_of_contests(night, &assigned, &sheets, &ballot)?
+                candidates::rules_of_contests(night, &assigned, &sheets, &ballot, warn)?
             }
             None => self.rules(night, defaults, output)?,
         };
@@ -255,30 +250,8 @@ impl ListOptions {
         }
     }
 
-    fn rules_of_contests(
-        night: Night,
-        contests: &[Contest],
-        sheets: &Sheets,
-        ballot: &Ballot,
-    ) -> Outcome<Rules> {
-        candidates::warn_of_other_lines(contests.iter().flat_map(|it| &it.candidates));
-        let rules = night.rules_of_contests(contests, sheets, ballot);
-        rules.map_err(|why| {
-            let is_about_threshold = why.contains("threshold");
-            let failure = Failure::new(Exit::Usage, "cannot make a rule file").why(why);
-            if is_about_threshold {
-                return failure;
-            }
-            failure.now(
-                "give each precinct only its own contests in a column `contests`, or save lines with \
-                 --no-write-ins and --no-blank-ballots",
-            )
-        })
-    }
-
     fn rules(&self, night: Night, defaults: Defaults, output: Output) -> Outcome<Rules> {
-        let (names, listed) =
-            candidates::names(output, &self.candidates, self.candidates_file.as_deref())?;
+        let (names, listed) = self.candidates(output)?;
         let dialogue = (!self.yes).then_some(output);
         let ballot = self.ballot.ballot(night, &names, defaults, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
@@ -295,20 +268,21 @@ impl ListOptions {
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
             winning::complete(&mut winning, name, dialogue, remedy)?;
         }
-        Self::rules_of_count(night, &names, &ballot, winning)
+        Ok(candidates::rules_of_count(
+            night, &names, &ballot, winning, warn,
+        )?)
     }
 
-    fn rules_of_count(
-        night: Night,
-        names: &[String],
-        ballot: &Ballot,
-        winning: Winning,
-    ) -> Outcome<Rules> {
-        candidates::warn_of_other_lines(names.iter());
-        let wrong = |why| Failure::new(Exit::Usage, "cannot make a rule file").why(why);
-        let rules = night.rules_won_by(names, ballot, winning).map_err(wrong)?;
-        names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
-        Ok(rules)
+    /// The candidates' names, and what their file says about seats and threshold.
+    fn candidates(&self, output: Output) -> Outcome<(Vec<String>, Winning)> {
+        let (names, winning) = match &self.candidates_file {
+            Some(file) => candidates::read(file, &files::read(file)?, warn)?,
+            None if self.candidates.is_empty() => {
+                (questions::candidates(output)?, Winning::default())
+            }
+            None => (self.candidates.clone(), Winning::default()),
+        };
+        Ok((candidates::tidied(&names)?, winning))
     }
 
     fn with_telephone(&self, rules: Rules, output: Output) -> Outcome<Rules> {

@@ -13,15 +13,15 @@ use comparison::{
     PublishedSheets, template, template_of,
 };
 use lists::import::Choice;
+use lists::table::checked_list;
 use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
 
 use super::shared::args::LARGEST;
-use super::shared::guessed_columns::checked_list;
 use super::shared::{
     Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
-    SendOptions, Signers, SigningSession, current_report, files, signing_session, trust,
+    SendOptions, Signers, SigningSession, current_report, files, signing_session, trust, warn,
 };
 
 /// Compare a campaign's own figures with the published results.
@@ -102,7 +102,7 @@ impl Compare {
         let (published, tree_size) = fetch(connections, &session.election).await?;
         let headings = Headings::preferring(&published.rules, only.and_then(id_of));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
-        let table = checked_list(table, &self.file, "figures")?;
+        let table = checked_list(table, &self.file, "figures", warn)?;
         let choices = Choices {
             places: self.columns.clone(),
             figures: self.figures.clone(),

@@ -7,19 +7,17 @@ use clap::Args;
 use client_core::clock::timestamp;
 use desk_client::chair_lists;
 use headquarters::ListedChair;
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use lists::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
+use lists::chair_file::{ChairFile, ends};
+use lists::import::{Choice, Clock, ColumnKind};
 use receipt::{Election, ElectionKind};
 
 use super::not_done;
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
-use crate::cli::shared::guessed_columns::{
-    GuessedColumns, choices, known_columns, named_lines, read_list, unusable,
-};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, trust, warn,
+    Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, Remote, guessed_columns,
+    trust, warn,
 };
 
 /// Load the chairs' telephone list, so that operators can call them if a report is late.
@@ -154,103 +152,21 @@ impl SendChairList {
         election: &Election,
         clock: &Clock,
     ) -> Outcome<Vec<ListedChair>> {
-        let kinds = ColumnKind::OF_CHAIRS;
-        let table = read_list(
-            &self.list,
-            self.sheet.as_deref(),
-            ("chairs", kinds),
-            &self.columns,
-        )?;
-        let wrong = |what: String| {
-            Failure::new(Exit::Usage, what)
-                .why(known_columns(&table))
-                .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
-        };
-        let choices = choices(&table, self.sheet.as_deref(), &self.columns);
-        let columns = Columns::among(kinds, &table, &choices).map_err(wrong)?;
-        let has = |kind| columns.place(kind).is_some();
-        if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
-            return Err(wrong(
-                "no column looks like the names of the precincts".to_owned(),
-            ));
-        }
-        if !has(ColumnKind::Phone) {
-            return Err(wrong("no column looks like telephone numbers".to_owned()));
-        }
-        let guess = GuessedColumns::of(&table, &columns, kinds);
+        let list = ChairFile::open(&self.list, self.sheet.as_deref(), &self.columns, warn)?;
+        let guess = list.guess();
         if self.yes || output.can_ask() {
-            guess.show(output);
+            guessed_columns::show(&guess, output);
         }
         let roster = election.latest().roster();
-        let reading = import::read_chairs(&table, &columns, roster, clock).map_err(|problems| {
-            unusable(&self.list, &problems, "nothing was loaded")
-                .now("correct the list and run the command again")
-        })?;
-        warn_of_lines(&reading);
-        let chairs = reading.chairs;
-        if chairs.is_empty() || !self.remove && chairs.iter().all(|chair| chair.people.is_empty()) {
-            let what = format!(
-                "`{}` has no people; nothing was loaded",
-                self.list.display()
-            );
-            return Err(Failure::new(Exit::Usage, what).now(
-                "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
-            ));
-        }
-        warn_of_late_ends(&chairs, clock);
+        let chairs = list.read(roster, clock, self.remove, warn)?;
         if !self.yes {
             if let Some(ends) = ends(&chairs, clock) {
                 output.say(&format!("the caucuses end {ends}"));
             }
-            guess.confirm(output)?;
+            guessed_columns::confirm(&guess, output)?;
         }
         Ok(chairs)
     }
-}
-
-fn warn_of_lines(reading: &ChairReading) {
-    if !reading.left_out.is_empty() {
-        let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
-        warn(&format!(
-            "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
-            lines.join(", ")
-        ));
-    }
-    if !reading.without_number.is_empty() {
-        warn(&format!(
-            "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
-             have their numbers",
-            named_lines(&reading.without_number)
-        ));
-    }
-}
-
-fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock) {
-    if chairs.iter().any(|chair| ends_after(chair, clock.closes)) {
-        let closes = clock.words(clock.closes);
-        warn(&format!(
-            "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
-        ));
-    }
-}
-
-fn end_of(chair: &ListedChair) -> Option<Timestamp> {
-    Timestamp::from_millisecond(i64::try_from(chair.ends?).ok()?).ok()
-}
-
-fn ends_after(chair: &ListedChair, moment: Timestamp) -> bool {
-    end_of(chair).is_some_and(|end| end > moment)
-}
-
-/// The earliest and the latest end, as they were understood.
-fn ends(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
-    let ends = || chairs.iter().filter_map(end_of);
-    let (first, last) = (ends().min()?, ends().max()?);
-    Some(if first == last {
-        format!("at {}", clock.words(first))
-    } else {
-        format!("from {} to {}", clock.words(first), clock.words(last))
-    })
 }
 
 fn choice(text: &str) -> Result<Choice, String> {

@@ -1,160 +1,31 @@
-//! Reads a list, shows which of its columns were guessed to have which meaning, and asks a person to confirm them.
+//! Shows which columns of a list were guessed to have which meaning, and asks a person to confirm them.
 
-use std::path::Path;
+use lists::table::GuessedColumns;
 
-use lists::import::{Choice, ColumnKind, Columns, NamedLine, Problem};
-use spreadsheet::{Table, TableError, WorkbookError};
+use super::{Exit, Failure, Outcome, Output, table};
 
-use super::{Exit, Failure, Outcome, Output, table, warn};
-
-/// Reads a list of `what` with columns of these kinds, and warns of what was left out.
-pub(crate) fn read_list(
-    file: &Path,
-    sheet: Option<&str>,
-    (what, kinds): (&str, &[ColumnKind]),
-    chosen: &[Choice],
-) -> Outcome<Table> {
-    let read = Table::read_any(file, sheet, |cell| Columns::likeness(kinds, cell, chosen));
-    checked_list(read, file, what)
+pub(crate) fn show(guess: &GuessedColumns, output: Output) {
+    output.say(&table(["what", "column", "first row"], guess.found.clone()));
+    if !guess.unused.is_empty() {
+        output.say(&format!("not used: {}", guess.unused.join(", ")));
+    }
 }
 
-/// Explains why a list of `what` could not be read, or warns of what was left out.
-pub(crate) fn checked_list(
-    read: Result<Table, TableError>,
-    file: &Path,
-    what: &str,
-) -> Outcome<Table> {
-    let table = read.map_err(|error| {
-        let failure =
-            Failure::new(Exit::Usage, format!("the list of {what} cannot be read")).because(&error);
-        if let TableError::Workbook {
-            source: WorkbookError::SeveralSheets(_),
-            ..
-        } = error
-        {
-            return failure.now(
-                "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
-            );
+/// Continues only if a person confirms the columns.
+pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
+    if output.can_ask() {
+        if output.ask_with_default("Are these the right columns?", true)? {
+            return Ok(());
         }
-        failure
-    })?;
-    table.warnings().for_each(|warning| warn(&warning));
-    if table.header().is_empty() {
-        let failure = Failure::new(Exit::Usage, format!("`{}` is empty", file.display()));
-        return Err(failure.now(format!("save the spreadsheet with the {what} again")));
-    }
-    Ok(table)
-}
-
-/// The columns that a person chose. With `--sheet all` the sheets are the counties, if no column has them.
-pub(crate) fn choices(table: &Table, sheet: Option<&str>, chosen: &[Choice]) -> Vec<Choice> {
-    let all = sheet.filter(|sheet| sheet.eq_ignore_ascii_case("all"));
-    let counties = all.and_then(|_| Choice::sheets_as_counties(table, chosen));
-    chosen.iter().cloned().chain(counties).collect()
-}
-
-/// Says which columns `--column` can name. It shows no values, because they may be private.
-pub(crate) fn known_columns(table: &Table) -> String {
-    let names: Vec<String> = filled(table)
-        .map(|place| Columns::label(table, place))
-        .collect();
-    let names = names.join(", ");
-    if table.has_header() {
-        return format!("its columns are {names}");
-    }
-    format!(
-        "no row has names such as `County` or `Precinct`; HEADER is a name in your own first row or, if that row is \
-         data, one of {names}"
-    )
-}
-
-/// The places of the columns with a name or a value.
-fn filled(table: &Table) -> impl Iterator<Item = usize> {
-    let has_value = |place| table.rows().any(|row| !row.cell(place).is_empty());
-    let columns = table.header().iter().enumerate();
-    columns.filter_map(move |(place, name)| (!name.is_empty() || has_value(place)).then_some(place))
-}
-
-/// The guessed meaning of each column.
-pub(crate) struct GuessedColumns {
-    /// The meaning, the column's name, and its value in the first row.
-    found: Vec<[String; 3]>,
-    unused: Vec<String>,
-}
-
-impl GuessedColumns {
-    pub(crate) fn of(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
-        let first = table.rows().next();
-        let found = kinds.iter().map(|kind| {
-            let places = columns.places(*kind).iter();
-            let names: Vec<String> = places.map(|place| Columns::label(table, *place)).collect();
-            let cell = match first {
-                _ if names.is_empty() => return [kind.to_string(), "-".to_owned(), String::new()],
-                Some(_) if kind.is_private() => "(private)".to_owned(),
-                Some(row) => columns.text(row, *kind),
-                None => String::new(),
-            };
-            [kind.to_string(), names.join("+"), cell]
-        });
-        let unused = filled(table).filter(|place| !columns.uses(*place));
-        Self {
-            found: found.collect(),
-            unused: unused.map(|place| Columns::label(table, place)).collect(),
-        }
-    }
-
-    pub(crate) fn show(&self, output: Output) {
-        output.say(&table(["what", "column", "first row"], self.found.clone()));
-        if !self.unused.is_empty() {
-            output.say(&format!("not used: {}", self.unused.join(", ")));
-        }
-    }
-
-    /// Continues only if a person confirms the columns.
-    pub(crate) fn confirm(&self, output: Output) -> Outcome<()> {
-        if output.can_ask() {
-            if output.ask_with_default("Are these the right columns?", true)? {
-                return Ok(());
-            }
-            return Err(Failure::new(Exit::Interrupted, "nothing was written").now(
+        return Err(Failure::new(Exit::Interrupted, "nothing was written").now(
                 "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none",
             ));
-        }
-        let found = self.found.iter().filter(|[_, column, _]| column != "-");
-        let guesses =
-            found.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
-        let what = "the columns were guessed and must be confirmed";
-        let failure = Failure::new(Exit::Usage, what).why_each(guesses);
-        Err(failure.now(
-            "repeat the command with --yes if this is right; --column WHAT=HEADER corrects it",
-        ))
     }
-}
-
-/// How many problems of a list are named.
-const NAMED: usize = 8;
-
-/// How many letters of a line's text are shown.
-const QUOTED: usize = 40;
-
-/// Names every line by its number, and the first ones also by their text.
-pub(crate) fn named_lines(lines: &[NamedLine]) -> String {
-    let named = lines.iter().take(NAMED).map(|NamedLine { line, text }| {
-        let start: String = text.chars().take(QUOTED).collect();
-        let more = if start == *text { "" } else { "…" };
-        format!("line {line} ({start}{more})")
-    });
-    let others = lines.iter().skip(NAMED).map(|it| it.line.to_string());
-    named.chain(others).collect::<Vec<_>>().join(", ")
-}
-
-/// The failure for a list with lines that cannot be used; `consequence` says what was not done.
-pub(crate) fn unusable(list: &Path, problems: &[Problem], consequence: &str) -> Failure {
-    let (count, list) = (problems.len(), list.display());
-    let lines = super::output::counted(count, "line");
-    let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
-    let more = (count > NAMED).then(|| format!("and {} more", count.saturating_sub(NAMED)));
-    Failure::new(Exit::Usage, what)
-        .why_each(problems.iter().take(NAMED))
-        .why_each(more)
+    let found = guess.found.iter().filter(|[_, column, _]| column != "-");
+    let guesses =
+        found.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
+    let what = "the columns were guessed and must be confirmed";
+    let failure = Failure::new(Exit::Usage, what).why_each(guesses);
+    Err(failure
+        .now("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
 }

@@ -1,11 +1,12 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
 use caucus::{Roster, Rules};
+use lists::candidates::{rules_of_contests, rules_of_count};
+use lists::contest_file::ContestFile;
 use lists::import::{Ballot, Contest, Night, Sheets, Winning};
 
-use super::contests::ContestFile;
-use super::{ListOptions, PrecinctOptions, candidates, questions, safeguards, winning};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use super::{ListOptions, PrecinctOptions, questions, safeguards, winning};
+use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
 impl ListOptions {
     /// Whether an option was given that changes the roster or the kind of night.
@@ -63,7 +64,7 @@ impl ListOptions {
         let (names, listed) = if self.candidates.is_empty() && self.candidates_file.is_none() {
             (Contest::candidates_of(earlier), Winning::default())
         } else {
-            candidates::names(output, &self.candidates, self.candidates_file.as_deref())?
+            self.candidates(output)?
         };
         let (before, now) = (
             Winning::of_method(earlier.method()),
@@ -74,7 +75,7 @@ impl ListOptions {
             needs: now.needs.or(before.needs),
             ..if keeps_seats { before } else { now }
         };
-        Self::rules_of_count(night, &names, ballot, winning)
+        Ok(rules_of_count(night, &names, ballot, winning, warn)?)
     }
 
     fn changed_contests(
@@ -93,7 +94,7 @@ impl ListOptions {
         }
         let (mut contests, mut sheets) = Contest::all_of(earlier);
         if let Some(file) = &self.contests {
-            let mut changed = ContestFile::read(file)?.contests;
+            let mut changed = ContestFile::read(file, warn)?.contests;
             for contest in &mut changed {
                 let known = contests.iter().find(|it| it.id == contest.id);
                 if known.is_none() && (!sheets.is_empty() || contest.is_local()) {
@@ -109,7 +110,7 @@ impl ListOptions {
             keep_only(&mut sheets, &contests);
         }
         self.complete_questions(&mut contests, output)?;
-        Self::rules_of_contests(night, &contests, &sheets, ballot)
+        Ok(rules_of_contests(night, &contests, &sheets, ballot, warn)?)
     }
 
     /// Asks for the thresholds that the table lacks.

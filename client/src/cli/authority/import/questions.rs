@@ -4,9 +4,9 @@ use caucus::{Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use dialoguer::{Input, Select};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
+use lists::table::named_lines;
 
 use crate::cli::shared::contests::how_won;
-use crate::cli::shared::guessed_columns::named_lines;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names, warn};
 

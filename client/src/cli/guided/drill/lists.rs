@@ -7,9 +7,9 @@ use caucus::{Roster, Rules, UnitId, Worksheet};
 use drill::Player;
 use drill::sheets::complete;
 use lists::import::{ColumnKind, Columns, RowSubject, UnitFinder, phone_numbers};
+use lists::table::{checked_list, read_list};
 use release::{Row, Table};
 
-use crate::cli::shared::guessed_columns::{checked_list, read_list};
 use crate::cli::shared::{Advise, Exit, Failure, Outcome, files, warn};
 use crate::compare::{Choices, Counts, Headings, Layout, PLACE_KINDS};
 
@@ -101,7 +101,7 @@ pub(super) fn sheets(
             .now("fill in the table that `tally compare new.csv --template` writes")
     };
     let headings = Headings::of(rules);
-    let table = checked_list(headings.open(file, None, &[]), file, "figures")?;
+    let table = checked_list(headings.open(file, None, &[]), file, "figures", warn)?;
     let layout = Layout::of(
         &table,
         &headings,
@@ -149,7 +149,7 @@ fn read_rows<T>(
     (what, kinds): (&str, &[ColumnKind]),
     read: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
 ) -> Outcome<Vec<T>> {
-    let table = read_list(file, None, (what, kinds), &[])?;
+    let table = read_list(file, None, (what, kinds), &[], warn)?;
     let columns = Columns::among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
     let (mut values, mut problems) = (Vec::new(), Vec::new());
     for (row, value) in table.rows().zip(read(&table, &columns)) {

@@ -2,34 +2,33 @@
 
 use std::path::Path;
 
-use lists::import::{
-    self, Columns, Contest, ContestColumns, ContestMarks, List, Problem, SheetProblems, Sheets,
-};
-use spreadsheet::{Table, TableError, WorkbookError};
+use spreadsheet::Table;
 
-use crate::cli::shared::guessed_columns::{checked_list, unusable};
-use crate::cli::shared::{Exit, Failure, Outcome, names, warn};
+use crate::error::{ListError, Result};
+use crate::import::{
+    self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
+    SheetProblems, Sheets,
+};
+use crate::table::{checked_list, has_several_sheets, unusable};
+use crate::{Warn, names};
 
 /// The contests and their sheets.
-pub(super) type Assigned = (Vec<Contest>, Sheets);
+pub type Assigned = (Vec<Contest>, Sheets);
 
 /// The contests, and the file that lists them.
-pub(super) struct ContestFile<'f> {
+#[derive(Debug)]
+pub struct ContestFile<'f> {
     file: &'f Path,
-    pub(super) contests: Vec<Contest>,
+    /// In the order of the paper.
+    pub contests: Vec<Contest>,
 }
 
 impl<'f> ContestFile<'f> {
-    pub(super) fn read(file: &'f Path) -> Outcome<Self> {
+    /// Reads a table with a row for each candidate.
+    pub fn read(file: &'f Path, warn: Warn) -> Result<Self> {
         let read = Table::read_any(file, None, ContestColumns::likeness);
-        let has_several = matches!(
-            read,
-            Err(TableError::Workbook {
-                source: WorkbookError::SeveralSheets(_),
-                ..
-            })
-        );
-        let table = checked_list(read, file, "contests").map_err(|failure| {
+        let has_several = read.as_ref().is_err_and(has_several_sheets);
+        let table = checked_list(read, file, "contests", warn).map_err(|failure| {
             if has_several {
                 // --sheet chooses the sheet with the precincts.
                 failure.now("save the sheet with the contests as a file of its own")
@@ -38,7 +37,7 @@ impl<'f> ContestFile<'f> {
             }
         })?;
         let columns = ContestColumns::find(&table).map_err(|what| {
-            Failure::new(Exit::Usage, format!("in `{}`, {what}", file.display())).now(
+            ListError::new(format!("in `{}`, {what}", file.display())).now(
                 "write `Contest` and `Candidate` above the columns, and give each candidate a row",
             )
         })?;
@@ -56,15 +55,26 @@ impl<'f> ContestFile<'f> {
         Ok(Self { file, contests })
     }
 
-    /// Refuses a list with a further column that names contests.
-    pub(super) fn check_columns(&self, table: &Table, columns: &Columns) -> Outcome<()> {
-        let Some(column) = import::overlooked_contests(table, columns, &self.contests) else {
-            return Ok(());
+    /// Finds the columns of a list of precincts that mark contests. Refuses a further column that names contests.
+    pub(crate) fn marks(
+        &self,
+        table: &Table,
+        columns: &mut Columns,
+        chosen: &[Choice],
+    ) -> Result<ContestMarks> {
+        let is_chosen = chosen.iter().any(|it| it.kind() == ColumnKind::Contests);
+        if is_chosen && columns.place(ColumnKind::Contests).is_none() {
+            return Ok(ContestMarks::default());
+        }
+        let marks = ContestMarks::find(table, columns, &self.contests);
+        let overlooked = import::overlooked_contests(table, columns, &self.contests);
+        let Some(column) = overlooked.filter(|_| !is_chosen) else {
+            return Ok(marks);
         };
         let what = format!(
             "the column `{column}` seems to say which contests a precinct has; nothing was written"
         );
-        Err(Failure::new(Exit::Usage, what).now(format!(
+        Err(ListError::new(what).now(format!(
             "if its cells name contests, give --column 'contests={column}'; join several columns with `+`\n\
              if it is one contest's column, write only `x` or `yes` where a precinct has that contest\n\
              otherwise list each precinct's contests in one column `contests`, and give --column contests=contests\n\
@@ -72,13 +82,13 @@ impl<'f> ContestFile<'f> {
         )))
     }
 
-    pub(super) fn assign_sheets(
+    pub(crate) fn assign_sheets(
         &self,
         list_file: &Path,
         list: &mut List,
         columns: &Columns,
         marks: &ContestMarks,
-    ) -> Outcome<Assigned> {
+    ) -> Result<Assigned> {
         let mut contests = self.contests.clone();
         let sheets =
             import::assign_split_sheets(&mut list.precincts, columns, marks, &mut contests);
@@ -91,7 +101,8 @@ impl<'f> ContestFile<'f> {
     }
 }
 
-pub(super) fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets) {
+/// Warns if every voter gets the contests of two districts.
+pub fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets, warn: Warn) {
     if let Some([one, other]) = import::unassigned_districts(contests, sheets) {
         warn(&format!(
             "every voter gets both `{one}` and `{other}`; if that is wrong, give the list of precincts a column with each \
@@ -100,7 +111,7 @@ pub(super) fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets) {
     }
 }
 
-fn wrong_lines(file: &Path, problems: &[Problem]) -> Failure {
+fn wrong_lines(file: &Path, problems: &[Problem]) -> ListError {
     unusable(file, problems, "nothing was written")
         .now("correct the file and run the command again")
 }

@@ -2,26 +2,26 @@
 
 use caucus::{Roster, Unit};
 use client_core::shell;
-use lists::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
 use spreadsheet::Table;
+use text::counted;
 
-use crate::cli::shared::names;
-use crate::cli::shared::output::counted;
+use crate::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
+use crate::names;
 
 /// The advice if no column tells the lines apart.
 const ADD_IDS: &str = "if these lines are different precincts, give each its own name, or its own code in a column `id`";
 
 /// A list with the options that it was read with.
-pub(super) struct Attempt<'a> {
-    pub(super) table: &'a Table,
-    pub(super) night: Night,
-    pub(super) choices: &'a [Choice],
-    pub(super) join: Option<JoinRows>,
+pub(crate) struct Attempt<'a> {
+    pub(crate) table: &'a Table,
+    pub(crate) night: Night,
+    pub(crate) choices: &'a [Choice],
+    pub(crate) join: Option<JoinRows>,
 }
 
 impl Attempt<'_> {
     /// The further options with which the list can be read, one on each line. `None` if there are none.
-    pub(super) fn advice(&self, columns: &Columns, precincts: &[Precinct]) -> Option<String> {
+    pub(crate) fn advice(&self, columns: &Columns, precincts: &[Precinct]) -> Option<String> {
         if columns.repeats(self.table) == 0 {
             return None;
         }

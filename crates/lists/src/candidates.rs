@@ -1,29 +1,25 @@
-//! The candidates' names: from the command line, from a file, or typed at a question.
+//! Reads the candidates' names, and makes the rules with them.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use lists::import::{ContestColumns, Winning, heading, is_no_candidate, is_question, other_method};
+use caucus::Rules;
+use client_core::cause::causes;
 use spreadsheet::{Likeness, Table};
 use text::NotText;
 
-use super::questions;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, files, warn};
+use crate::error::{ListError, Result};
+use crate::import::{
+    Ballot, Contest, ContestColumns, Night, Sheets, Winning, heading, is_no_candidate, is_question,
+    other_method,
+};
+use crate::{Warn, names};
 
 /// How many lines are searched for a table's column names; titles may come before them.
 const LOOKED_THROUGH: usize = 30;
 
-/// The candidates' names, at least one, and what their file says about seats and threshold.
-pub(super) fn names(
-    output: Output,
-    given: &[String],
-    file: Option<&Path>,
-) -> Outcome<(Vec<String>, Winning)> {
-    let (names, winning) = match file {
-        Some(file) => read(file)?,
-        None if given.is_empty() => (questions::candidates(output)?, Winning::default()),
-        None => (given.to_vec(), Winning::default()),
-    };
+/// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
+pub fn tidied(names: &[String]) -> Result<Vec<String>> {
     let names = names.iter().flat_map(|name| {
         let answers: Vec<String> = name.split('/').map(text::name).collect();
         if is_question(&answers) {
@@ -34,14 +30,52 @@ pub(super) fn names(
     });
     let names: Vec<String> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
-        return Err(Failure::new(Exit::Usage, "no candidate was given")
+        return Err(ListError::new("no candidate was given")
             .now("give --candidate NAME, once for each, or --candidates FILE"));
     }
-    Ok((names, winning))
+    Ok(names)
+}
+
+/// The rules of an election with several contests.
+pub fn rules_of_contests(
+    night: Night,
+    contests: &[Contest],
+    sheets: &Sheets,
+    ballot: &Ballot,
+    warn: Warn,
+) -> Result<Rules> {
+    warn_of_other_lines(contests.iter().flat_map(|it| &it.candidates), warn);
+    let rules = night.rules_of_contests(contests, sheets, ballot);
+    rules.map_err(|why| {
+        let is_about_threshold = why.contains("threshold");
+        let failure = ListError::new("cannot make a rule file").why([why]);
+        if is_about_threshold {
+            return failure;
+        }
+        failure.now(
+            "give each precinct only its own contests in a column `contests`, or save lines with \
+                 --no-write-ins and --no-blank-ballots",
+        )
+    })
+}
+
+/// The rules of an election with one list of candidates.
+pub fn rules_of_count(
+    night: Night,
+    names: &[String],
+    ballot: &Ballot,
+    winning: Winning,
+    warn: Warn,
+) -> Result<Rules> {
+    warn_of_other_lines(names.iter(), warn);
+    let wrong = |why| ListError::new("cannot make a rule file").why([why]);
+    let rules = night.rules_won_by(names, ballot, winning).map_err(wrong)?;
+    names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
+    Ok(rules)
 }
 
 /// Names the lines that do not become candidates.
-pub(super) fn warn_of_other_lines<'n>(names: impl Iterator<Item = &'n String>) {
+fn warn_of_other_lines<'n>(names: impl Iterator<Item = &'n String>, warn: Warn) {
     let others: BTreeSet<&str> = names
         .map(String::as_str)
         .filter(|name| is_no_candidate(name))
@@ -54,12 +88,15 @@ pub(super) fn warn_of_other_lines<'n>(names: impl Iterator<Item = &'n String>) {
     }
 }
 
-/// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
-fn read(file: &Path) -> Outcome<(Vec<String>, Winning)> {
+/// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate. Also returns
+/// what the file says about seats and threshold.
+pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<(Vec<String>, Winning)> {
     let is_heading = |cell: &str| heading(cell.trim_matches('"')).is_some();
-    let text = text::decode(&files::read(file)?);
+    let text = text::decode(bytes);
     if text != Err(NotText::Workbook) {
-        let text = text.or_unreadable(file)?;
+        let text = text.map_err(|error| {
+            ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
+        })?;
         let mut head = text.lines().take(LOOKED_THROUGH);
         if !head.any(|line| line.split([',', ';', '\t']).any(is_heading)) {
             return Ok((
@@ -68,20 +105,20 @@ fn read(file: &Path) -> Outcome<(Vec<String>, Winning)> {
             ));
         }
     }
+    let unreadable = ListError::new("the list of candidates cannot be read");
     let table = Table::read_any(file, None, |cell| {
         is_heading(cell).then_some(Likeness::Exact)
     })
-    .or_fail(Exit::Usage, "the list of candidates cannot be read")?;
+    .map_err(|error| unreadable.clone().why(causes(&error)))?;
     if !table.has_header() && table.header().len() > 1 {
-        return Err(Failure::new(
-            Exit::Usage,
-            "no column looks like the names of the candidates",
-        )
-        .now("write `Candidate` above them"));
+        return Err(
+            ListError::new("no column looks like the names of the candidates")
+                .now("write `Candidate` above them"),
+        );
     }
     if let Some(column) = ContestColumns::dividing(&table) {
         let what = format!("the column `{column}` puts the candidates into several contests");
-        return Err(Failure::new(Exit::Usage, what).now(
+        return Err(ListError::new(what).now(
             "give this file with --contests instead of --candidates; if all run against each other, delete the column",
         ));
     }
@@ -96,9 +133,7 @@ fn read(file: &Path) -> Outcome<(Vec<String>, Winning)> {
     if let Some(doubt) = doubts.next() {
         warn(&doubt);
     }
-    let winning = ContestColumns::winning(&table).map_err(|why| {
-        Failure::new(Exit::Usage, "the list of candidates cannot be read").why(why)
-    })?;
+    let winning = ContestColumns::winning(&table).map_err(|why| unreadable.why([why]))?;
     let names = table.rows().map(|row| row.unwrapped(row.cell(column)));
     Ok((names.collect(), winning))
 }
@@ -118,12 +153,8 @@ mod tests {
             "Ballot of 2028\n\"Candidates\"\nAna Ruiz\n\"O’Malley, Jo\"\n",
         ] {
             std::fs::write(&file, text).unwrap();
-            let output = Output {
-                json: true,
-                quiet: true,
-                is_step: false,
-            };
-            let (names, _) = names(output, &[], Some(&file)).unwrap();
+            let (names, _) = read(&file, text.as_bytes(), |_| ()).unwrap();
+            let names = tidied(&names).unwrap();
             assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");
         }
     }
@@ -138,7 +169,11 @@ mod tests {
                 format!("Office,Candidate\nMayor,Ash\n{office},Elm\n"),
             )
             .unwrap();
-            assert_eq!(read(&file).is_ok(), is_read, "{office}");
+            assert_eq!(
+                read(&file, &std::fs::read(&file).unwrap(), |_| ()).is_ok(),
+                is_read,
+                "{office}"
+            );
         }
     }
 }

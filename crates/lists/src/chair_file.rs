@@ -1,0 +1,133 @@
+//! Reads a file with the chairs' telephone numbers and the times at which their caucuses end.
+
+use std::path::Path;
+
+use caucus::Roster;
+use headquarters::ListedChair;
+use jiff::Timestamp;
+use spreadsheet::Table;
+
+use crate::Warn;
+use crate::error::{ListError, Result};
+use crate::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
+use crate::table::{GuessedColumns, choices, known_columns, named_lines, read_list, unusable};
+
+/// A list of chairs whose columns are guessed.
+#[derive(Debug)]
+pub struct ChairFile<'f> {
+    file: &'f Path,
+    table: Table,
+    columns: Columns,
+}
+
+impl<'f> ChairFile<'f> {
+    /// Guesses the columns that are not `chosen`.
+    pub fn open(
+        file: &'f Path,
+        sheet: Option<&str>,
+        chosen: &[Choice],
+        warn: Warn,
+    ) -> Result<Self> {
+        let kinds = ColumnKind::OF_CHAIRS;
+        let table = read_list(file, sheet, ("chairs", kinds), chosen, warn)?;
+        let wrong = |what: String| {
+            ListError::new(what)
+                .why([known_columns(&table)])
+                .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
+        };
+        let choices = choices(&table, sheet, chosen);
+        let columns = Columns::among(kinds, &table, &choices).map_err(wrong)?;
+        let has = |kind| columns.place(kind).is_some();
+        if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
+            return Err(wrong(
+                "no column looks like the names of the precincts".to_owned(),
+            ));
+        }
+        if !has(ColumnKind::Phone) {
+            return Err(wrong("no column looks like telephone numbers".to_owned()));
+        }
+        Ok(Self {
+            file,
+            table,
+            columns,
+        })
+    }
+
+    /// The guess, for a person to confirm.
+    pub fn guess(&self) -> GuessedColumns {
+        GuessedColumns::of(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
+    }
+
+    /// Reads the chairs. A list without people is refused, unless it is meant to `remove` them.
+    pub fn read(
+        &self,
+        roster: &Roster,
+        clock: &Clock,
+        remove: bool,
+        warn: Warn,
+    ) -> Result<Vec<ListedChair>> {
+        let reading =
+            import::read_chairs(&self.table, &self.columns, roster, clock).map_err(|problems| {
+                unusable(self.file, &problems, "nothing was loaded")
+                    .now("correct the list and run the command again")
+            })?;
+        warn_of_lines(&reading, warn);
+        let chairs = reading.chairs;
+        if chairs.is_empty() || !remove && chairs.iter().all(|chair| chair.people.is_empty()) {
+            let what = format!(
+                "`{}` has no people; nothing was loaded",
+                self.file.display()
+            );
+            return Err(ListError::new(what).now(
+                "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
+            ));
+        }
+        warn_of_late_ends(&chairs, clock, warn);
+        Ok(chairs)
+    }
+}
+
+fn warn_of_lines(reading: &ChairReading, warn: Warn) {
+    if !reading.left_out.is_empty() {
+        let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
+        warn(&format!(
+            "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
+            lines.join(", ")
+        ));
+    }
+    if !reading.without_number.is_empty() {
+        warn(&format!(
+            "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
+             have their numbers",
+            named_lines(&reading.without_number)
+        ));
+    }
+}
+
+fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock, warn: Warn) {
+    if chairs
+        .iter()
+        .filter_map(end_of)
+        .any(|end| end > clock.closes)
+    {
+        let closes = clock.words(clock.closes);
+        warn(&format!(
+            "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
+        ));
+    }
+}
+
+fn end_of(chair: &ListedChair) -> Option<Timestamp> {
+    Timestamp::from_millisecond(i64::try_from(chair.ends?).ok()?).ok()
+}
+
+/// The earliest and the latest end, as they were understood.
+pub fn ends(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
+    let ends = || chairs.iter().filter_map(end_of);
+    let (first, last) = (ends().min()?, ends().max()?);
+    Some(if first == last {
+        format!("at {}", clock.words(first))
+    } else {
+        format!("from {} to {}", clock.words(first), clock.words(last))
+    })
+}

@@ -1,0 +1,199 @@
+//! Reads a list of precincts as a roster.
+
+use std::path::Path;
+
+use caucus::Roster;
+use client_core::cause::causes;
+use spreadsheet::Table;
+
+use crate::contest_file::{Assigned, ContestFile};
+use crate::error::{ListError, Result};
+use crate::import::{
+    self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
+};
+use crate::repeats::Attempt;
+use crate::table::{GuessedColumns, choices, known_columns, read_list, unusable};
+use crate::{Warn, names};
+
+/// How many precincts or lines a message names.
+const NAMED: usize = 8;
+
+/// A list of precincts whose columns are guessed.
+#[derive(Debug)]
+pub struct PrecinctFile<'a> {
+    file: &'a Path,
+    table: Table,
+    night: Night,
+    choices: Vec<Choice>,
+    columns: Columns,
+    contests: Option<(&'a ContestFile<'a>, ContestMarks)>,
+}
+
+impl<'a> PrecinctFile<'a> {
+    /// Guesses the columns that are not `chosen`. No column with contests is left out without a word.
+    pub fn open(
+        file: &'a Path,
+        (sheet, chosen): (Option<&str>, &[Choice]),
+        night: Night,
+        contests: Option<&'a ContestFile<'a>>,
+        warn: Warn,
+    ) -> Result<Self> {
+        let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
+        let table = read_list(file, sheet, kinds, chosen, warn)?;
+        let choices = choices(&table, sheet, chosen);
+        let mut columns = guess_columns(&table, night, &choices)?;
+        let contests = contests.map(|it| Ok((it, it.marks(&table, &mut columns, chosen)?)));
+        let contests = contests.transpose()?;
+        if contests.is_none()
+            && let Some(place) = columns.remove(ColumnKind::Contests).first()
+        {
+            warn(&format!(
+                "the column `{}` is not used, so every precinct gets the same candidates; to use it, give --contests FILE",
+                Columns::label(&table, *place)
+            ));
+        }
+        Ok(Self {
+            file,
+            table,
+            night,
+            choices,
+            columns,
+            contests,
+        })
+    }
+
+    /// The guess, for a person to confirm.
+    pub fn guess(&self) -> GuessedColumns {
+        let mut kinds = self.night.columns().to_vec();
+        kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
+        GuessedColumns::of(&self.table, &self.columns, &kinds)
+    }
+
+    /// Makes the roster and gives the precincts their sheets. Precincts of an `earlier` roster keep their ids.
+    pub fn read(
+        &self,
+        join: Option<JoinRows>,
+        earlier: Option<&Roster>,
+    ) -> Result<(Reading, Roster, Assigned)> {
+        let Self {
+            file,
+            table,
+            columns,
+            choices,
+            ..
+        } = self;
+        let night = self.night;
+        let mut reading = import::read_precincts(table, columns, night, join, names::fault)
+            .map_err(|problems| wrong_lines(file, &problems))?;
+        let sheets = match &self.contests {
+            Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
+            None => Assigned::default(),
+        };
+        let precincts = &reading.list.precincts;
+        let attempt = Attempt {
+            table,
+            night,
+            choices,
+            join,
+        };
+        let roster = import::roster(precincts, night, earlier)
+            .map_err(|problems| no_roster(file, &attempt, columns, precincts, &problems))?;
+        // Checks the names as `tally election new` will.
+        names::roster(&roster.to_string()).map_err(|error| {
+            ListError::new("cannot make a roster from this list").why(causes(&error))
+        })?;
+        Ok((reading, roster, sheets))
+    }
+
+    /// Whether a column has telephone numbers. They are private, so they are in no roster.
+    pub fn has_telephones(&self) -> bool {
+        let mut words = self.table.header().iter().flat_map(|it| text::words(it));
+        words.any(|word| word.ends_with("phone") || word == "telefono")
+    }
+}
+
+fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
+    let wrong = |what: &str, now: &str| {
+        ListError::new(what)
+            .why([known_columns(table)])
+            .now(format!(
+                "{now}; `tally election import --help` lists every WHAT"
+            ))
+    };
+    let columns = Columns::guess(table, night, choices)
+        .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
+    match columns.missing(night) {
+        Some(what) => Err(wrong(
+            what,
+            "add the column to the list, or name it with --column WHAT=HEADER",
+        )),
+        None => Ok(columns),
+    }
+}
+
+/// Warns of precincts that only one of the rosters has, or of codes that cannot be ids.
+pub fn warn_of_ids(earlier: Option<&Roster>, roster: &Roster, precincts: &[Precinct], warn: Warn) {
+    if let Some(earlier) = earlier {
+        warn_of_missing(earlier, roster, "no longer in the list", warn);
+        warn_of_missing(roster, earlier, "new in the list", warn);
+    } else if let Some(cause) = import::unusable_code(precincts) {
+        warn(&format!(
+            "the codes alone are not used as ids ({cause}); if this list corrects an earlier one, give --keep-ids with \
+             that import's folder"
+        ));
+    }
+}
+
+/// Names the precincts of `roster` that `other` lacks.
+fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
+    let missing = || {
+        roster
+            .precincts()
+            .filter(|unit| other.unit(&unit.id).is_none())
+    };
+    let named: Vec<String> = missing()
+        .take(NAMED)
+        .map(|unit| format!("{} (`{}`)", unit.name, unit.id))
+        .collect();
+    match missing().count() {
+        0 => {}
+        1..=NAMED => warn(&format!("{what}: {}", named.join(", "))),
+        all => warn(&format!(
+            "{what}: {all} precincts, such as {}",
+            named.join(", ")
+        )),
+    }
+}
+
+/// The error for precincts that give no roster, with the options that help if names repeat.
+fn no_roster(
+    file: &Path,
+    attempt: &Attempt<'_>,
+    columns: &Columns,
+    precincts: &[Precinct],
+    problems: &[Problem],
+) -> ListError {
+    let failure = if problems.len() > NAMED && columns.repeats_too_often(attempt.table) {
+        wrong_key(attempt.table, columns, problems)
+    } else {
+        wrong_lines(file, problems)
+    };
+    match attempt.advice(columns, precincts) {
+        Some(advice) => failure.now(advice),
+        None => failure,
+    }
+}
+
+fn wrong_lines(file: &Path, problems: &[Problem]) -> ListError {
+    unusable(file, problems, "nothing was written").now(
+        "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
+    )
+}
+
+fn wrong_key(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
+    let (key, repeats) = (columns.key(), columns.repeats(table));
+    ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
+        .why(problems.first())
+        .why([known_columns(table)])
+        .now("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+}
