@@ -27,7 +27,8 @@ pub struct ListedPerson {
     pub name: String,
     /// The role at headquarters.
     pub role: Role,
-    pub(crate) number: Option<u32>,
+    /// The card number, if the list has one.
+    pub number: Option<u32>,
 }
 
 /// A role as the list writes it.
