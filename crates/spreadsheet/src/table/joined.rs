@@ -11,7 +11,7 @@ use super::limits::Budget;
 use super::marks::Doubt;
 use super::one_line;
 use super::record::{Record, cell};
-use super::workbook::{Sheet, listed_sheets, warnings};
+use super::workbook::{WorkbookSheet, listed_sheets, warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The name of the added last column, which has each row's sheet.
@@ -32,7 +32,7 @@ struct Part {
 
 /// Joins the most sheets that have the same column names. Also returns the warnings.
 pub(super) fn join(
-    sheets: Vec<Sheet>,
+    sheets: Vec<WorkbookSheet>,
     judge: Judge<'_>,
 ) -> Result<(Body, Vec<String>), WorkbookError> {
     let parts: Vec<Part> = sheets.into_iter().map(|it| Part::of(it, judge)).collect();
@@ -68,7 +68,7 @@ pub(super) fn join(
 }
 
 impl Part {
-    fn of(sheet: Sheet, judge: Judge<'_>) -> Self {
+    fn of(sheet: WorkbookSheet, judge: Judge<'_>) -> Self {
         let body = Body::of(sheet.records, judge);
         let mut columns: Vec<String> = body.header.values().map(|it| key(it.1)).collect();
         columns.sort_unstable();

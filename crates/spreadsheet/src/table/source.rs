@@ -9,7 +9,7 @@ use super::header::{Header, Judge, LOOKED_THROUGH};
 use super::joined::join;
 use super::limits::{self, MOST_COLUMNS, at_most};
 use super::record::{Record, records};
-use super::workbook::{Sheet, Workbook, listed_sheets, warnings};
+use super::workbook::{Workbook, WorkbookSheet, listed_sheets, warnings};
 use crate::error::{Limit, WorkbookError};
 
 /// The separators that spreadsheets use: usually a comma, a semicolon in countries with decimal commas,
@@ -127,19 +127,20 @@ fn is_same_name(one: &str, other: &str) -> bool {
 
 /// A sheet and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
 fn one_sheet(
-    sheets: Vec<Sheet>,
+    sheets: Vec<WorkbookSheet>,
     chosen: Option<&str>,
     judge: Judge<'_>,
 ) -> Result<(Body, Vec<String>), WorkbookError> {
-    let rank = |sheet: &Sheet| Header::find(&sheet.records, judge).map(|header| header.exact);
+    let rank =
+        |sheet: &WorkbookSheet| Header::find(&sheet.records, judge).map(|header| header.exact);
     let best = sheets.iter().filter_map(rank).max();
-    let (fitting, others): (Vec<Sheet>, Vec<Sheet>) =
+    let (fitting, others): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
         sheets.into_iter().partition(|sheet| match chosen {
             Some(chosen) => is_same_name(&sheet.name, chosen),
             None => rank(sheet) == best,
         });
-    let names = |sheets: &[Sheet]| listed_sheets(sheets.iter().map(|sheet| &sheet.name));
-    let sheet = match <[Sheet; 1]>::try_from(fitting) {
+    let names = |sheets: &[WorkbookSheet]| listed_sheets(sheets.iter().map(|sheet| &sheet.name));
+    let sheet = match <[WorkbookSheet; 1]>::try_from(fitting) {
         Ok([sheet]) => sheet,
         Err(none) if none.is_empty() => return Err(WorkbookError::NoSuchSheet(names(&others))),
         Err(several) => return Err(WorkbookError::SeveralSheets(names(&several))),

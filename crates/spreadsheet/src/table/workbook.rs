@@ -21,13 +21,13 @@ use crate::error::{Limit, WorkbookError};
 /// The sheets of a file, in their order.
 #[derive(Default)]
 pub(super) struct Workbook {
-    pub(super) sheets: Vec<Sheet>,
+    pub(super) sheets: Vec<WorkbookSheet>,
     /// The names of the hidden sheets, which are not read.
     pub(super) hidden: Vec<String>,
 }
 
 /// A visible sheet that has values.
-pub(super) struct Sheet {
+pub(super) struct WorkbookSheet {
     pub(super) name: String,
     /// Its place among the visible sheets, from 1.
     pub(super) number: u64,
@@ -76,7 +76,7 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
         }
         if has_cells {
             let records = records(&mut opened, &name, &mut marks, &mut budget)?;
-            workbook.sheets.push(Sheet {
+            workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
                 doubts: marks.doubts(&records),
