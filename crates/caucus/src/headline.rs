@@ -7,7 +7,7 @@ use core::fmt;
 use core::slice::from_ref;
 
 use crate::id::GroupId;
-use crate::phrases::{listed, with_commas};
+use crate::phrases::{counted, listed, with_commas};
 use crate::ranking::{Line, Measure, Ranking, Seat, VotesNeeded, leading};
 use crate::rules::Share;
 use crate::sde::{Sde, percent};
@@ -109,8 +109,8 @@ impl Ranking {
         let pair = all.get(seats.saturating_sub(1)..=seats).unwrap_or_default();
         if !tied.is_empty() {
             let left = seats.saturating_sub(ahead.len());
-            let noun = if left == 1 { "seat" } else { "seats" };
-            let text = format!("{} are tied for {left} {noun}", self.names(tied, "and"));
+            let open = counted(left, "seat");
+            let text = format!("{} are tied for {open}", self.names(tied, "and"));
             sentences.push(Sentence::new(
                 "tied_for_seats",
                 tied,

@@ -102,7 +102,7 @@ pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
     UnitState, outlook, prospects,
 };
-pub use phrases::{listed, with_commas};
+pub use phrases::{counted, counted_as, listed, with_commas};
 pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,

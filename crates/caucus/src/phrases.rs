@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use core::fmt::Display;
 
 /// A number for a sentence: `1,774` or `1,060.2500`.
 pub fn with_commas(number: &impl ToString) -> String {
@@ -12,6 +13,18 @@ pub fn with_commas(number: &impl ToString) -> String {
         text.insert(place, ',');
     }
     text
+}
+
+/// A number with a regular noun: `1 precinct`, `2 precincts`.
+pub fn counted(number: impl Display, noun: &str) -> String {
+    counted_as(number, noun, &format!("{noun}s"))
+}
+
+/// A number with the singular or the plural: `1 person`, `16 people`.
+pub fn counted_as(number: impl Display, one: &str, many: &str) -> String {
+    let number = number.to_string();
+    let words = if number == "1" { one } else { many };
+    format!("{number} {words}")
 }
 
 /// Words for a sentence: `a, b and c` if `joint` is `and`.

@@ -317,13 +317,7 @@ impl fmt::Display for Against {
 
 /// `1 person`, `16 people`.
 pub(crate) fn heads(people: People) -> String {
-    counted(people.get(), "person", "people")
-}
-
-/// A number with its word.
-pub(crate) fn counted(number: u64, one: &str, many: &str) -> String {
-    let word = if number == 1 { one } else { many };
-    alloc::format!("{number} {word}")
+    crate::counted_as(people.get(), "person", "people")
 }
 
 /// `biden`, `biden and sanders`, `biden, sanders and warren`.

@@ -6,9 +6,10 @@ use alloc::vec::Vec;
 use crate::alignment::Alignments;
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, award, delegates_to_elect};
+use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
 use crate::rules::Rules;
-use crate::steps::{Step, counted, heads, spoken};
+use crate::steps::{Step, heads, spoken};
 use crate::viability::{Viability, threshold};
 use crate::worksheet::Worksheet;
 
@@ -70,7 +71,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
 
 fn opening(unit: &Unit, attendees: People, elect: Delegates) -> String {
     let elected = |what: &str| {
-        let delegates = counted(elect.get(), "delegate", "delegates");
+        let delegates = counted(elect.get(), "delegate");
         alloc::format!("{} signed in, and {what}{delegates}", heads(attendees))
     };
     match &unit.kind {

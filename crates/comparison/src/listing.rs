@@ -3,11 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{Difference, GroupId, Rules, Sde, Unit, UnitId};
+use caucus::{Difference, GroupId, Rules, Sde, Unit, UnitId, counted};
 use export::page::area_name;
 use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
-use text::counted;
 
 use crate::comparison::{Comparison, DifferingUnit};
 use crate::counts::LeftOut;

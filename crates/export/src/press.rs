@@ -183,11 +183,7 @@ fn area_row(
 }
 
 fn note_on_sum(impossible: usize, withheld: usize) -> String {
-    let precincts = |count: usize| match count {
-        0 => None,
-        1 => Some("1 precinct".to_owned()),
-        _ => Some(format!("{count} precincts")),
-    };
+    let precincts = |count: usize| (count > 0).then(|| caucus::counted(count, "precinct"));
     let notes = [
         precincts(impossible).map(|some| format!("Includes {some} whose figures cannot be right")),
         precincts(withheld)

@@ -1,9 +1,8 @@
 //! Advises on a list in which names or codes repeat. Every option is tried on the list before it is printed.
 
-use caucus::{Roster, Unit};
+use caucus::{Roster, Unit, counted};
 use client_core::shell;
 use spreadsheet::Table;
-use text::counted;
 
 use crate::import::{self, Choice, Columns, JoinRows, Night, Precinct, Separation};
 use crate::names;

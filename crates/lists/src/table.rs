@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use caucus::counted;
 use client_core::cause::causes;
 use spreadsheet::{Table, TableError, WorkbookError};
-use text::counted;
 
 use crate::Warn;
 use crate::error::{ListError, Result};

@@ -7,8 +7,7 @@ use note::UnixSeconds;
 
 /// `1 call`, `1,012 calls`.
 pub(crate) fn counted(number: u64, noun: &str) -> String {
-    let ending = if number == 1 { "" } else { "s" };
-    format!("{} {noun}{ending}", with_commas(&number))
+    caucus::counted(with_commas(&number), noun)
 }
 
 /// A duration in its largest unit of which it has at least two.

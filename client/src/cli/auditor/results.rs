@@ -159,8 +159,8 @@ fn ranked(
 }
 
 fn impossible_words(units: u64) -> Option<String> {
-    let noun = if units == 1 { "precinct" } else { "precincts" };
-    (units > 0).then(|| format!("these sums include {units} {noun} whose figures cannot be right"))
+    let precincts = counted(units, "precinct");
+    (units > 0).then(|| format!("these sums include {precincts} whose figures cannot be right"))
 }
 
 /// Whether the group has any people, votes or delegates.

@@ -1,8 +1,7 @@
 //! Warns of names that printed papers cannot show.
 
-use caucus::{Roster, Rules};
+use caucus::{Roster, Rules, counted};
 pub(crate) use lists::names::{fault, printed, roster, rules};
-use text::counted;
 
 /// Warns of the names of precincts and counties that the printed font lacks.
 pub(crate) fn warn_of_unprintable(roster: &Roster) {

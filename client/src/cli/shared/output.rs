@@ -5,10 +5,10 @@
 
 use std::io::{self, IsTerminal, Write};
 
+pub(crate) use caucus::counted;
 use printable::journal::{self, Priority};
 use serde::Serialize;
 use serde_json::{Value, json};
-pub(crate) use text::counted;
 
 use super::{Exit, Facts, Failure, OrFail, Outcome};
 

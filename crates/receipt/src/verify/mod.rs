@@ -14,7 +14,6 @@ mod verdict;
 
 use alloc::boxed::Box;
 use alloc::format;
-use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use merkle::{InclusionProof, LeafHash, LeafIndex};
@@ -154,7 +153,7 @@ impl Claim<'_> {
 
     fn check_place(&self) -> Check {
         let (index, size) = (self.index.get(), self.checkpoint.checkpoint().size.get());
-        let leaves = counted(&size, "leaf", "leaves");
+        let leaves = caucus::counted_as(size, "leaf", "leaves");
         if index < size {
             let sentence = format!(
                 "The report is leaf {index} of a log that had {leaves} when this receipt was made."
@@ -197,7 +196,7 @@ impl Claim<'_> {
             .proof
             .verify(self.index, checkpoint.size, self.leaf, &checkpoint.root);
         let hashes = self.proof.hashes.len();
-        let path = counted(&hashes, "hash leads", "hashes lead");
+        let path = caucus::counted_as(hashes, "hash leads", "hashes lead");
         if proven.is_err() {
             let sentence = "The hashes do not lead from the report to the root: the log does not contain it as shown here.";
             return Check::failed(CheckName::Inclusion, Reason::NotIncluded, sentence);
@@ -208,13 +207,6 @@ impl Claim<'_> {
         );
         Check::passed(CheckName::Inclusion, sentence)
     }
-}
-
-/// A number with its noun, singular or plural.
-fn counted(number: &impl ToString, one: &str, many: &str) -> String {
-    let number = number.to_string();
-    let word = if number == "1" { one } else { many };
-    format!("{number} {word}")
 }
 
 /// The most serious failure among the checks.

@@ -8,7 +8,6 @@ use merkle::{LeafHash, LeafIndex};
 use note::{SignedCheckpoint, UnixSeconds};
 
 use super::author::Author;
-use super::counted;
 use crate::code::ShortCode;
 use crate::leaf::Leaf;
 use crate::leaf::manifest::{NodeId, Recovered};
@@ -198,7 +197,7 @@ fn nodes_in_words(signers: &[Cosigner]) -> String {
     let nodes = signers
         .iter()
         .filter(|signer| signer.place != CosignerPlace::Witness);
-    counted(&nodes.count(), "node", "nodes")
+    caucus::counted(nodes.count(), "node")
 }
 
 fn lost_words(lost: Option<&Recovered>) -> String {
