@@ -16,12 +16,12 @@ use client_core::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use ledger::Outcome;
 use note::UnixSeconds;
 use receipt::Receipt;
+use testkit::Random;
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tokio::time::{sleep, timeout};
 
 use crate::place::{Place, now_micros};
 use crate::promises::Promises;
-use crate::sim::generator::Generator;
 use crate::stage::SimulationStage;
 use crate::wire::{self, Request, Silence, Submit};
 
@@ -178,7 +178,7 @@ pub struct Crowd {
 /// One chair. It puts every `of`-th note, starting with `number`, into its outbox and sends it to
 /// the nodes.
 pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Generator::new(crowd.seed * 31 + number);
+    let mut generator = Random::new(crowd.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
     let notes = crowd.stage.notes.iter().enumerate();
     let own =
@@ -227,7 +227,7 @@ pub async fn administrator(crowd: Crowd, number: usize) -> Result<(), Box<dyn st
     while !crowd.promises.lock().unwrap().replacing {
         sleep(Duration::from_millis(10)).await;
     }
-    let mut generator = Generator::new(crowd.seed * 47);
+    let mut generator = Random::new(crowd.seed * 47);
     let (outbox, name) = (Outbox::new(Laptop::default()), name(number));
     outbox.keep(&name, crowd.stage.notes[number].bytes())?;
     while crowd.carry(98, &outbox, &name, &mut generator).await {}
@@ -247,7 +247,7 @@ impl Crowd {
         client: u64,
         outbox: &Outbox<Laptop>,
         name: &EntryName,
-        generator: &mut Generator,
+        generator: &mut Random,
     ) -> bool {
         let bytes = outbox.disk().read(&format!("{name}.note")).unwrap();
         let number = self.number(&bytes);
@@ -339,7 +339,7 @@ impl Crowd {
 
 /// A client that sends notes again that others have sent, immediately or much later.
 pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Generator::new(crowd.seed * 37);
+    let mut generator = Random::new(crowd.seed * 37);
     let doors = Doors {
         nodes: crowd.stage.hosts as usize,
     };
@@ -383,7 +383,7 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
 
 /// A client that repeatedly reads the size of the tree.
 pub async fn reader(crowd: Crowd, number: u64) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Generator::new(crowd.seed * 41 + number);
+    let mut generator = Random::new(crowd.seed * 41 + number);
     let request = Request {
         read: true,
         ..Request::default()

@@ -6,13 +6,13 @@ use std::sync::atomic::Ordering;
 use std::time::Duration;
 
 use replica::{ReplicaStatus, Role};
+use testkit::Random;
 
 use crate::host;
 use crate::nemesis::leads;
 use crate::place::{Lines, Place};
 use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
-use crate::sim::generator::Generator;
 use crate::sim::net::host as host_name;
 use crate::stage::SimulationStage;
 use crate::swarm::Plan;
@@ -116,7 +116,7 @@ impl Cluster {
 
     /// A random running node for which `suits` is true, if one more node may lose data. The spare is
     /// left out until it votes, because it may not know any member to recover from.
-    pub fn to_damage(&self, generator: &mut Generator, suits: impl Fn(u64) -> bool) -> Option<u64> {
+    pub fn to_damage(&self, generator: &mut Random, suits: impl Fn(u64) -> bool) -> Option<u64> {
         if !self.survives_more_damage() {
             return None;
         }
@@ -139,19 +139,19 @@ impl Cluster {
     }
 
     /// A random node that is up and does not lead.
-    pub fn follower(&self, generator: &mut Generator) -> Option<u64> {
+    pub fn follower(&self, generator: &mut Random) -> Option<u64> {
         self.leader()?;
         let up = self.up();
         pick(up.into_iter().filter(|node| !leads(self, *node)), generator)
     }
 
     /// A random node that is up.
-    pub fn anyone(&self, generator: &mut Generator) -> Option<u64> {
+    pub fn anyone(&self, generator: &mut Random) -> Option<u64> {
         pick(self.up().into_iter(), generator)
     }
 
     /// Two random nodes that are up, one of them the leader if there is one.
-    pub fn pair(&self, generator: &mut Generator) -> Option<(u64, u64)> {
+    pub fn pair(&self, generator: &mut Random) -> Option<(u64, u64)> {
         let one = self.leader().or_else(|| self.anyone(generator))?;
         let other = pick(self.up().into_iter().filter(|node| *node != one), generator)?;
         Some(if generator.below(2) == 0 {
@@ -162,7 +162,7 @@ impl Cluster {
     }
 
     /// All members in random order.
-    pub fn shuffled(&self, generator: &mut Generator) -> Vec<u64> {
+    pub fn shuffled(&self, generator: &mut Random) -> Vec<u64> {
         let mut left = self.members();
         let mut order = Vec::new();
         while !left.is_empty() {
@@ -270,7 +270,7 @@ impl Cluster {
     }
 }
 
-fn pick(nodes: impl Iterator<Item = u64>, generator: &mut Generator) -> Option<u64> {
+fn pick(nodes: impl Iterator<Item = u64>, generator: &mut Random) -> Option<u64> {
     let nodes: Vec<u64> = nodes.collect();
     nodes
         .get(generator.below(nodes.len() as u64) as usize)

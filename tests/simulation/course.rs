@@ -3,6 +3,7 @@
 
 use std::collections::VecDeque;
 
+use testkit::Random;
 use tests::history::{Op, OperationKind};
 
 use crate::chairs::Crowd;
@@ -10,7 +11,6 @@ use crate::cluster::Cluster;
 use crate::harm::{self, Harm};
 use crate::nemesis::{self, Counts, Fault, Kind};
 use crate::replacement::{self, Replacement};
-use crate::sim::generator::Generator;
 use crate::swarm::Plan;
 
 /// How often an operator looks whether a replacement is complete, in milliseconds.
@@ -18,7 +18,7 @@ const OPERATOR_MS: u64 = 100;
 
 /// The progress through the faults of a run, and the violations found.
 pub struct Course {
-    generator: Generator,
+    generator: Random,
     faults: VecDeque<Fault>,
     under_way: Vec<ActiveFault>,
     /// Delay of the plan in milliseconds, because a fault had to wait for a suitable node.
@@ -53,7 +53,7 @@ impl Course {
     /// Starts the plan.
     pub fn new(plan: &Plan) -> Self {
         Self {
-            generator: Generator::new(plan.seed * 7 + 3),
+            generator: Random::new(plan.seed * 7 + 3),
             faults: plan.faults.iter().copied().collect(),
             under_way: Vec::new(),
             shift: 0,

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::sync::atomic::Ordering::Relaxed;
 
 use replica::Role;
+use testkit::Random;
 
 use crate::cluster::Cluster;
 use crate::harm::Harm;
 use crate::place::{Order, Place};
 use crate::replacement::Replacement;
-use crate::sim::generator::Generator;
 use crate::torn;
 
 /// A kind of fault.
@@ -181,7 +181,7 @@ pub type Counts = BTreeMap<&'static str, u64>;
 
 /// Causes a fault. Returns the conditions that last until its end, or `None` if there is no suitable
 /// node yet.
-pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Generator) -> Option<Vec<Harm>> {
+pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Random) -> Option<Vec<Harm>> {
     let harms = match kind {
         Kind::CrashLeader => crash(cluster.leader()?, cluster),
         Kind::CrashFollower => crash(cluster.follower(generator)?, cluster),
@@ -290,7 +290,7 @@ fn separate(node: u64, others: &[u64]) -> Vec<Harm> {
 }
 
 /// Connects the leader's side and the other side only through one node.
-fn bridge(cluster: &Cluster, leader: u64, generator: &mut Generator) -> Vec<Harm> {
+fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Harm> {
     let mut others = cluster.shuffled(generator);
     others.retain(|node| *node != leader);
     let (beside, far_side) = (others[1], &others[2..]);

@@ -11,10 +11,10 @@ use headquarters::{
 };
 use note::{SignedNote, SignerKey, b64};
 use testkit::Person;
+use testkit::Random;
 use tokio::time::sleep;
 
 use crate::chairs::Crowd;
-use crate::sim::generator::Generator;
 use crate::wire::{self, Request};
 
 /// The longest pause between two keystrokes, in milliseconds.
@@ -25,7 +25,7 @@ const SECRET: &str = "desk";
 
 /// Works until the run is over.
 pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Generator::new(crowd.seed * 43);
+    let mut generator = Random::new(crowd.seed * 43);
     while !crowd.is_over() && !crowd.seen.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }

@@ -5,6 +5,7 @@ use std::sync::{Arc, Mutex};
 
 use merkle::sha256;
 use serde::{Deserialize, Serialize};
+use testkit::Random;
 use tokio::task::spawn_local;
 
 use crate::chairs::{self, Crowd, Observations};
@@ -18,7 +19,6 @@ use crate::panics::Panics;
 use crate::place::Lines;
 use crate::promises::Promises;
 use crate::room;
-use crate::sim::generator::Generator;
 use crate::stage::SimulationStage;
 use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
 
@@ -142,7 +142,7 @@ pub fn run(seed: u64) -> Report {
 
 fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> Crowd {
     let promises = Promises {
-        keep_after: 1_000_000 + Generator::new(plan.seed + 5).below(plan.heal_at) * 1_000,
+        keep_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at) * 1_000,
         ..Promises::default()
     };
     Crowd {

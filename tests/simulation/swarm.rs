@@ -5,9 +5,9 @@ use std::ops::Range;
 use std::time::Duration;
 
 use replica::{BlockingExecutor, ReplicaConfig};
+use testkit::Random;
 
 use crate::nemesis::{Fault, Kind};
-use crate::sim::generator::Generator;
 use crate::sim::mutant;
 
 /// The settings of a run.
@@ -64,7 +64,7 @@ const GROUPS: usize = 6;
 
 /// Derives the settings from a seed.
 pub fn plan(seed: u64) -> Plan {
-    let mut generator = Generator::new(seed ^ 0x0074_616c_6c79);
+    let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
     let first = first_kind(seed);
     let mut nodes = [3, 3, 5][generator.below(3) as usize];
     if first == Kind::Bridge {
@@ -153,10 +153,9 @@ pub const fn first_kind(seed: u64) -> Kind {
 
 /// Draws groups of faults, with a pause after each group. A group has a main fault, and up to two more
 /// that start during it. Returns the faults and the end of the last pause.
-fn faults(kinds: &[Kind], generator: &mut Generator) -> (Vec<Fault>, u64) {
+fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
     let repeating: Vec<Kind> = kinds.iter().copied().filter(|it| it.repeats()).collect();
-    let any =
-        |generator: &mut Generator| repeating[generator.below(repeating.len() as u64) as usize];
+    let any = |generator: &mut Random| repeating[generator.below(repeating.len() as u64) as usize];
     // Each kind is a main fault once, then any of them.
     let mut mains: Vec<(Kind, bool)> = kinds.iter().map(|it| (*it, it.is_judged_alone())).collect();
     mains.resize_with(GROUPS, || (any(generator), false));
@@ -185,7 +184,7 @@ fn faults(kinds: &[Kind], generator: &mut Generator) -> (Vec<Fault>, u64) {
     (faults, at)
 }
 
-fn fault(kind: Kind, at: u64, generator: &mut Generator) -> Fault {
+fn fault(kind: Kind, at: u64, generator: &mut Random) -> Fault {
     let (short, long) = kind.lasts();
     let until = at + short + generator.below(long - short);
     Fault { kind, at, until }

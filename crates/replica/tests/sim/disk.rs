@@ -15,8 +15,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use bytes::Bytes;
 use ledger::{Changes, Memory};
 use replica::seams::{Fact, Position, Record};
+use testkit::Random;
 
-use super::generator::Generator;
 pub use image::SimImage;
 pub use log::SimLog;
 pub use state::SimState;
@@ -105,7 +105,7 @@ struct Platter {
     installed: u64,
     /// The last entry that the log had purged when the state was lost.
     lacking: Option<u64>,
-    generator: Generator,
+    generator: Random,
     fsync_micros: Range<u64>,
     /// Fsyncs take this many times as long.
     slowness: u64,
@@ -171,7 +171,7 @@ impl SimDisk {
             torn: false,
             installed: 0,
             lacking: None,
-            generator: Generator::new(seed),
+            generator: Random::new(seed),
             fsync_micros,
             slowness: 1,
             failing: false,
@@ -327,7 +327,7 @@ impl SimDisk {
             torn: platter.torn,
             installed: 0,
             lacking: platter.lacking,
-            generator: Generator::new(1),
+            generator: Random::new(1),
             fsync_micros: platter.fsync_micros.clone(),
             slowness: 1,
             failing: false,

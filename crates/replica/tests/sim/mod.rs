@@ -20,7 +20,6 @@
 
 pub mod disk;
 pub mod election;
-pub mod generator;
 pub mod net;
 
 /// Whether this run has the defect with this name. Defects are put in on purpose, to check that the

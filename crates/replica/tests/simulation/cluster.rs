@@ -7,9 +7,9 @@ use std::time::Duration;
 use replica::{
     BlockingExecutor, Error, PeerNode, Replica, ReplicaConfig, Role, fetch_missing_state,
 };
+use testkit::Random;
 
 use super::sim::disk::{SimDisk, SimState};
-use super::sim::generator::Generator;
 use super::sim::net::{self, SimTransport, host};
 
 pub(crate) const NODES: std::ops::RangeInclusive<u64> = 1..=3;
@@ -51,7 +51,7 @@ pub(crate) enum Fault {
 }
 
 pub(crate) fn plan(seed: u64) -> Plan {
-    let mut generator = Generator::new(seed ^ 0x0074_616c_6c79);
+    let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
     let mut config = ReplicaConfig::new(0, seed);
     config.blocking = BlockingExecutor::InPlace;
     config.apply_entries = [1, 4, 128][generator.below(3) as usize];
