@@ -56,7 +56,7 @@ pub(super) async fn raise(
     let signers = plan
         .disputes
         .first()
-        .map(|leaf| session.hands(leaf, &[]))
+        .map(|leaf| session.check_signers(leaf, &[]))
         .transpose()?;
     let says = plan
         .disputes

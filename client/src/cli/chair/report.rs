@@ -241,7 +241,7 @@ impl ReportSession {
                 evidence: self.evidence.clone(),
             },
         });
-        self.session.hands(&leaf, &[])?;
+        self.session.check_signers(&leaf, &[])?;
         if self.channel.is_some() {
             self.session.say(&leaf);
         }

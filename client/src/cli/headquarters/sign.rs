@@ -69,7 +69,7 @@ impl SignNote {
         let mut exit = Exit::Done;
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
-            let ended = add_hand(&mut session, acts).await?;
+            let ended = add_signature(&mut session, acts).await?;
             exit = if exit == Exit::Done { ended } else { exit };
             // If a unit was not added, the keys that follow could go to another unit with its id.
             let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
@@ -132,7 +132,7 @@ fn split(bytes: &[u8]) -> Vec<Vec<u8>> {
     notes
 }
 
-async fn add_hand(session: &mut SigningSession, acts: &Acts) -> Outcome {
+async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
     let (election, leaf) = (&session.election, &acts.first.leaf);
     let is_ours = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_ours) {

@@ -66,7 +66,7 @@ impl<A: Act> SignedAct<A> {
             }
             let scopes = self.act.named_scopes();
             let leaf = self.act.leaf(&session).await?;
-            session.hands(&leaf, &[])?;
+            session.check_signers(&leaf, &[])?;
             let request = |with_named| GetEffectRequest {
                 with_named,
                 is_new: true,

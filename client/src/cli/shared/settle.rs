@@ -94,23 +94,23 @@ impl SigningSession {
         answer: Option<&ActEffect>,
     ) -> Outcome {
         let leaf = &acts.first.leaf;
-        let mut hands = self.hands(leaf, &acts.first.before)?;
+        let mut signers = self.check_signers(leaf, &acts.first.before)?;
         for act in &acts.named {
-            self.hands(&act.leaf, &act.before)?;
+            self.check_signers(&act.leaf, &act.before)?;
         }
         let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
-        hands.needed = hands.needed.max(needed.unwrap_or_default());
+        signers.needed = signers.needed.max(needed.unwrap_or_default());
         let wording = self.wording_for(answer).await;
         let says = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
             self.aloud().say(&says.join("\n"));
         }
         match answer {
-            Some(answer) => self.heed(answer, &hands, &wording)?,
+            Some(answer) => self.heed(answer, &signers, &wording)?,
             None => self.warn_without_answer(leaf),
         }
         if self.options.dry_run {
-            return self.plan(leaf, &says, &hands, answer);
+            return self.plan(leaf, &says, &signers, answer);
         }
         let mut warnings = answer.iter().flat_map(|it| &it.warnings);
         self.confirm(warnings.find_map(own_question).unwrap_or(question))?;
@@ -119,7 +119,7 @@ impl SigningSession {
             .map(|act| self.sign(&act.leaf, act.before.clone()));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
         if let Some(file) = &self.options.sign_only {
-            return self.write(file, leaf, &notes, &hands);
+            return self.write(file, leaf, &notes, &signers);
         }
         let sent = self.send_all(&notes).await?;
         self.with_state(sent, leaf).await.tell(self.output)
@@ -176,13 +176,13 @@ impl SigningSession {
     ///
     /// A script with `--yes` sends an act that will be refused, and gets the nodes' own refusal. A note for a file may
     /// be right by the time it is sent.
-    fn heed(&self, answer: &ActEffect, hands: &NoteSigners, wording: &Wording) -> Outcome<()> {
+    fn heed(&self, answer: &ActEffect, signers: &NoteSigners, wording: &Wording) -> Outcome<()> {
         if let Some(warning) = warnings::stop(answer) {
             return Err(warnings::failure(warning, wording));
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
-        let lacks_signers = hands.signers.len() < hands.needed && !answer.recorded;
+        let lacks_signers = signers.names.len() < signers.needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
             if let Some(refused) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
                 return Err(warnings::failure(refused, wording));
@@ -190,7 +190,7 @@ impl SigningSession {
             if lacks_signers {
                 let what = format!(
                     "{} people must sign this, so nothing was signed",
-                    hands.needed
+                    signers.needed
                 );
                 return Err(Failure::new(Exit::Refused, what).now(SIGN_TOGETHER));
             }
@@ -198,7 +198,7 @@ impl SigningSession {
         if lacks_signers && options.sign_only.is_none() {
             warn(&format!(
                 "{} people must sign this; {SIGN_TOGETHER}",
-                hands.needed
+                signers.needed
             ));
         }
         for warning in &answer.warnings {

@@ -17,7 +17,7 @@ pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sig
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NoteSigners {
     /// The names of the keys.
-    pub(crate) signers: Vec<String>,
+    pub(crate) names: Vec<String>,
     /// How many signatures the act needs.
     pub(crate) needed: usize,
 }
@@ -25,8 +25,8 @@ pub(crate) struct NoteSigners {
 impl NoteSigners {
     /// The signers, and how many are missing.
     pub(crate) fn words(&self) -> String {
-        let names = self.signers.join(" and ");
-        match self.needed.saturating_sub(self.signers.len()) {
+        let names = self.names.join(" and ");
+        match self.needed.saturating_sub(self.names.len()) {
             0 => names,
             1 => format!("{names}, one more person must sign"),
             missing => format!("{names}, {missing} more people must sign"),
@@ -98,7 +98,10 @@ pub(crate) fn check(
         .why(format!("{} of {needed} signatures", signers.len()))
         .now(SIGN_TOGETHER));
     }
-    Ok(NoteSigners { signers, needed })
+    Ok(NoteSigners {
+        names: signers,
+        needed,
+    })
 }
 
 /// How many people must sign a leaf.

@@ -257,7 +257,11 @@ impl SigningSession {
     }
 
     /// The signers of this leaf, checked as far as the bundle has their keys.
-    pub(crate) fn hands(&self, leaf: &Leaf, before: &[SignatureLine]) -> Outcome<NoteSigners> {
+    pub(crate) fn check_signers(
+        &self,
+        leaf: &Leaf,
+        before: &[SignatureLine],
+    ) -> Outcome<NoteSigners> {
         let ends_here = self.options.sign_only.is_some() || self.options.dry_run;
         signers::check(&self.election, leaf, before, &self.keys, ends_here)
     }
@@ -295,14 +299,14 @@ impl SigningSession {
         leaf: &Leaf,
         before: Vec<SignatureLine>,
     ) -> Outcome<Option<SendResult>> {
-        let hands = self.hands(leaf, &before)?;
+        let signers = self.check_signers(leaf, &before)?;
         if self.options.dry_run {
-            self.plan(leaf, &self.says(leaf), &hands, None)?;
+            self.plan(leaf, &self.says(leaf), &signers, None)?;
             return Ok(None);
         }
         let note = self.sign(leaf, before)?;
         if let Some(file) = &self.options.sign_only {
-            self.write(file, leaf, &[note], &hands)?;
+            self.write(file, leaf, &[note], &signers)?;
             return Ok(None);
         }
         self.send(&note).await.map(Some)
@@ -367,19 +371,19 @@ impl SigningSession {
         &self,
         leaf: &Leaf,
         says: &[String],
-        hands: &NoteSigners,
+        signers: &NoteSigners,
         answer: Option<&ActEffect>,
     ) -> Outcome {
         let facts = facts_of(leaf)
             .with("says", says)
             .with_any("warnings", answer.map(|it| &it.warnings))
             .with_any("acts", answer.map(|it| &it.acts))
-            .with("signers", &hands.signers)
-            .with("signers_needed", hands.needed)
+            .with("signers", &signers.names)
+            .with("signers_needed", signers.needed)
             .with("text", leaf.text());
         self.output.result("tally.planned/v1", &facts, || {
-            let (says, hands) = (says.join("\n"), hands.words());
-            format!("{says}\nwould be signed by {hands}; nothing was signed and nothing was sent")
+            let (says, signers) = (says.join("\n"), signers.words());
+            format!("{says}\nwould be signed by {signers}; nothing was signed and nothing was sent")
         })
     }
 
@@ -389,7 +393,7 @@ impl SigningSession {
         file: &Path,
         leaf: &Leaf,
         notes: &[SignedNote],
-        hands: &NoteSigners,
+        signers: &NoteSigners,
     ) -> Outcome {
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
         files::write_new(file, &bytes.concat())?;
@@ -398,18 +402,18 @@ impl SigningSession {
         }
         let facts = facts_of(leaf)
             .with("note", file)
-            .with("signers", &hands.signers)
-            .with("signers_needed", hands.needed);
+            .with("signers", &signers.names)
+            .with("signers_needed", signers.needed);
         self.output.result("tally.signed/v1", &facts, || {
             let file = shell::path(file);
-            let next = if hands.signers.len() < hands.needed {
+            let next = if signers.names.len() < signers.needed {
                 format!("`tally sign {file} --key FILE` on the next signer's machine")
             } else {
                 format!("`tally sign {file}` sends it; it needs no further signature")
             };
             format!(
                 "signed by {}; nothing was sent\n  next {next}",
-                hands.words()
+                signers.words()
             )
         })
     }

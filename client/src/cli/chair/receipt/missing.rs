@@ -35,16 +35,16 @@ impl MissingSignatures {
         held: Option<&Receipt>,
     ) -> MissingSignatures {
         let version = election.latest();
-        let mut hands: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
+        let mut signers: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
         if let Some(held) = held {
-            count(version, leaf, held.checkpoint(), &mut hands);
+            count(version, leaf, held.checkpoint(), &mut signers);
         }
         let mut no_answer = Vec::new();
         for (node, address) in connections.addresses().enumerate() {
             match fetch::fetch_checkpoint(connections, node).await {
                 Ok((bytes, _, _)) => {
                     if let Ok(signed) = SignedCheckpoint::parse(&bytes) {
-                        count(version, leaf, &signed, &mut hands);
+                        count(version, leaf, &signed, &mut signers);
                     }
                 }
                 Err(_) => no_answer.push(address.to_string()),
@@ -52,7 +52,7 @@ impl MissingSignatures {
         }
         // Signatures only count together if they are on the same checkpoint. Take the one with the
         // most.
-        let best = hands.into_values().max_by_key(BTreeSet::len);
+        let best = signers.into_values().max_by_key(BTreeSet::len);
         let missing = MissingSignatures::of(version.manifest(), level, &best.unwrap_or_default());
         MissingSignatures {
             no_answer,
@@ -61,16 +61,20 @@ impl MissingSignatures {
     }
 
     /// Compares the signers, named by their ids in the manifest, with the level's requirements.
-    fn of(manifest: &Manifest, level: ReceiptLevel, hands: &BTreeSet<String>) -> MissingSignatures {
+    fn of(
+        manifest: &Manifest,
+        level: ReceiptLevel,
+        signers: &BTreeSet<String>,
+    ) -> MissingSignatures {
         let ids = manifest.nodes.iter().map(|node| node.id.to_string());
-        let (signed, absent): (Vec<String>, Vec<String>) = ids.partition(|id| hands.contains(id));
+        let (signed, absent): (Vec<String>, Vec<String>) = ids.partition(|id| signers.contains(id));
         let outside = manifest.witnesses.iter().map(|line| line.id.to_string());
         let outside: Vec<String> = outside.collect();
         let (needed, asks_witness) = match level {
             ReceiptLevel::Receipt => (manifest.receipt_quorum(), false),
             ReceiptLevel::Final => (manifest.final_quorum(), true),
         };
-        let has_witness = outside.iter().any(|id| hands.contains(id));
+        let has_witness = outside.iter().any(|id| signers.contains(id));
         MissingSignatures {
             nodes: if signed.len() < needed {
                 absent
@@ -128,7 +132,7 @@ fn count(
     version: &Version,
     leaf: LeafIndex,
     signed: &SignedCheckpoint,
-    hands: &mut BTreeMap<u64, BTreeSet<String>>,
+    signers: &mut BTreeMap<u64, BTreeSet<String>>,
 ) {
     let checkpoint = signed.checkpoint();
     if checkpoint.origin != version.manifest().origin || checkpoint.size.get() <= leaf.get() {
@@ -138,7 +142,7 @@ fn count(
         .final_policy()
         .unwrap_or_else(|| version.receipt_policy());
     let names = policy.evaluate(signed).witnesses.into_keys();
-    hands
+    signers
         .entry(checkpoint.size.get())
         .or_default()
         .extend(names);
@@ -188,10 +192,10 @@ mod tests {
         (made, election)
     }
 
-    fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, hands: &[&str]) -> String {
+    fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = made(nodes, witnesses);
-        let hands = hands.iter().map(|hand| (*hand).to_owned()).collect();
-        MissingSignatures::of(election.latest().manifest(), level, &hands).words()
+        let signers = signers.iter().map(|id| (*id).to_owned()).collect();
+        MissingSignatures::of(election.latest().manifest(), level, &signers).words()
     }
 
     #[test]
@@ -254,12 +258,17 @@ mod tests {
             SignedCheckpoint::new(checkpoint.clone(), n1.cosigner.cosign(&checkpoint, time))
                 .with_line(n2.cosigner.cosign(&other, time));
         let counted = |leaf| {
-            let mut hands = BTreeMap::new();
-            count(election.latest(), LeafIndex::new(leaf), &signed, &mut hands);
-            hands
+            let mut signers = BTreeMap::new();
+            count(
+                election.latest(),
+                LeafIndex::new(leaf),
+                &signed,
+                &mut signers,
+            );
+            signers
         };
-        let hands = BTreeSet::from(["n1".to_owned()]);
-        assert_eq!(counted(4), BTreeMap::from([(5, hands)]));
+        let signers = BTreeSet::from(["n1".to_owned()]);
+        assert_eq!(counted(4), BTreeMap::from([(5, signers)]));
         assert_eq!(counted(5), BTreeMap::new());
     }
 }

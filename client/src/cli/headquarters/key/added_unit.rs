@@ -181,7 +181,7 @@ fn place_of(unit: &Unit, slot: Slot) -> Place {
 /// Checks the signers and describes the acts. The nodes can tell the effect only of the first.
 async fn show(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
     for leaf in leaves {
-        session.hands(leaf, &[])?;
+        session.check_signers(leaf, &[])?;
         session.say(leaf);
         if session.options.dry_run {
             session.sign_and_send(leaf, Vec::new()).await?;

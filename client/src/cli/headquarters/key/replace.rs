@@ -157,7 +157,7 @@ impl ReplaceKey {
             leaves.push(revoke(&session, old.as_ref(), self.why.reason)?);
         }
         for leaf in &leaves {
-            session.hands(leaf, &[])?;
+            session.check_signers(leaf, &[])?;
             session.say(leaf);
             session.say_effect(leaf).await;
         }
