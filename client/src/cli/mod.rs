@@ -93,7 +93,7 @@ enum TallyCommand {
     Key(headquarters::key::KeyCommand),
     #[command(subcommand)]
     Node(operator::node::NodeCommand),
-    Sheet(chair::sheet::Sheet),
+    Sheet(chair::sheet::BlankSheet),
     Submit(chair::submit::Submit),
     Correct(chair::correct::Correct),
     #[command(subcommand)]

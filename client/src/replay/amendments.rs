@@ -7,10 +7,10 @@ use receipt::Leaf;
 use receipt::leaf::{Amendment, Role, RosterChange};
 
 use super::Error;
-use super::night::{Night, reason};
+use super::night::{ActPlayer, reason};
 
 /// Makes every kind of amendment once.
-pub(super) fn all(night: &mut Night<'_, '_>) -> Result<(), Error> {
+pub(super) fn all(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
     added(night)?;
     withdrawn(night)?;
     merged(night)?;
@@ -18,7 +18,7 @@ pub(super) fn all(night: &mut Night<'_, '_>) -> Result<(), Error> {
 }
 
 /// A satellite opens, its chair gets a key, and it reports.
-fn added(night: &mut Night<'_, '_>) -> Result<(), Error> {
+fn added(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
     let pool = night.roster.units().find_map(|unit| match &unit.kind {
         Kind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
         Kind::Precinct { .. } => None,
@@ -46,7 +46,7 @@ fn added(night: &mut Night<'_, '_>) -> Result<(), Error> {
 }
 
 /// A group withdraws. From then on a precinct's cells of that group are flagged.
-fn withdrawn(night: &mut Night<'_, '_>) -> Result<(), Error> {
+fn withdrawn(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
     let unit = night.precinct()?;
     let sheet = night.sheet(&unit)?;
     let first = sheet.column(ColumnId::FIRST).iter();
@@ -59,7 +59,7 @@ fn withdrawn(night: &mut Night<'_, '_>) -> Result<(), Error> {
 }
 
 /// Two precincts of one county meet as one.
-fn merged(night: &mut Night<'_, '_>) -> Result<(), Error> {
+fn merged(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
     let from = night.precinct()?;
     let county = night.county_of(&from);
     let into = loop {
@@ -84,13 +84,17 @@ fn merged(night: &mut Night<'_, '_>) -> Result<(), Error> {
 }
 
 /// A site closes because no caucus was held there.
-fn closed(night: &mut Night<'_, '_>) -> Result<(), Error> {
+fn closed(night: &mut ActPlayer<'_, '_>) -> Result<(), Error> {
     let unit = night.precinct()?;
     night.void("nobody met there", &unit)?;
     amend(night, "a site closed", Amendment::Close(unit))
 }
 
-fn amend(night: &mut Night<'_, '_>, what: &'static str, amendment: Amendment) -> Result<(), Error> {
+fn amend(
+    night: &mut ActPlayer<'_, '_>,
+    what: &'static str,
+    amendment: Amendment,
+) -> Result<(), Error> {
     let registrars = night.desk.keys.two(Role::Registrar)?;
     night.desk.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {

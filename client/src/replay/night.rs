@@ -17,7 +17,7 @@ use super::{Desk, Error};
 
 /// The desk, and the units that no act has changed yet.
 #[derive(Debug)]
-pub(super) struct Night<'d, 'k> {
+pub(super) struct ActPlayer<'d, 'k> {
     pub(super) desk: &'d mut Desk<'k>,
     pub(super) roster: &'d Roster,
     precincts: IntoIter<UnitId>,
@@ -31,7 +31,7 @@ pub(super) enum Change {
     OneMore,
 }
 
-impl<'d, 'k> Night<'d, 'k> {
+impl<'d, 'k> ActPlayer<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
     pub(super) fn new(desk: &'d mut Desk<'k>, roster: &'d Roster, seed: u64) -> Self {
         let drawn = |satellite: bool| {
@@ -43,7 +43,7 @@ impl<'d, 'k> Night<'d, 'k> {
             units.sort_by_cached_key(|unit| sha256(format!("{seed} {unit}").as_bytes()));
             units.into_iter()
         };
-        Night {
+        ActPlayer {
             roster,
             precincts: drawn(false),
             satellites: drawn(true),

@@ -10,13 +10,13 @@ use caucus::{FindingCode, Roster};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Close, Decision, Earlier, KeyReference, Revoke, Role, Scope};
 
-use super::night::{Change, Night, reason};
+use super::night::{ActPlayer, Change, reason};
 use super::sheets::one_more;
 use super::{Desk, Error, amendments};
 
 /// Records the generated release at a desk where the units of `roster` have reported.
 pub fn seventh(desk: &mut Desk<'_>, roster: &Roster, seed: u64) -> Result<(), Error> {
-    let mut night = Night::new(desk, roster, seed);
+    let mut night = ActPlayer::new(desk, roster, seed);
     night.corrections()?;
     night.second_records()?;
     night.reviews()?;
@@ -27,7 +27,7 @@ pub fn seventh(desk: &mut Desk<'_>, roster: &Roster, seed: u64) -> Result<(), Er
     night.gates_and_the_end()
 }
 
-impl Night<'_, '_> {
+impl ActPlayer<'_, '_> {
     /// A chair corrects a precinct, and another chair a satellite, which changes its whole pool.
     fn corrections(&mut self) -> Result<(), Error> {
         for unit in [self.precinct()?, self.satellite()?] {

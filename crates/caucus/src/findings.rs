@@ -71,7 +71,7 @@ fn of_award(unit: &Unit, rules: &Rules, read: &Alignments) -> Vec<Finding> {
         }
         Threshold::AtLeast { .. } | Threshold::WholeRoom => planned,
     };
-    let sheet = Sheet {
+    let sheet = SheetFacts {
         unit,
         read,
         rows,
@@ -102,7 +102,7 @@ fn of_award(unit: &Unit, rules: &Rules, read: &Alignments) -> Vec<Finding> {
 
 /// A sheet with the values that most checks need. Texts are made only for findings, because this runs for every sheet
 /// that is recorded and nearly all of them have none.
-struct Sheet<'a> {
+struct SheetFacts<'a> {
     unit: &'a Unit,
     read: &'a Alignments,
     rows: Vec<Row<'a>>,
@@ -171,7 +171,7 @@ fn whole(code: FindingCode, column: ColumnId, figures: String) -> Finding {
     Finding::new(code, alloc::vec![Cell::total(column)], figures)
 }
 
-impl Sheet<'_> {
+impl SheetFacts<'_> {
     /// Groups viable at the first or at the final alignment.
     fn viable(&self, people: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
         viable(&self.rows, people, size)

@@ -192,7 +192,7 @@ pub fn prospects<'a>(
     let scale = Scale::of(roster.counties());
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
-    let night = Night::new(rules, roster, &scale, &totals, &results, &units);
+    let night = OutlookInput::new(rules, roster, &scale, &totals, &results, &units);
     let districts = night.districts();
     let mut contests = alloc::vec![OutlookArea::Statewide];
     contests.extend(districts.into_iter().cloned().map(OutlookArea::District));
@@ -222,7 +222,7 @@ impl OpenSizes {
 }
 
 /// The data that all contests share.
-struct Night<'a> {
+struct OutlookInput<'a> {
     rules: &'a Rules,
     roster: &'a Roster,
     scale: &'a Scale,
@@ -232,7 +232,7 @@ struct Night<'a> {
     pools: Vec<OpenPool<'a>>,
 }
 
-impl<'a> Night<'a> {
+impl<'a> OutlookInput<'a> {
     fn new(
         rules: &'a Rules,
         roster: &'a Roster,

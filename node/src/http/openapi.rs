@@ -250,7 +250,7 @@ fn own_schemas() -> Schemas {
             node_status::NodeJson,
             TimelineJson,
         )>();
-        generator.subschema_for::<(UnitRow, units::UnitJson, units::Sheet, units::CardOwner)>();
+        generator.subschema_for::<(UnitRow, units::UnitJson, units::SheetJson, units::CardOwner)>();
         generator.subschema_for::<(
             receipts::CurrentReport,
             receipts::Pending,

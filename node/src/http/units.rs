@@ -121,12 +121,12 @@ pub(super) async fn unit(
 
 /// The data that a chair's page needs before the first figure is entered.
 #[derive(Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema))]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "Sheet"))]
 #[expect(
     clippy::struct_excessive_bools,
     reason = "the independent fields of a JSON object"
 )]
-pub(super) struct Sheet {
+pub(super) struct SheetJson {
     election: String,
     /// The hash of manifest version 1, in base64. Every report contains it.
     genesis: String,
@@ -185,7 +185,7 @@ pub(super) async fn sheet(
         let opens = active.as_ref().map_or(0, |it| it.manifest.opens.get());
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());
         let has_award = rules.award().is_some();
-        Ok(Some(Sheet {
+        Ok(Some(SheetJson {
             election: core.whoami.election.clone(),
             genesis: b64::encode_hash(&core.whoami.genesis),
             rehearsal,

@@ -19,7 +19,7 @@ Example:
   tally sheet P-0001 > sheet.toml
   $EDITOR sheet.toml
   tally submit sheet.toml --key chairs/P-0001.key")]
-pub(crate) struct Sheet {
+pub(crate) struct BlankSheet {
     /// The precinct or satellite.
     unit: UnitId,
     #[command(flatten)]
@@ -28,7 +28,7 @@ pub(crate) struct Sheet {
     reader: ReadKeyFlag,
 }
 
-impl Sheet {
+impl BlankSheet {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let election = amended::open(&self.remote)?;
         let version = election.latest();

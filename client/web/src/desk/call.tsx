@@ -62,7 +62,7 @@ export function Call({ current }: { current: CurrentItem }) {
   useNext([isOnLine, isElsewhere]);
   if (unit !== null && !isElsewhere) {
     return asked === undefined ? (
-      <Sheet key={unit.unit} line={line} unit={unit} />
+      <CallSheet key={unit.unit} line={line} unit={unit} />
     ) : (
       <Question key={asked.question.about} current={current} asked={asked} unit={unit} head={head} />
     );
@@ -95,7 +95,7 @@ const inWords = ({ label, was, is }: ReturnType<typeof changesOf>[number]): stri
 /** What the operator has done on this screen. The rest of a call's state is with the nodes. */
 type Progress = "new" | "typing" | "typed" | "compared" | "settled";
 
-function Sheet({ line, unit }: { line: Line; unit: OpenSheet }) {
+function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
   const { current, head, isOnLine } = line;
   const { desk, item, does, ended } = current;
   const entry = useEntry(current, unit, (leaf, isRival) => {

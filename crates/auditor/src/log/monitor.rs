@@ -126,14 +126,14 @@ pub struct Monitor {
     bundle: Bundle,
     election: Election,
     watched: Watched,
-    night: Night,
+    night: NightPhase,
     /// Whether a source has refused its leaves in the last round.
     is_embargoed: bool,
 }
 
 /// Whether the log has the leaf that closes the night.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Night {
+enum NightPhase {
     Running,
     Closed,
 }
@@ -151,7 +151,7 @@ impl Monitor {
             bundle,
             election,
             watched,
-            night: Night::Running,
+            night: NightPhase::Running,
             is_embargoed: false,
         };
         monitor.read_from(TreeSize::new(0))?;
@@ -259,7 +259,7 @@ impl Monitor {
     fn is_open(&self, now: UnixSeconds) -> bool {
         let manifest = self.election.latest().manifest();
         let hours = manifest.opens..manifest.closes;
-        hours.contains(&now) && self.night == Night::Running
+        hours.contains(&now) && self.night == NightPhase::Running
     }
 
     async fn poll_witness(
@@ -368,7 +368,7 @@ impl Monitor {
     fn read_leaf(&mut self, index: u64, entry: &[u8]) -> Option<Event> {
         let (leaf, _) = Leaf::parse_entry(entry).ok()?;
         if leaf.kind() == LeafKind::Close {
-            self.night = Night::Closed;
+            self.night = NightPhase::Closed;
         }
         let unit = leaf.unit().cloned();
         self.cares(unit.as_ref()).then(|| Event::Entry {

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, Sheet, cells, whole};
+use super::{Row, SheetFacts, cells, whole};
 use crate::column::ColumnId;
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settled};
@@ -14,7 +14,7 @@ use crate::roster::Kind;
 use crate::tie::Tie;
 use crate::viability::Threshold;
 
-impl Sheet<'_> {
+impl SheetFacts<'_> {
     pub(super) fn sums(&self, found: &mut Vec<Finding>) {
         let code = match self.given.cmp(&self.elect) {
             core::cmp::Ordering::Greater => FindingCode::OverAwarded,

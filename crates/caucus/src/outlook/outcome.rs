@@ -9,7 +9,7 @@
 use alloc::vec::Vec;
 
 use super::open::OpenUnit;
-use super::{Decision, Night, OpenQuestion, Outlook, OutlookArea};
+use super::{Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput};
 use crate::ranking::{Line, Ranking};
 use crate::sde::Sde;
 
@@ -31,7 +31,7 @@ impl Prospect {
     }
 }
 
-impl Night<'_> {
+impl OutlookInput<'_> {
     pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
         let has_outcome =
             outlook.contest == OutlookArea::Statewide && !self.rules.method().is_plain();

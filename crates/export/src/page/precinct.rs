@@ -73,7 +73,7 @@ pub struct Precinct {
     /// The hash of its current report, in hexadecimal digits.
     leaf_hash: Option<String>,
     /// Null unless it is published.
-    sheet: Option<Sheet>,
+    sheet: Option<PageSheet>,
     /// The state of its paper, as in the canvass. Null if it has reported and is not published.
     paper: Option<&'static str>,
     /// Why a reviewer overruled the paper.
@@ -93,8 +93,8 @@ pub struct Scan {
 }
 
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSheet"))]
-struct Sheet {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+struct PageSheet {
     /// The text of the rule file, with only the contests of this sheet.
     rules: String,
     /// If the election has several contests: the groups of this sheet that have withdrawn.
@@ -211,7 +211,7 @@ impl Precinct {
             return Ok(None);
         };
         let (reason, sheet) = match recorded.release {
-            Release::Released => (None, Sheet::read(view, &worth, &recorded)?),
+            Release::Released => (None, PageSheet::read(view, &worth, &recorded)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.by;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
@@ -247,7 +247,7 @@ const fn state(standing: Standing, release: Release) -> &'static str {
     }
 }
 
-impl Sheet {
+impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
         worth: &Worth,

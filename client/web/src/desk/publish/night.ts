@@ -6,7 +6,7 @@ import type { Desk } from "../session.ts";
 import { actText, type Kind } from "./act.ts";
 import { OUTDATED, useTotalsReason } from "./figures.ts";
 
-export interface Night {
+export interface NightProgress {
   isClosed: boolean;
   /** Whether a figure has changed since the close, so that a certification needs another one. */
   isOutdated: boolean;
@@ -23,7 +23,7 @@ export interface Night {
 const NO_WORK = ["totals_guessable", "unreported"];
 
 /** Null until a node has answered. */
-export function useNight({ election, genesis }: Desk, now: Totals): Night | null {
+export function useNight({ election, genesis }: Desk, now: Totals): NightProgress | null {
   const text = useMemo(
     () => actText({ election, genesis }, { kind: "close", scope: { of: "all" } }, "preview"),
     [election, genesis],

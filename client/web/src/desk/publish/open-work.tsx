@@ -1,7 +1,7 @@
 /** "Before you close": the work that is unfinished, and the buttons that close and certify. */
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { pointOf } from "./effect.tsx";
-import type { Night } from "./night.ts";
+import type { NightProgress } from "./night.ts";
 import { Prospect } from "./prospect.tsx";
 import type { Publisher } from "./publisher.tsx";
 import { UnitList } from "./unit-list.tsx";
@@ -9,7 +9,13 @@ import { say } from "./words.ts";
 
 const ACCEPTED_BY_CERTIFYING = ["late_reports", "early_reports"];
 
-export function OpenWork({ night, publisher: { now, proposals, open } }: { night: Night; publisher: Publisher }) {
+export function OpenWork({
+  night,
+  publisher: { now, proposals, open },
+}: {
+  night: NightProgress;
+  publisher: Publisher;
+}) {
   const { isClosed, isOutdated, isCertified, underReview, next } = night;
   const missing = now.whole.progress.not_reported;
   const warned = night.openWork.filter(({ code }) => !(isCertified && ACCEPTED_BY_CERTIFYING.includes(code)));

@@ -2,10 +2,10 @@
 import { hasResults, publishedIn, type Totals } from "../../shared/results/documents.ts";
 import { momentOf } from "../../shared/results/headline.ts";
 import { count } from "../../shared/results/numbers.ts";
-import type { Night } from "./night.ts";
+import type { NightProgress } from "./night.ts";
 import { say } from "./words.ts";
 
-export function Steps({ night, totals }: { night: Night; totals: Totals }) {
+export function Steps({ night, totals }: { night: NightProgress; totals: Totals }) {
   const { whole, paper, certified } = totals;
   const { unpublished, not_reported: missing } = whole.progress;
   const { steps } = say;
