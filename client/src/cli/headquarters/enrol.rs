@@ -5,10 +5,10 @@ use std::path::PathBuf;
 use caucus::{Slot, UnitId};
 use clap::Args;
 use receipt::Leaf;
-use receipt::leaf::{Place, Role};
+use receipt::leaf::{KeyReference, Place, Role};
 
 use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, key_place, signers,
+    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, key_place,
 };
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
@@ -67,7 +67,7 @@ impl Act for Enrol {
             header: session.header(),
             place,
             key: files::read_verifier(&self.verifier)?,
-            replaces: replaces.transpose()?.as_ref().map(signers::reference),
+            replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,
         }))
     }

@@ -10,9 +10,7 @@ use receipt::leaf::{Earlier, KeyReference, Place, Role};
 
 use super::admit::is_named_after;
 use super::key::{holder, key_id};
-use crate::cli::shared::{
-    Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, signers, warn,
-};
+use crate::cli::shared::{Act, Exit, Failure, Outcome, ReasonFlag, SigningSession, files, warn};
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
 #[derive(Debug, Args)]
@@ -50,7 +48,7 @@ pub(crate) struct Revoke {
 impl Act for Revoke {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let key = match (&self.verifier, self.key_id) {
-            (Some(file), _) => signers::reference(&files::read_verifier(file)?),
+            (Some(file), _) => KeyReference::from(&files::read_verifier(file)?),
             (None, Some(id)) => key_with_id(session, id).await?,
             (None, None) => {
                 key_of_card(session, PersonNumber(self.card_number.unwrap_or_default())).await?
@@ -78,7 +76,7 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_own).collect();
     keys.sort_by_key(|key| {
         let enrols =
-            |leaf: &Leaf| matches!(leaf, Leaf::Enrol(it) if signers::reference(&it.key) == *key);
+            |leaf: &Leaf| matches!(leaf, Leaf::Enrol(it) if KeyReference::from(&it.key) == *key);
         leaves.iter().position(enrols)
     });
     let mut keys = keys.into_iter();

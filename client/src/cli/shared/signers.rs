@@ -5,7 +5,7 @@
 
 use caucus::{Slot, UnitId};
 use note::{SignatureLine, VerifierKey};
-use receipt::leaf::{KeyReference, Place, Role, Signers};
+use receipt::leaf::{Place, Role, Signers};
 use receipt::{Election, Leaf};
 
 use super::{Exit, Failure, Outcome, SessionKey, describe};
@@ -138,14 +138,6 @@ fn who(asked: &Signers) -> String {
         Signers::Of { role, count: 2 } => format!("two {role}s"),
         Signers::Of { role, count } => format!("{count} {role}s"),
         Signers::Nobody => "nobody".to_owned(),
-    }
-}
-
-/// How leaves refer to a key.
-pub(crate) fn reference(key: &VerifierKey) -> KeyReference {
-    KeyReference {
-        name: key.name().clone(),
-        id: key.id(),
     }
 }
 

@@ -326,7 +326,7 @@ impl SigningSession {
 
     /// Replaces a signing key of this session by a new one.
     pub(crate) fn put_in_place_of(&mut self, old: &KeyReference, new: &SignerKey) {
-        let is_old = |key: &&mut SessionKey| signers::reference(key.verifier()) == *old;
+        let is_old = |key: &&mut SessionKey| KeyReference::from(key.verifier()) == *old;
         for key in self.keys.iter_mut().filter(is_old) {
             *key = SignerKey::from_seed(new.verifier().name().clone(), new.seed()).into();
         }

@@ -48,11 +48,7 @@ impl Rehearse {
         folder.create()?;
         let inputs = Folder::at(folder.path(UNFINISHED));
         imported.write(inputs.root())?;
-        let opens = self
-            .opens
-            .as_ref()
-            .map(|time| time.resolve(&TimeZone::system()))
-            .transpose()?;
+        let opens = self.given_opening()?;
         Step::new("election new --election rehearsal")
             .option("--development", inputs.path("made"))
             .option("--roster", inputs.path("roster.txt"))

@@ -2,7 +2,6 @@
 
 use ::drill::{Amounts, Mistake};
 use caucus::UnitId;
-use clap::ValueEnum as _;
 use client_core::shell;
 
 use super::rehearsal::Rehearsal;
@@ -10,6 +9,7 @@ use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::auditor::results;
 use crate::cli::guided::drill::{CHAIRS_LIST, Drill, PLAN, ScoreDrill};
 use crate::cli::guided::folder::Folder;
+use crate::cli::guided::print::paper_name;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
 
@@ -91,13 +91,7 @@ impl Rehearsal {
                     .min(drill_client::can_photograph().into())
                     .to_string(),
             )
-            .options(
-                "--paper",
-                self.saved
-                    .paper
-                    .to_possible_value()
-                    .map(|it| it.get_name().to_owned()),
-            )
+            .option("--paper", paper_name(self.saved.paper))
             .run(output)
     }
 

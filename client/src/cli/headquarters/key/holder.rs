@@ -7,7 +7,6 @@ use client_core::connection::Connections;
 use receipt::leaf::{Earlier, KeyReference, Place, Role};
 use receipt::{Election, Leaf};
 
-use crate::cli::shared::signers::reference;
 use crate::cli::shared::{Output, amended};
 
 /// The keys of a place by the bundle and these leaves, in the order in which they were added.
@@ -21,15 +20,19 @@ pub(in crate::cli::headquarters) fn holders(
         Place::Slot { unit, slot } => latest
             .chair_key(unit, *slot)
             .iter()
-            .map(reference)
+            .map(KeyReference::from)
             .collect(),
-        Place::Role(role) => latest.manifest().keys_of(*role).map(reference).collect(),
+        Place::Role(role) => latest
+            .manifest()
+            .keys_of(*role)
+            .map(KeyReference::from)
+            .collect(),
     };
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
             && enrol.place == *place
         {
-            let new = reference(&enrol.key);
+            let new = KeyReference::from(&enrol.key);
             holders.retain(|holder| Some(holder) != enrol.replaces.as_ref() && *holder != new);
             holders.push(new);
         }
@@ -49,14 +52,14 @@ pub(in crate::cli::headquarters) fn known(
     let roles = Role::ALL
         .iter()
         .flat_map(|role| latest.manifest().keys_of(*role));
-    let mut keys: Vec<KeyReference> = roles.map(reference).collect();
+    let mut keys: Vec<KeyReference> = roles.map(KeyReference::from).collect();
     for unit in latest.roster().units() {
         let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.chair_key(&unit.id, slot));
-        keys.extend(slots.iter().flatten().map(reference));
+        keys.extend(slots.iter().flatten().map(KeyReference::from));
     }
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf {
-            keys.push(reference(&enrol.key));
+            keys.push(KeyReference::from(&enrol.key));
             keys.extend(enrol.replaces.clone());
         }
     }
@@ -71,7 +74,7 @@ pub(in crate::cli::headquarters) fn trusted_predecessor(
     let mut earlier = None;
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
-            && reference(&enrol.key) == *key
+            && KeyReference::from(&enrol.key) == *key
         {
             earlier.clone_from(&enrol.replaces);
         }

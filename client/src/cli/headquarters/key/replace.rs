@@ -20,7 +20,7 @@ use super::{holder, paper};
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, Signers, SigningSession, files,
-    key_place, send, signers, warn,
+    key_place, send, warn,
 };
 
 /// Replace a lost or stolen card or key; two registrars sign.
@@ -135,7 +135,7 @@ impl ReplaceKey {
         let mut session = self.signers.open(output).await?;
         let name = key_name(session.election.id(), &place, self.person.as_deref())?;
         let old = match &self.replaces {
-            Some(file) => Some(signers::reference(&files::read_verifier(file)?)),
+            Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
             None => holder_now(&session, &place, &name, self.stolen).await?,
         };
         let (made, verifier) = if let Some(file) = &self.verifier {
