@@ -138,7 +138,7 @@ impl MakeChairKeys {
             )
             .now("give another folder; keys are never overwritten"));
         }
-        let progress = Progress::start(output, "making the keys of", roster.unit_count(), "units");
+        let progress = Progress::of_keys(output, &roster);
         let units =
             ceremony::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = ceremony::make_roll(&units)?;

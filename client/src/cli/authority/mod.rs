@@ -244,12 +244,7 @@ impl NewElection {
         if let Some(advice) = safeguards::advice(&plan.rules) {
             output.say(&advice);
         }
-        let progress = Progress::start(
-            output,
-            "making the keys of",
-            plan.roster.unit_count(),
-            "units",
-        );
+        let progress = Progress::of_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let made = match self.seed {
             Some(seed) => ceremony::make(plan, &mut SeededRandom::new(seed), opens),

@@ -90,12 +90,7 @@ impl PromoteRehearsal {
         embargo::check_time(&plan.rules, plan.opens)?;
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
-        let progress = Progress::start(
-            output,
-            "making the keys of",
-            plan.roster.unit_count(),
-            "units",
-        );
+        let progress = Progress::of_keys(output, &plan.roster);
         let made = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
         let shared = ceremony::carried_over(rehearsal.versions(), &made);
         if !shared.is_empty() {

@@ -46,6 +46,11 @@ impl Progress {
         }
     }
 
+    /// Begins the step that makes the keys of a roster's units.
+    pub(crate) fn of_keys(output: Output, roster: &caucus::Roster) -> Self {
+        Self::start(output, "making the keys of", roster.unit_count(), "units")
+    }
+
     /// Sets how many items are done.
     pub(crate) fn set(&self, done: usize) {
         self.done.store(done, Ordering::Relaxed);
