@@ -5,7 +5,6 @@ use std::net::TcpListener;
 use std::sync::Arc;
 
 use ledger::Outcome;
-use merkle::Hash;
 use proto::raft::cosign_response::Refusal;
 use proto::raft::peer_server::{Peer, PeerServer};
 use proto::raft::{
@@ -211,7 +210,7 @@ impl Peer for PeerService {
     ) -> Result<Response<StoreImageResponse>, Status> {
         self.guard.check(&request)?;
         let StoreImageRequest { hash, bytes } = request.into_inner();
-        if !images::keep(&self.core, image_hash(&hash)?, bytes).await? {
+        if !images::keep(&self.core, status::hash(&hash)?, bytes).await? {
             return Err(status::invalid("the bytes do not match the hash"));
         }
         Ok(self.guard.answer(StoreImageResponse {}))
@@ -222,7 +221,7 @@ impl Peer for PeerService {
         request: Request<FetchImageRequest>,
     ) -> Result<Response<FetchImageResponse>, Status> {
         self.guard.check(&request)?;
-        let hash = image_hash(&request.into_inner().hash)?;
+        let hash = status::hash(&request.into_inner().hash)?;
         let bytes = images::image(&self.core, hash).await?.unwrap_or_default();
         Ok(self.guard.answer(FetchImageResponse { bytes }))
     }
@@ -232,10 +231,9 @@ impl Peer for PeerService {
         request: Request<AgreeRequest>,
     ) -> Result<Response<AgreeResponse>, Status> {
         let from = self.guard.check(&request)?;
-        let members = <[u8; 32]>::try_from(request.into_inner().members.as_ref())
-            .map_err(|_| status::invalid("a hash has 32 bytes"))?;
+        let members = status::hash(&request.into_inner().members)?;
         let core = Arc::clone(&self.core);
-        let agreeing = blocking::run(move || bootstrap::agree(&core, Hash::from_bytes(members)));
+        let agreeing = blocking::run(move || bootstrap::agree(&core, members));
         agreeing.await.map_err(|_cut_short| ReadError::CutShort)??;
         tracing::info!(
             peer = from,
@@ -246,8 +244,4 @@ impl Peer for PeerService {
             restores_amendments: Support::OWN.restores_amendments,
         }))
     }
-}
-
-fn image_hash(bytes: &[u8]) -> Result<Hash, Status> {
-    Hash::from_slice(bytes).ok_or_else(|| status::invalid("a hash has 32 bytes"))
 }

@@ -1,6 +1,6 @@
 //! `Receipts`: the receipt of a leaf, by its index, its hash, the hash of its text or its code.
 
-use merkle::{Hash, LeafHash, LeafIndex};
+use merkle::{LeafHash, LeafIndex};
 use proto::v1::get_receipt_request::Leaf;
 use proto::v1::receipts_server::Receipts;
 use proto::v1::{self, GetReceiptRequest, GetReceiptResponse, get_receipt_response};
@@ -15,13 +15,10 @@ use crate::grpc::status;
 
 impl Service {
     async fn index_of(&self, leaf: Leaf) -> Result<Option<LeafIndex>, Status> {
-        let hash = |bytes: &[u8]| {
-            Hash::from_slice(bytes).ok_or_else(|| status::invalid("a hash has 32 bytes"))
-        };
         match leaf {
             Leaf::LeafIndex(index) => Ok(Some(LeafIndex::new(index))),
             Leaf::LeafHash(bytes) => {
-                let hash = LeafHash::from_hash(hash(&bytes)?);
+                let hash = LeafHash::from_hash(status::hash(&bytes)?);
                 Ok(self
                     .core
                     .read_as(ReadFor::Chair, move |_, view| view.leaf_by_hash(&hash))
@@ -44,7 +41,7 @@ impl Service {
                 }
             }
             Leaf::TextHash(bytes) => {
-                let hash = hash(&bytes)?;
+                let hash = status::hash(&bytes)?;
                 let leaf = self
                     .core
                     .read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash))

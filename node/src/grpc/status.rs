@@ -59,6 +59,11 @@ pub(crate) fn invalid(what: &str) -> Status {
     Status::invalid_argument(what)
 }
 
+/// Reads a hash in a request.
+pub(crate) fn hash(bytes: &[u8]) -> Result<merkle::Hash, Status> {
+    merkle::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
+}
+
 /// Refuses a request that names one contest and asks for all.
 pub(crate) fn one_or_all(contest: &str, all_contests: bool) -> Result<(), Status> {
     if all_contests && !contest.is_empty() {
