@@ -41,7 +41,6 @@ struct Waiting {
 #[derive(Debug, Clone, Copy)]
 struct TakenCall {
     lane: Lane,
-    place: Place,
     since: Duration,
 }
 
@@ -108,9 +107,7 @@ impl Queue {
             match call.standing {
                 CallState::Waits { not_before } => queue.wait(lane, place, not_before),
                 CallState::Taken { since } => {
-                    queue
-                        .taken
-                        .insert(call.id, TakenCall { lane, place, since });
+                    queue.taken.insert(call.id, TakenCall { lane, since });
                 }
             }
         }
@@ -126,8 +123,7 @@ impl Queue {
         self.wait(lane, (asked, call), at);
     }
 
-    /// Takes the next call for a free station. No other station gets it, unless it is put back with
-    /// [`Self::call_back`].
+    /// Takes the next call for a free station. No other station gets it.
     pub fn take(&mut self, at: Duration) -> Option<CallId> {
         let others_turn = self.turns % TURNS == TURNS - 1;
         let lanes = if others_turn {
@@ -141,24 +137,16 @@ impl Queue {
         self.leave(place.1);
         self.turns = self.turns.wrapping_add(1);
         let since = at;
-        self.taken.insert(place.1, TakenCall { lane, place, since });
+        self.taken.insert(place.1, TakenCall { lane, since });
         Some(place.1)
     }
 
     /// Ends a call that is settled.
     pub fn done(&mut self, call: CallId, at: Duration) {
-        if let Some(TakenCall { lane, since, .. }) = self.taken.remove(&call) {
+        if let Some(TakenCall { lane, since }) = self.taken.remove(&call) {
             let lane = self.lane_mut(lane);
             lane.done = lane.done.saturating_add(1);
             lane.taken = lane.taken.saturating_add(at.saturating_sub(since));
-        }
-    }
-
-    /// Puts a call back, because nobody answered or something has to be looked up. The caller keeps her place and can
-    /// be called from `at` on.
-    pub fn call_back(&mut self, call: CallId, at: Duration) {
-        if let Some(TakenCall { lane, place, .. }) = self.taken.remove(&call) {
-            self.wait(lane, place, at);
         }
     }
 
@@ -212,12 +200,6 @@ impl Queue {
     fn left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
         let length = self.lane(taken.lane).length(planned);
         length.saturating_sub(at.saturating_sub(taken.since))
-    }
-
-    /// How long the first call of a lane has waited.
-    pub fn oldest(&self, lane: Lane, at: Duration) -> Option<Duration> {
-        let ((asked, _), _) = self.lane(lane).places.first_key_value()?;
-        Some(at.saturating_sub(*asked))
     }
 
     fn wait(&mut self, lane: Lane, place: Place, not_before: Duration) {
@@ -283,9 +265,15 @@ mod tests {
 
     #[test]
     fn a_caller_who_is_called_back_keeps_the_place() {
-        let mut queue = queue((0..4).map(|number| (number, Lane::Chair)));
-        let first = queue.take(at(10)).unwrap();
-        queue.call_back(first, at(60));
+        let calls = [(0, 60), (1, 1)].map(|(number, not_before)| PlacedCall {
+            id: CallId(number),
+            lane: Lane::Chair,
+            asked: at(number),
+            standing: CallState::Waits {
+                not_before: at(not_before),
+            },
+        });
+        let (mut queue, first) = (Queue::restore(calls, History::default()), CallId(0));
         assert_eq!(queue.take(at(20)), Some(CallId(1)));
         assert_eq!(queue.ahead(first), Some(0));
         assert_eq!(queue.take(at(60)), Some(first));
@@ -307,7 +295,6 @@ mod tests {
         queue.ask(waits, Lane::Chair, at(210));
         // Eighteen of the forty chairs were taken.
         assert_eq!(queue.ahead(waits), Some(22));
-        assert_eq!(queue.oldest(Lane::Chair, at(210)), Some(at(192)));
     }
 
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.

@@ -30,8 +30,6 @@ pub struct DataDir {
 pub struct Space {
     /// Bytes that are free.
     pub free_bytes: u64,
-    /// Bytes in all.
-    pub total_bytes: u64,
 }
 
 impl DataDir {
@@ -190,7 +188,6 @@ impl DataDir {
             .map_err(|error| Error::file("read the free space of", &self.root, error.into()))?;
         Ok(Space {
             free_bytes: found.f_bavail.saturating_mul(found.f_frsize),
-            total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
         })
     }
 
@@ -323,7 +320,6 @@ mod tests {
     fn room_is_reported() {
         let folder = tempfile::tempdir().unwrap();
         let space = DataDir::lock(folder.path()).unwrap().space().unwrap();
-        assert!(space.total_bytes > 0);
-        assert!(space.free_bytes <= space.total_bytes);
+        assert!(space.free_bytes > 0);
     }
 }
