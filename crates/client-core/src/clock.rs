@@ -4,6 +4,7 @@ use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 /// A clock and a way to wait. Simulations provide their own.
@@ -22,6 +23,19 @@ pub trait Clock: Sync {
 pub fn timestamp(time: UnixSeconds) -> Timestamp {
     let seconds = i64::try_from(time.get()).unwrap_or(i64::MAX);
     Timestamp::from_second(seconds).unwrap_or(Timestamp::MAX)
+}
+
+/// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
+pub fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
+    let zoned = timestamp(moment).to_zoned(zone.clone());
+    zoned
+        .strftime("%A, %B %-d, %Y, %-I:%M %p (%:Q)")
+        .to_string()
+}
+
+/// A zone's name as `--time-zone` takes it.
+pub fn zone_name(zone: &TimeZone) -> &str {
+    zone.iana_name().unwrap_or("UTC")
 }
 
 /// The machine's clock. It waits through tokio, whose time a simulation can control.

@@ -3,6 +3,7 @@
 use std::str::FromStr;
 
 use caucus::LocalTime;
+pub(crate) use client_core::clock::in_words;
 use client_core::clock::timestamp;
 use jiff::civil::{Date, DateTime, Time};
 use jiff::fmt::temporal::DateTimeParser;
@@ -14,8 +15,6 @@ use super::{Exit, Failure, Outcome};
 
 const FORMS: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
-
-const IN_WORDS: &str = "%A, %B %-d, %Y, %-I:%M %p (%:Q)";
 
 /// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
 #[derive(Debug, Clone)]
@@ -70,12 +69,6 @@ impl WrittenTime {
     }
 }
 
-/// A moment for proofreading: `Monday, January 31, 2028, 7:00 PM (America/Chicago)`.
-pub(crate) fn in_words(moment: UnixSeconds, zone: &TimeZone) -> String {
-    let zoned = timestamp(moment).to_zoned(zone.clone());
-    zoned.strftime(IN_WORDS).to_string()
-}
-
 /// A moment in the form of a rule file, which has no seconds.
 pub(crate) fn local(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
     let zoned = timestamp(moment).to_zoned(zone.clone());
@@ -84,10 +77,9 @@ pub(crate) fn local(moment: UnixSeconds, zone: &TimeZone) -> Option<LocalTime> {
 
 /// As [`in_words`], for a time of a rule file.
 pub(crate) fn local_in_words(time: &LocalTime) -> String {
-    zoned(time).map_or_else(
-        || time.to_string(),
-        |time| time.strftime(IN_WORDS).to_string(),
-    )
+    zoned(time)
+        .and_then(|at| Some(in_words(unix_seconds(at.timestamp())?, at.time_zone())))
+        .unwrap_or_else(|| time.to_string())
 }
 
 /// A time of a rule file, at its own distance from UTC.

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use auditor::log::folder::Folder;
 use auditor::log::source::Web;
+use client_core::clock::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
 
@@ -49,10 +50,5 @@ async fn of_web(web: &Web) -> Option<String> {
 
 /// Adds the zone to an archive.
 pub(super) fn write(folder: &Folder, zone: &TimeZone) -> std::io::Result<()> {
-    folder.write(FILE, format!("{}\n", name(zone)).as_bytes())
-}
-
-/// The name that [`parse`] reads.
-pub(in crate::cli) fn name(zone: &TimeZone) -> &str {
-    zone.iana_name().unwrap_or("UTC")
+    folder.write(FILE, format!("{}\n", zone_name(zone)).as_bytes())
 }

@@ -3,6 +3,7 @@
 use caucus::Ranking;
 use clap::ValueEnum as _;
 use clap::builder::PossibleValue;
+use client_core::clock::{in_words, zone_name};
 use export::canvass::Canvass;
 use export::{Night, Progress, Shown, Summary, with_commas};
 use jiff::tz::TimeZone;
@@ -12,9 +13,7 @@ use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
 use crate::cli::auditor::canvass::outlook;
-use crate::cli::auditor::log::time_zone;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::time::in_words;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 pub(super) struct Document<'v> {
@@ -202,7 +201,7 @@ impl<'v> Document<'v> {
             self.night.log.size,
             self.night.log.root.to_hex(),
             fingerprint = self.fingerprint,
-            zone = time_zone::name(self.zone),
+            zone = zone_name(self.zone),
             paper = paper.as_ref().map_or("", PossibleValue::get_name),
         );
         [

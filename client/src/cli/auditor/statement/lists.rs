@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{Cell, Rules, Standing, Unit, Worksheet};
+use client_core::clock::in_words;
 use export::canvass::{Canvass, CanvassUnit};
 use export::page::{DisputeLog, area_name};
 use export::{Night, Shown, with_commas};
@@ -12,8 +13,6 @@ use merkle::LeafIndex;
 use pdf::statement::{Block, Column};
 use receipt::Leaf;
 use receipt::leaf::Amendment;
-
-use crate::cli::shared::time::in_words;
 
 /// The precincts without agreeing paper, and then the others that are under review.
 pub(super) fn unsettled(canvass: &Canvass, night: &Night) -> Vec<Block> {

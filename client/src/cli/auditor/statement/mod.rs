@@ -10,6 +10,7 @@ use auditor::log::folder::Folder;
 use auditor::log::verify::{State, verify_and_read};
 use caucus::UnitId;
 use clap::Args;
+use client_core::clock::zone_name;
 use export::canvass::Canvass;
 use export::{Official, Shown, Summary};
 use jiff::tz::TimeZone;
@@ -81,7 +82,7 @@ impl Statement {
             "certified": official != Official::Unofficial,
             "corrected": official == Official::Corrected,
             "official": official.as_str(),
-            "time_zone": time_zone::name(&zone),
+            "time_zone": zone_name(&zone),
             "summary": summary,
             "outlook": outlook,
         });
