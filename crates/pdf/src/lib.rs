@@ -21,7 +21,8 @@ pub use guide::{Guide, Section};
 pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spares_of};
 
 /// The size of the sheets.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+#[serde(rename_all = "lowercase")]
 pub enum Paper {
     /// 210 by 297 mm.
     A4,
@@ -30,6 +31,14 @@ pub enum Paper {
 }
 
 impl Paper {
+    /// Its name as `--paper` takes it.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::A4 => "a4",
+            Self::Letter => "letter",
+        }
+    }
+
     /// Width and height in points.
     fn size(self) -> (f32, f32) {
         match self {
@@ -37,6 +46,15 @@ impl Paper {
             Self::Letter => (612.0, 792.0),
         }
     }
+}
+
+/// A telephone code in groups of three, as it is printed for reading aloud.
+pub fn in_threes(code: &str) -> String {
+    let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
+    let groups = symbols
+        .chunks(3)
+        .map(|group| group.iter().collect::<String>());
+    groups.collect::<Vec<_>>().join(" ")
 }
 
 /// One card, which is printed on one sheet.

@@ -3,6 +3,8 @@
 use std::fs::File;
 use std::path::Path;
 
+use pdf::Paper;
+
 use super::cluster::Cluster;
 use super::folder::Folder;
 use super::step::Step;
@@ -38,7 +40,7 @@ pub(super) fn cards_and_guides(
         folder.remove(file)?;
         step.option("--bundle", folder.path("bundle"))
             .pages(pages)
-            .option("--paper", paper_name(paper))
+            .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;
         // A live election deletes the chairs' keys next.
@@ -70,17 +72,9 @@ pub(super) fn sheets(
         step()
             .options("--blank", blank)
             .options("--read-key", read_key)
-            .option("--paper", paper_name(paper))
+            .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;
     }
     Ok(())
-}
-
-/// The value of `--paper`.
-pub(super) const fn paper_name(paper: PaperSize) -> &'static str {
-    match paper {
-        PaperSize::A4 => "a4",
-        PaperSize::Letter => "letter",
-    }
 }

@@ -117,15 +117,6 @@ impl Output {
     }
 }
 
-/// A telephone code in groups of three.
-pub(crate) fn spoken(code: &str) -> String {
-    let symbols: Vec<char> = code.chars().filter(|symbol| *symbol != '-').collect();
-    let groups = symbols
-        .chunks(3)
-        .map(|group| group.iter().collect::<String>());
-    groups.collect::<Vec<_>>().join(" ")
-}
-
 /// A hash from a node in hexadecimal; empty if the bytes are no hash.
 pub(crate) fn hex(hash: &[u8]) -> String {
     merkle::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())

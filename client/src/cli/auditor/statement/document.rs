@@ -1,19 +1,17 @@
 //! The sections of a statement in their order, and the text of its first page.
 
 use caucus::Ranking;
-use clap::ValueEnum as _;
-use clap::builder::PossibleValue;
 use client_core::clock::{in_words, zone_name};
 use export::canvass::Canvass;
 use export::{Night, Progress, Shown, Summary, with_commas};
 use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, View};
+use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
 use crate::cli::auditor::canvass::outlook;
-use crate::cli::shared::paper_size::PaperSize;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 pub(super) struct Document<'v> {
@@ -86,7 +84,7 @@ impl<'v> Document<'v> {
         }
     }
 
-    pub(super) fn statement(&self, paper: PaperSize) -> Result<Statement, Fault> {
+    pub(super) fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let Self {
             view,
             zone,
@@ -189,8 +187,7 @@ impl<'v> Document<'v> {
         ])
     }
 
-    fn method(&self, paper: PaperSize) -> [Block; 2] {
-        let paper = paper.to_possible_value();
+    fn method(&self, paper: Paper) -> [Block; 2] {
         let text = format!(
             "Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
              Times are in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \
@@ -202,7 +199,7 @@ impl<'v> Document<'v> {
             self.night.log.root.to_hex(),
             fingerprint = self.fingerprint,
             zone = zone_name(self.zone),
-            paper = paper.as_ref().map_or("", PossibleValue::get_name),
+            paper = paper.name(),
         );
         [
             Block::Heading("How to check this statement".to_owned()),

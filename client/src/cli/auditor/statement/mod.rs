@@ -64,7 +64,7 @@ impl Statement {
         let document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
         let statement = document
-            .statement(self.paper)
+            .statement(self.paper.into())
             .or_fail(Exit::Failed, UNREADABLE)?;
         let pdf = statement.to_pdf(self.paper.into());
         let pdf = pdf.or_fail(Exit::Failed, "cannot draw the statement")?;

@@ -10,7 +10,7 @@ use pdf::statement::{Block, Column, Statement};
 use super::saved::{CHAIRS_LIST, Drill};
 use super::units::Codes;
 use super::words::{self, clock, place};
-use crate::cli::shared::output::{counted, spoken};
+use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, OrFail, Outcome};
 
 pub(super) const LEADER: &str = "leader.pdf";
@@ -207,7 +207,7 @@ impl Handouts<'_> {
         blocks.extend((1..).zip(codes).map(|(number, code)| {
             Block::Heading(format!(
                 "Telephone code {number}: {}",
-                spoken(&code.to_string())
+                pdf::in_threes(&code.to_string())
             ))
         }));
         blocks.extend(figures(self.rules.of_unit(&part.unit), &part.paper));

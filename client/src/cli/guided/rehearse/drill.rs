@@ -9,7 +9,6 @@ use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::auditor::results;
 use crate::cli::guided::drill::{CHAIRS_LIST, Drill, PLAN, ScoreDrill};
 use crate::cli::guided::folder::Folder;
-use crate::cli::guided::print::paper_name;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
 
@@ -91,7 +90,7 @@ impl Rehearsal {
                     .min(drill_client::can_photograph().into())
                     .to_string(),
             )
-            .option("--paper", paper_name(self.saved.paper))
+            .option("--paper", pdf::Paper::from(self.saved.paper).name())
             .run(output)
     }
 

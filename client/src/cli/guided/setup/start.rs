@@ -10,7 +10,7 @@ use super::holders::{PresentKey, READ_KEY, names};
 use super::machines::address;
 use super::next::{HERE, Next, Stage};
 use crate::cli::guided::cluster::Cluster;
-use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS, paper_name};
+use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
@@ -84,7 +84,7 @@ impl Run<'_> {
             .step("headquarters cards --yes")
             .operand(self.folder.path("staff.csv"))
             .pages(&self.answers.addresses())
-            .option("--paper", paper_name(self.answers.paper))
+            .option("--paper", pdf::Paper::from(self.answers.paper).name())
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
         let Some(step) = self.signed(

@@ -5,12 +5,11 @@ use caucus::{Roster, Slot, Unit};
 use client_core::chair;
 use lists::import::WHOLE;
 use note::SignerKey;
-use pdf::{Card, Notice, NoticeKind, banner};
+use pdf::{Card, Notice, NoticeKind, banner, in_threes};
 use receipt::leaf::Role;
 use receipt::{Election, Fingerprint};
 
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::output::spoken;
 
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
@@ -173,7 +172,7 @@ pub(super) fn vouchers(
         ],
         scan: None,
         second: None,
-        groups: codes.map(|code| spoken(&code.to_string())).collect(),
+        groups: codes.map(|code| in_threes(&code.to_string())).collect(),
         advice: vec![
             "You need a code only to report by telephone. Each code works once: strike it out when you have read it. Read \
              none to a caller, unless you asked to be called and the caller says the word that your phone shows."
@@ -195,7 +194,7 @@ mod tests {
     #[test]
     fn a_telephone_code_is_printed_in_threes_and_read_as_before() {
         let code = VoucherCode::from_bytes([7; 10]);
-        let printed = spoken(&code.to_string());
+        let printed = in_threes(&code.to_string());
         assert!(
             printed.split(' ').all(|group| group.len() == 3),
             "{printed}"
