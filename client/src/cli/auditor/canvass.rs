@@ -2,12 +2,11 @@
 
 use clap::Args;
 use client_core::connection::Connections;
-use export::canvass::{Canvass, CanvassArea, CanvassUnit, Lead};
+use export::canvass::{Canvass, CanvassArea, CanvassUnit};
 use ledger::PaperState;
 use proto::v1;
 
 use crate::cli::shared::args::{LARGEST, Network};
-use crate::cli::shared::output::counted;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
 };
@@ -106,20 +105,9 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
 pub(crate) fn two_lines(canvass: &Canvass) -> String {
     let mut lines = vec![canvass.summary.clone()];
     let contests = canvass.contests.iter();
-    lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, outlook(&it.lead))));
-    lines.push(outlook(&canvass.lead));
+    lines.extend(contests.map(|it| format!("  {}: {}", it.contest_name, it.lead.in_words())));
+    lines.push(canvass.lead.in_words());
     lines.join("\n")
-}
-
-/// Who leads, and whether that can change. The canvass's own text calls precincts "open" although they have reported.
-pub(crate) fn outlook(lead: &Lead) -> String {
-    match lead.outlook.split_once(" The number of voters is unknown") {
-        Some((verdict, _)) => format!(
-            "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
-            counted(lead.unbounded, "such precinct")
-        ),
-        None => lead.outlook.clone(),
-    }
 }
 
 fn words(canvass: &Canvass) -> String {

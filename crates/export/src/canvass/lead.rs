@@ -160,6 +160,18 @@ fn state<'u>(unit: &'u UnitRecords, sheet: Option<&'u Worksheet>) -> UnitState<'
 }
 
 impl Lead {
+    /// The outlook for people who have not seen the canvass. [`Lead::outlook`] calls precincts "open" although they
+    /// have reported.
+    pub fn in_words(&self) -> String {
+        match self.outlook.split_once(" The number of voters is unknown") {
+            Some((verdict, _)) => format!(
+                "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
+                caucus::counted(self.unbounded, "such precinct")
+            ),
+            None => self.outlook.clone(),
+        }
+    }
+
     fn new(
         rules: &Rules,
         ranking: Option<Ranking>,

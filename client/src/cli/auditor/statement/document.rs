@@ -11,7 +11,6 @@ use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
 use super::{lists, totals};
-use crate::cli::auditor::canvass::outlook;
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 pub(super) struct Document<'v> {
@@ -126,7 +125,7 @@ impl<'v> Document<'v> {
 
     fn opening(&self) -> Vec<Block> {
         let (election, fingerprint) = (&self.manifest.header.election, self.fingerprint);
-        let canvass = format!("{}\n{}", self.canvass.summary, outlook(&self.canvass.lead));
+        let canvass = format!("{}\n{}", self.canvass.summary, self.canvass.lead.in_words());
         let caveat = if self.canvass.counts.missing > 0 {
             "\n\"Missing\" means that no signed sheet was typed. The precinct's report counts all the same, if it has one."
         } else {
@@ -152,7 +151,7 @@ impl<'v> Document<'v> {
             heading = format!("Totals: {}", contest.name);
             let mut contests = self.canvass.contests.iter();
             let canvass = contests.find(|it| it.contest == contest.id.as_str());
-            lines.extend(canvass.map(|it| outlook(&it.lead)));
+            lines.extend(canvass.map(|it| it.lead.in_words()));
         }
         [Block::Heading(heading), Block::Paragraph(lines.join("\n"))]
     }
