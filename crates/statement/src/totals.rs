@@ -71,7 +71,7 @@ impl<'r> Figure<'r> {
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(super) fn overall(summary: &Summary, ranking: &Ranking) -> Vec<Block> {
+pub(crate) fn overall(summary: &Summary, ranking: &Ranking) -> Vec<Block> {
     let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
@@ -134,7 +134,7 @@ fn seat(ranking: &Ranking, line: &Line) -> &'static str {
 }
 
 /// A table for each figure, with a row for each county and each pool of satellites.
-pub(super) fn by_county(roster: &Roster, summary: &Summary, lines: &[Line]) -> Vec<Block> {
+pub(crate) fn by_county(roster: &Roster, summary: &Summary, lines: &[Line]) -> Vec<Block> {
     let rules = summary.rules();
     let areas = areas(roster, summary);
     let mut blocks = Vec::new();

@@ -10,10 +10,11 @@ use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 
-use super::{lists, totals};
+use crate::{lists, totals};
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
-pub(super) struct Document<'v> {
+#[derive(Debug)]
+pub struct Document<'v> {
     view: &'v View<'v, Memory>,
     zone: &'v TimeZone,
     manifest: Manifest,
@@ -22,10 +23,12 @@ pub(super) struct Document<'v> {
     night: Night,
     /// One for each contest, or one in all if the election has none.
     parts: Vec<Part>,
-    pub(super) canvass: Canvass,
+    /// The comparison with the signed paper sheets.
+    pub canvass: Canvass,
 }
 
 /// One count, with all reports.
+#[derive(Debug)]
 struct Part {
     summary: Summary,
     ranking: Ranking,
@@ -34,10 +37,7 @@ struct Part {
 
 impl<'v> Document<'v> {
     /// `None` before the first manifest.
-    pub(super) fn read(
-        view: &'v View<'v, Memory>,
-        zone: &'v TimeZone,
-    ) -> Result<Option<Self>, Fault> {
+    pub fn read(view: &'v View<'v, Memory>, zone: &'v TimeZone) -> Result<Option<Self>, Fault> {
         let (Some(manifest), Some(genesis), Some(night), Some(canvass)) = (
             view.manifest_at(view.tree_size()?)?,
             view.genesis()?,
@@ -67,12 +67,12 @@ impl<'v> Document<'v> {
     }
 
     /// Whether figures changed while the publishers were signing. The totals here are then not the certified ones.
-    pub(super) fn is_outdated(&self) -> bool {
+    fn is_outdated(&self) -> bool {
         self.night.certification.is_some_and(|it| it.is_corrected)
     }
 
     /// Whether and when the result was certified.
-    pub(super) fn status(&self) -> String {
+    pub fn status(&self) -> String {
         match self.night.certification {
             None => "DRAFT: the publishers have not certified this result.".to_owned(),
             Some(_) if self.is_outdated() => {
@@ -83,7 +83,8 @@ impl<'v> Document<'v> {
         }
     }
 
-    pub(super) fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
+    /// The sections in their order. The last one names `paper` in the command that makes the file again.
+    pub fn statement(&self, paper: Paper) -> Result<Statement, Fault> {
         let Self {
             view,
             zone,

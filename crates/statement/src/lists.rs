@@ -15,7 +15,7 @@ use receipt::Leaf;
 use receipt::leaf::Amendment;
 
 /// The precincts without agreeing paper, and then the others that are under review.
-pub(super) fn unsettled(canvass: &Canvass, night: &Night) -> Vec<Block> {
+pub(crate) fn unsettled(canvass: &Canvass, night: &Night) -> Vec<Block> {
     let units = night.units.iter().flatten();
     let standings: BTreeMap<&str, Standing> = units
         .map(|it| (it.row.unit.as_str(), it.row.standing))
@@ -59,7 +59,7 @@ fn paper(unit: &CanvassUnit) -> String {
     format!("{}{meaning}{}", unit.paper, reason.unwrap_or_default())
 }
 
-pub(super) fn changes_after_close(
+pub(crate) fn changes_after_close(
     view: &View<'_, Memory>,
     night: &Night,
     zone: &TimeZone,
@@ -153,7 +153,7 @@ fn changed_cells(rules: &Rules, before: Option<&Worksheet>, after: Option<&Works
     }
 }
 
-pub(super) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Vec<Block>, Fault> {
+pub(crate) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Vec<Block>, Fault> {
     let disputes = DisputeLog::read(view)?
         .list(view, Shown::Everything)?
         .disputes;
@@ -180,7 +180,7 @@ pub(super) fn open_disputes(view: &View<'_, Memory>, night: &Night) -> Result<Ve
 }
 
 /// What the authority and the registrars have changed since the election was signed, the oldest first.
-pub(super) fn amendments(
+pub(crate) fn amendments(
     view: &View<'_, Memory>,
     night: &Night,
     zone: &TimeZone,

@@ -1,24 +1,17 @@
 //! `tally statement`: the certified result as a PDF that depends on no leaf after the certification.
 
-mod document;
-mod lists;
-mod totals;
-
 use std::path::{Path, PathBuf};
 
 use auditor::log::folder::Folder;
-use auditor::log::verify::{State, verify_and_read};
-use caucus::UnitId;
+use auditor::log::verify::verify_and_read;
 use clap::Args;
 use client_core::clock::zone_name;
-use export::canvass::Canvass;
-use export::{Official, Shown, Summary};
+use export::Official;
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, View};
-use merkle::{Hash, LeafIndex, TreeSize};
+use ledger::{Memory, View};
 use serde_json::json;
+use statement::{Document, Extent};
 
-use self::document::Document;
 use super::canvass::two_lines;
 use super::log::verify::{LogSource, election_of, refusal};
 use super::log::{read_leaves, time_zone};
@@ -150,49 +143,6 @@ fn status(official: Official, document: &Document<'_>) -> String {
         ""
     };
     format!("{official}.{advice}\nThe statement says: {own}")
-}
-
-/// The part of a log that a statement covers.
-struct Extent {
-    size: TreeSize,
-    root: Option<Hash>,
-    /// How official the results are at the end of the log.
-    official: Official,
-    is_embargoed: bool,
-    /// Whether a later leaf is about a precinct.
-    has_later_records: bool,
-    /// The canvass at the end of the log.
-    canvass: Option<Canvass>,
-}
-
-impl Extent {
-    fn read(view: &View<'_, State<'_>>) -> Result<Self, Fault> {
-        let summary = Summary::read(view, Shown::Everything)?;
-        let size = match view.certification()? {
-            // A certification is a close, which is always followed by a leaf with the totals.
-            Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
-            None => view.tree_size()?,
-        };
-        let (roster, mut has_later_records) = (view.shared_roster()?, false);
-        let is_precinct = |id: &UnitId| {
-            let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
-            unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))
-        };
-        for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
-            has_later_records |= view
-                .unit_changes(leaf)?
-                .iter()
-                .any(|it| is_precinct(&it.unit));
-        }
-        Ok(Self {
-            size,
-            has_later_records,
-            root: view.root_at(size)?,
-            official: summary.map_or(Official::Unofficial, |it| it.official()),
-            is_embargoed: view.is_embargoed()?,
-            canvass: Canvass::read(view, Shown::Everything)?,
-        })
-    }
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.

@@ -1,0 +1,12 @@
+//! The content of the statement of the result: the document that publishers sign on paper. The crate `pdf` draws it.
+//!
+//! [`Extent`] finds the part of a log that a statement covers, and [`Document`] reads the state after that part. This
+//! crate uses no network, clock or file, so every copy of the log gives the same statement.
+
+mod document;
+mod extent;
+mod lists;
+mod totals;
+
+pub use document::Document;
+pub use extent::Extent;
