@@ -1,4 +1,4 @@
-//! One directory for the outbox, and the only function that makes a file durable.
+//! One directory for the outbox, and the functions that make a file durable.
 //!
 //! Tests implement the trait to simulate power cuts. The power may fail between any two of its calls, and
 //! what was not synced may then be lost, torn or complete.
@@ -170,4 +170,15 @@ pub fn write_secret(path: &Path, text: &str) -> io::Result<()> {
         .mode(0o600)
         .open(path)?
         .write_all(text.as_bytes())
+}
+
+/// Writes or replaces a whole file durably, and creates its folder. Only the file's owner may read it.
+pub fn replace_secret(path: &Path, bytes: &[u8]) -> io::Result<()> {
+    let parent = folder_of(path);
+    let disk = Directory::open(parent)?;
+    let mut file = tempfile::NamedTempFile::new_in(parent)?;
+    file.write_all(bytes)?;
+    file.as_file().sync_all()?;
+    file.persist(path)?;
+    disk.sync_directory()
 }

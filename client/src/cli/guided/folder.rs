@@ -1,11 +1,11 @@
 //! The folder in which a guided command keeps its files between two runs.
 
 use std::fs::{self, File, TryLockError};
-use std::io::{ErrorKind, Write as _};
+use std::io::ErrorKind;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
-use client_core::disk::{Directory, Disk as _, folder_of};
+use client_core::disk::replace_secret;
 use client_core::shell;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -74,16 +74,7 @@ impl Folder {
     /// Writes or replaces a whole file, which only its owner can read.
     pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> Outcome<()> {
         let path = self.path(name);
-        let parent = folder_of(&path);
-        let replace = || {
-            let disk = Directory::open(parent)?;
-            let mut file = tempfile::NamedTempFile::new_in(parent)?;
-            file.write_all(bytes.as_ref())?;
-            file.as_file().sync_all()?;
-            file.persist(&path)?;
-            disk.sync_directory()
-        };
-        replace().or_unwritable(&path)
+        replace_secret(&path, bytes.as_ref()).or_unwritable(&path)
     }
 
     pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> Outcome<()> {
