@@ -1,4 +1,7 @@
-//! Why scripted chairs cannot go on.
+//! Why a drill cannot go on.
+
+use std::io;
+use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use client_core::outbox;
@@ -20,5 +23,32 @@ pub enum Error {
     Outbox(#[from] outbox::Error),
     /// A photograph or a saved note cannot be read.
     #[error("read a file of the drill")]
-    File(#[from] std::io::Error),
+    File(#[from] io::Error),
+}
+
+type Cause = Box<dyn std::error::Error + Send + Sync>;
+
+/// A file of a drill cannot be read or made.
+#[derive(Debug, thiserror::Error)]
+pub enum FolderError {
+    /// A file is missing or damaged.
+    #[error("cannot read `{}`", .0.display())]
+    Unreadable(PathBuf, #[source] Cause),
+    /// A photograph that the plan names is missing.
+    #[error("cannot read `{}`", .0.display())]
+    NoPhotograph(PathBuf, #[source] io::Error),
+    /// A file cannot be written.
+    #[error("cannot write `{}`", .0.display())]
+    Unwritable(PathBuf, #[source] Cause),
+    /// The document with this name cannot be drawn.
+    #[error("cannot draw `{0}`")]
+    Document(&'static str, #[source] pdf::Error),
+}
+
+pub(crate) fn unreadable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {
+    |error| FolderError::Unreadable(path.to_owned(), error.into())
+}
+
+pub(crate) fn unwritable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {
+    |error| FolderError::Unwritable(path.to_owned(), error.into())
 }

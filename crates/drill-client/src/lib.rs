@@ -7,9 +7,11 @@ mod error;
 mod notes;
 mod photograph;
 mod records;
+mod saved;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
-pub use error::Error;
+pub use error::{Error, FolderError};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
 pub use records::{check_receipts, read_records, reported_by_others};
+pub use saved::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};

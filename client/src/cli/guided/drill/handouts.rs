@@ -5,13 +5,14 @@ use std::time::Duration;
 use caucus::{GroupId, Roster, Rules, Worksheet};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
+use drill_client::{CHAIRS_LIST, Drill};
 use pdf::statement::{Block, Column, Statement};
 
-use super::saved::{CHAIRS_LIST, Drill};
 use super::units::Codes;
 use super::words::{self, clock, place};
+use crate::cli::guided::folder::Folder;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Exit, OrFail, Outcome};
+use crate::cli::shared::{OrFail, Outcome};
 
 pub(super) const LEADER: &str = "leader.pdf";
 pub(super) const CALLERS: &str = "callers.pdf";
@@ -22,16 +23,6 @@ pub(super) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
         banner: "REHEARSAL".to_owned(),
         footer: footer.to_owned(),
         blocks,
-    }
-}
-
-impl Drill {
-    pub(super) fn print(&self, name: &str, document: &Statement) -> Outcome<()> {
-        let pdf = document.to_pdf(self.saved.paper.into());
-        self.folder.write(
-            name,
-            pdf.or_fail(Exit::Failed, format!("cannot draw `{name}`"))?,
-        )
     }
 }
 
@@ -78,9 +69,9 @@ impl Handouts<'_> {
             .iter()
             .flat_map(|(player, part)| self.callers_page(player, part));
         drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
-        drill.folder.write(
+        Folder::at(&drill.folder).write(
             CHAIRS_LIST,
-            chairs_list(&calls).or_unwritable(&drill.folder.path(CHAIRS_LIST))?,
+            chairs_list(&calls).or_unwritable(&drill.folder.join(CHAIRS_LIST))?,
         )
     }
 

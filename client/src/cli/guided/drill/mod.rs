@@ -1,12 +1,12 @@
 //! `tally drill`: plays the chairs of a night against a rehearsal, and scores the system and headquarters.
 
+mod folder;
 mod handouts;
 mod lists;
 mod log;
 mod plan;
 mod played;
 mod run;
-mod saved;
 mod score;
 mod score_page;
 mod units;
@@ -15,8 +15,8 @@ mod words;
 
 use clap::Subcommand;
 
+pub(super) use self::folder::open_drill;
 pub(super) use self::played::PLAYED;
-pub(super) use self::saved::{CHAIRS_LIST, Drill, PLAN};
 pub(super) use self::score::ScoreDrill;
 use crate::cli::shared::{Outcome, Output};
 

@@ -6,14 +6,13 @@ use std::path::PathBuf;
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
-use drill_client::{can_photograph, photograph};
+use drill_client::{Drill, PlanFormat, SavedPlan, can_photograph, photograph};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 
 use super::handouts::{CALLERS, Handouts, LEADER};
 use super::lists;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
-use super::saved::{Drill, Format, PLAN, SavedPlan};
 use super::units::{self, UnitOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -126,7 +125,7 @@ impl PlanDrill {
         let folder = Folder::at(&self.out);
         folder.create()?;
         let saved = SavedPlan {
-            format: Format::V1,
+            format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
             leaves: log
                 .view
@@ -134,12 +133,15 @@ impl PlanDrill {
                 .or_fail(Exit::Failed, UNREADABLE)?
                 .get(),
             chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
-            paper: self.paper,
+            paper: self.paper.into(),
             outage: !self.no_outage,
             photographs: draw_photographs(output, &folder, log.election, &plan)?,
             plan,
         };
-        let drill = Drill { folder, saved };
+        let drill = Drill {
+            folder: self.out.clone(),
+            saved,
+        };
         Handouts {
             drill: &drill,
             rules,
@@ -147,11 +149,7 @@ impl PlanDrill {
             codes,
         }
         .write()?;
-        // This file comes last, so a folder that has it is complete.
-        drill.folder.write(
-            PLAN,
-            serde_json::to_vec_pretty(&drill.saved).or_unwritable(&self.out)?,
-        )?;
+        drill.save()?;
         Ok(drill)
     }
 
@@ -239,7 +237,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         count(|it| it.player.is_some()),
     );
     let value = json!({
-        "folder": drill.folder.root().display().to_string(),
+        "folder": drill.folder.display().to_string(),
         "seed": seed,
         "minutes": minutes,
         "units": units.len(),
@@ -251,7 +249,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         let callers = if players > 0 {
             format!(
                 "Players  print {}: the figures of {}\n",
-                drill.folder.quoted(CALLERS),
+                drill.quoted(CALLERS),
                 counted(players, "chair")
             )
         } else {
@@ -266,7 +264,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
             counted(faults, "mistake"),
             counted(calls, "call"),
             counted(photographs, "photograph"),
-            drill.folder.quoted(LEADER),
+            drill.quoted(LEADER),
             drill.command("run"),
         )
     })

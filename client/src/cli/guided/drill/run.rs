@@ -13,17 +13,19 @@ use ceremony::UnitKeys;
 use clap::Args;
 use client_core::Client;
 use client_core::clock::SystemClock;
-use drill::{Event, Journal, Step, StepResult};
-use drill_client::{Answer, Chairs, Error, Pace, PlayedStep, check_receipts};
+use drill::{Event, Journal, Step};
+use drill_client::{
+    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, check_receipts,
+};
 use futures::TryStreamExt as _;
 use ledger::Release;
 use receipt::Election;
 use receipt::leaf::Scope;
 use serde_json::json;
 
+use super::folder::open_drill;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
 use super::played;
-use super::saved::{CHAIRS_LIST, Drill, JournalWriter, millis};
 use super::units::are_in_force;
 use super::watch::Watch;
 use super::words::{self, clock};
@@ -78,11 +80,8 @@ struct Cast {
 
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let drill = Drill::open(
-            Folder::at(&self.folder),
-            log::expect_rehearsal(&self.remote.trust)?,
-        )?;
-        let _lock = drill.folder.lock()?;
+        let drill = open_drill(&self.folder, log::expect_rehearsal(&self.remote.trust)?)?;
+        let _lock = Folder::at(&self.folder).lock()?;
         let _chairs = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
@@ -241,9 +240,8 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     {
         return Err(outdated("a candidate was added since it was made"));
     }
-    let outbox = drill.outbox()?.list().or_unreadable(drill.folder.root())?;
-    let receipts =
-        check_receipts(&log.view, log.election, &outbox).or_fail(Exit::Failed, UNREADABLE)?;
+    let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
+        .or_fail(Exit::Failed, UNREADABLE)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
         return Err(outdated(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
@@ -291,12 +289,12 @@ fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
         clock(now),
         clock(drill.saved.plan.length())
     ));
-    if drill.folder.has(CHAIRS_LIST) {
+    if drill.folder.join(CHAIRS_LIST).exists() {
         output.say(&format!(
             "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
              tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
             clock(drill.saved.plan.last_arrival()),
-            drill.folder.quoted(CHAIRS_LIST),
+            drill.quoted(CHAIRS_LIST),
             drill.caucuses_end()?
         ));
     }
@@ -319,33 +317,12 @@ async fn send_all(
         Failure::new(exit, "the drill has stopped").because(&error)
     };
     let mut playing = pin!(chairs.play(steps, pace));
-    while let Some(PlayedStep {
-        step,
-        answer,
-        sent,
-        answered,
-    }) = playing.try_next().await.map_err(stopped)?
-    {
-        let (leaf, refusal) = match answer {
-            Answer::Receipted(_, receipt) => (Some(receipt.index().get()), None),
-            Answer::Done => (None, None),
-            Answer::Refused(why) => {
-                warn(&format!(
-                    "the {} of {} was refused: {why}",
-                    step.action.name(),
-                    step.unit
-                ));
-                (None, Some(why))
-            }
-        };
-        writer.write(Event::Step(StepResult {
-            number: step.number,
-            unit: step.unit.to_string(),
-            action: step.action.name().to_owned(),
-            took_ms: millis(answered.saturating_sub(sent)),
-            leaf,
-            refusal,
-        }))?;
+    while let Some(played) = playing.try_next().await.map_err(stopped)? {
+        if let Answer::Refused(why) = &played.answer {
+            let (action, unit) = (played.step.action.name(), played.step.unit);
+            warn(&format!("the {action} of {unit} was refused: {why}"));
+        }
+        writer.write_step(played)?;
         done.set(done.get() + 1);
     }
     Ok(())

@@ -8,18 +8,17 @@ use clap::Args;
 use client_core::outbox::Entry;
 use drill::Journal;
 use drill::score::{Records, Score, TotalsCheck, Verdict};
-use drill_client::{check_receipts, read_records, reported_by_others};
+use drill_client::{Drill, check_receipts, read_records, reported_by_others};
 use export::{Download, Format};
 use ledger::View;
 use proto::v1;
 
+use super::folder::open_drill;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
-use super::saved::Drill;
 use super::score_page::{SCORE, ScorePage};
 use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
-use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
 
@@ -60,8 +59,8 @@ struct Evidence {
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
-        let drill = &Drill::open(
-            Folder::at(&self.folder),
+        let drill = &open_drill(
+            &self.folder,
             log::expect_rehearsal(&self.source.remote.trust)?,
         )?;
         let journal = drill.journal()?;
@@ -70,10 +69,9 @@ impl ScoreDrill {
                 .now(format!("run `{}`", drill.command("run"))));
         }
         on_network(async {
-            let outbox = drill.outbox()?.list().or_unreadable(&self.folder)?;
             let evidence = Evidence {
                 journal,
-                outbox,
+                outbox: drill.notes()?,
                 exports: self.exports(output).await?,
             };
             let (score, records) = &self.score(output, drill, &evidence).await?;
@@ -176,7 +174,7 @@ impl Evidence {
         if receipts.verified + receipts.problems.len() < in_journal {
             return Err(Failure::new(
                 Exit::CannotVerify,
-                format!("receipts are missing in {}", drill.folder.quoted("outbox")),
+                format!("receipts are missing in {}", drill.quoted("outbox")),
             )
             .now("score in the folder in which the drill ran"));
         }

@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use drill::score::{Miss, MissState, Records, Score, Verdict};
 use drill::{Journal, Outage};
+use drill_client::Drill;
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use pdf::statement::{Block, Column, Statement};
 
 use super::handouts::{document, text_table};
-use super::saved::Drill;
 use super::words::{self, clock, place, some};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::table;
@@ -58,7 +58,7 @@ impl ScorePage<'_> {
         if !self.score.kinds.is_empty() {
             lines.push(format!("\n{}\n {LEGEND}", table(HEADER, self.rows())));
         }
-        lines.push(format!("\nTo print: {}", self.drill.folder.quoted(SCORE)));
+        lines.push(format!("\nTo print: {}", self.drill.quoted(SCORE)));
         lines.join("\n")
     }
 
@@ -68,7 +68,7 @@ impl ScorePage<'_> {
             .rev()
             .map(|misses| self.with_misses(misses));
         drafts
-            .find(|draft| draft.pages(self.drill.saved.paper.into()) == 1)
+            .find(|draft| draft.pages(self.drill.saved.paper) == 1)
             .unwrap_or_else(|| self.with_misses(0))
     }
 

@@ -6,10 +6,9 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::restartable;
 use drill::{Event, Step};
-use drill_client::Chairs;
+use drill_client::{Chairs, Drill, JournalWriter};
 use headquarters::Queue;
 
-use super::saved::{Drill, JournalWriter};
 use super::words::clock;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, warn};

@@ -3,11 +3,12 @@
 use ::drill::{Amounts, Mistake};
 use caucus::UnitId;
 use client_core::shell;
+use drill_client::{CHAIRS_LIST, PLAN};
 
 use super::rehearsal::Rehearsal;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::auditor::results;
-use crate::cli::guided::drill::{CHAIRS_LIST, Drill, PLAN, ScoreDrill};
+use crate::cli::guided::drill::{ScoreDrill, open_drill};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
@@ -50,7 +51,7 @@ impl Rehearsal {
             .operand(folder.path(CHAIRS_LIST))
             .option(
                 "--ends",
-                Drill::open(folder, cluster.fingerprint)?.caucuses_end()?,
+                open_drill(folder.root(), cluster.fingerprint)?.caucuses_end()?,
             )
             .option("--key", key("registrar", 1))
             .run(output)

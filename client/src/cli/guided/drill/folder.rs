@@ -1,0 +1,44 @@
+//! Opens the folder of a drill, and explains its errors.
+
+use std::error::Error as _;
+use std::path::Path;
+
+use drill_client::{Drill, FolderError, PLAN, SavedPlan};
+use receipt::Fingerprint;
+
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, causes, files};
+
+/// Fails if the plan is for another election.
+pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> Outcome<Drill> {
+    let path = folder.join(PLAN);
+    let read =
+        files::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
+    let saved: SavedPlan = read.now("give a folder that `tally drill plan` wrote")?;
+    if saved.fingerprint != election.to_string() {
+        let why = format!(
+            "its fingerprint is {}, and the bundle's is {election}",
+            saved.fingerprint
+        );
+        return Err(
+            Failure::new(Exit::Usage, "the drill was planned for another election")
+                .why(why)
+                .now("source the `tally.env` of that rehearsal, or make a new plan"),
+        );
+    }
+    let folder = folder.to_owned();
+    Ok(Drill { folder, saved })
+}
+
+impl From<FolderError> for Failure {
+    fn from(error: FolderError) -> Failure {
+        let why = error.source().map(causes).unwrap_or_default();
+        let failure = |exit| Failure::new(exit, error.to_string()).why_each(why);
+        match error {
+            FolderError::Unreadable(..) => failure(Exit::Usage),
+            FolderError::NoPhotograph(..) => {
+                failure(Exit::Usage).now("copy the drill's whole folder, or make a new plan")
+            }
+            FolderError::Unwritable(..) | FolderError::Document(..) => failure(Exit::Failed),
+        }
+    }
+}
