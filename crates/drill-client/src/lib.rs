@@ -8,6 +8,7 @@ mod notes;
 mod photograph;
 mod records;
 mod saved;
+pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
 pub use error::{Error, FolderError};

@@ -5,11 +5,11 @@ use std::time::Duration;
 use caucus::{GroupId, Roster, Rules, Worksheet};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
+use drill_client::words::{self, clock, place};
 use drill_client::{CHAIRS_LIST, Drill};
 use pdf::statement::{Block, Column, Statement};
 
 use super::units::Codes;
-use super::words::{self, clock, place};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{OrFail, Outcome};

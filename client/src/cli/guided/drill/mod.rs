@@ -11,7 +11,6 @@ mod score;
 mod score_page;
 mod units;
 mod watch;
-mod words;
 
 use clap::Subcommand;
 

@@ -14,6 +14,7 @@ use clap::Args;
 use client_core::Client;
 use client_core::clock::SystemClock;
 use drill::{Event, Journal, Step};
+use drill_client::words::{clock, first_few};
 use drill_client::{
     Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, check_receipts,
 };
@@ -28,7 +29,6 @@ use super::log::{self, UNREADABLE, VerifiedLog, present};
 use super::played;
 use super::units::are_in_force;
 use super::watch::Watch;
-use super::words::{self, clock};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
 use crate::cli::shared::output::counted;
@@ -150,7 +150,7 @@ impl RunDrill {
         if !cast.left_out.is_empty() {
             warn(&format!(
                 "left out, because of a report, a new card or another drill since the plan was made: {}",
-                words::some(&cast.left_out)
+                first_few(&cast.left_out)
             ));
         }
         Ok(cast)

@@ -5,12 +5,12 @@ use std::time::Duration;
 use drill::score::{Miss, MissState, Records, Score, Verdict};
 use drill::{Journal, Outage};
 use drill_client::Drill;
+use drill_client::words::{self, clock, first_few, place};
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use pdf::statement::{Block, Column, Statement};
 
 use super::handouts::{document, text_table};
-use super::words::{self, clock, place, some};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::table;
 use crate::cli::shared::time::in_words;
@@ -181,7 +181,7 @@ impl ScorePage<'_> {
         if !outages.is_empty() {
             sentences.push(format!(
                 "Outage: {}.",
-                some(&outages.iter().map(outage).collect::<Vec<_>>())
+                first_few(&outages.iter().map(outage).collect::<Vec<_>>())
             ));
         }
         if !outages.iter().any(|outage| outage.was_leader) {
@@ -228,7 +228,7 @@ impl ScorePage<'_> {
             faults
                 .iter()
                 .filter(|faults| !faults.is_empty())
-                .map(|faults| format!("FAULT: {}.", some(faults))),
+                .map(|faults| format!("FAULT: {}.", first_few(faults))),
         );
         if receipts.verified == 0 && !receipts.problems.is_empty() {
             sentences
@@ -241,7 +241,7 @@ impl ScorePage<'_> {
         match &self.score.totals {
             Some(totals) if !totals.differences.is_empty() => format!(
                 "FAULT: published totals are wrong: {}.",
-                some(&totals.differences)
+                first_few(&totals.differences)
             ),
             Some(totals) if totals.reports > 0 => format!(
                 "The published totals equal the sums of {}.",
@@ -323,7 +323,7 @@ impl ScorePage<'_> {
             "In these precincts the leader is wrong in {} of {} contests. {}.",
             wrong.len(),
             contests.len(),
-            some(&wrong)
+            first_few(&wrong)
         )
     }
 

@@ -8,11 +8,12 @@ use ceremony::UnitKeys;
 use clap::Args;
 use drill::Random;
 use drill::sheets::{first_error, generate};
+use drill_client::words::first_few;
 use ledger::Fault;
 use receipt::VoucherCode;
 
 use super::log::{UNREADABLE, VerifiedLog};
-use super::{lists, played, words};
+use super::{lists, played};
 use crate::cli::headquarters::publish::county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
@@ -122,7 +123,7 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
     if !errors.is_empty() {
         warn(&format!(
             "the rules will put true sheets under review, which reviewers should leave as they are: {}",
-            words::some(&errors)
+            first_few(&errors)
         ));
     }
 }
@@ -144,7 +145,7 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
         (false, true) => return Err(Failure::new(Exit::Usage, lack).now(ADVICE)),
         (false, false) => warn(&format!(
             "{lack}, which the drill leaves out: {}",
-            words::some(&without_cards)
+            first_few(&without_cards)
         )),
     }
     Ok(playable)

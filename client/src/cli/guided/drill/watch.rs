@@ -6,10 +6,10 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::restartable;
 use drill::{Event, Step};
+use drill_client::words::clock;
 use drill_client::{Chairs, Drill, JournalWriter};
 use headquarters::Queue;
 
-use super::words::clock;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, warn};
 

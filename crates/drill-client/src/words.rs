@@ -8,12 +8,12 @@ use drill::score::Task;
 use lists::import::WHOLE;
 
 /// The drill's clock as minutes and seconds, such as `7:05`.
-pub(super) fn clock(time: Duration) -> String {
+pub fn clock(time: Duration) -> String {
     format!("{}:{:02}", time.as_secs() / 60, time.as_secs() % 60)
 }
 
 /// A unit's name with that of its county, because many precincts share a name.
-pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
+pub fn place(roster: &Roster, unit: &Unit) -> String {
     let county = roster
         .counties()
         .find(|county| county.id.as_str() == unit.kind.area());
@@ -23,7 +23,8 @@ pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
     }
 }
 
-pub(super) const fn task(task: Task) -> &'static str {
+/// A kind of work, as the tables name it.
+pub const fn task(task: Task) -> &'static str {
     match task {
         Task::Planted(Mistake::Contradiction) => "Report breaks the rules",
         Task::Planted(Mistake::Swapped) => "Two candidates swapped",
@@ -37,7 +38,7 @@ pub(super) const fn task(task: Task) -> &'static str {
 }
 
 /// What headquarters should do about a mistake.
-pub(super) const fn remedy(mistake: Mistake) -> &'static str {
+pub const fn remedy(mistake: Mistake) -> &'static str {
     match mistake {
         Mistake::Contradiction => {
             "The rules flag it at once. Two reviewers correct it from the true sheet."
@@ -52,7 +53,7 @@ pub(super) const fn remedy(mistake: Mistake) -> &'static str {
 }
 
 /// The first few items, and how many more there are.
-pub(super) fn some(items: &[String]) -> String {
+pub fn first_few(items: &[String]) -> String {
     match items.split_at_checked(3) {
         Some((first, rest)) if !rest.is_empty() => {
             format!("{}; and {} more", first.join("; "), rest.len())
