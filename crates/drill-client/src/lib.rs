@@ -6,13 +6,17 @@ mod chairs;
 mod error;
 mod notes;
 mod photograph;
+mod played;
 mod records;
 mod saved;
+mod units;
 pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
 pub use error::{Error, FolderError};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
+pub use played::{PLAYED, mark_played};
 pub use records::{check_receipts, read_records, reported_by_others};
 pub use saved::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
+pub use units::{RunUnits, TelephoneCodes, playable_units};

@@ -6,10 +6,9 @@ use caucus::{GroupId, Roster, Rules, Worksheet};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use drill_client::words::{self, clock, place};
-use drill_client::{CHAIRS_LIST, Drill};
+use drill_client::{CHAIRS_LIST, Drill, TelephoneCodes};
 use pdf::statement::{Block, Column, Statement};
 
-use super::units::Codes;
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{OrFail, Outcome};
@@ -43,7 +42,7 @@ pub(super) struct Handouts<'a> {
     pub(super) drill: &'a Drill,
     pub(super) rules: &'a Rules,
     pub(super) roster: &'a Roster,
-    pub(super) codes: &'a Codes,
+    pub(super) codes: &'a TelephoneCodes,
 }
 
 impl Handouts<'_> {

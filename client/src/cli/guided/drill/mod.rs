@@ -5,7 +5,6 @@ mod handouts;
 mod lists;
 mod log;
 mod plan;
-mod played;
 mod run;
 mod score;
 mod score_page;
@@ -15,7 +14,6 @@ mod watch;
 use clap::Subcommand;
 
 pub(super) use self::folder::open_drill;
-pub(super) use self::played::PLAYED;
 pub(super) use self::score::ScoreDrill;
 use crate::cli::shared::{Outcome, Output};
 

@@ -1,22 +1,20 @@
 //! `tally drill run`: plays the plan's chairs, and continues after an interruption.
 
 use std::cell::Cell;
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::pin::pin;
 use std::sync::Arc;
 use std::time::Duration;
 
-use caucus::UnitId;
-use ceremony::UnitKeys;
 use clap::Args;
 use client_core::Client;
 use client_core::clock::SystemClock;
 use drill::{Event, Journal, Step};
 use drill_client::words::{clock, first_few};
 use drill_client::{
-    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, check_receipts,
+    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, RunUnits, check_receipts,
+    mark_played,
 };
 use futures::TryStreamExt as _;
 use ledger::Release;
@@ -26,8 +24,6 @@ use serde_json::json;
 
 use super::folder::open_drill;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
-use super::played;
-use super::units::are_in_force;
 use super::watch::Watch;
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -70,14 +66,6 @@ const IN_FLIGHT: usize = 64;
 /// Long enough to switch on a machine that was switched off by mistake.
 const PATIENCE: Patience = Patience { wait: 600 };
 
-/// What a run needs besides its plan.
-struct Cast {
-    election: Arc<Election>,
-    /// The keys of the units to play.
-    keys: BTreeMap<UnitId, UnitKeys>,
-    left_out: Vec<String>,
-}
-
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         let drill = open_drill(&self.folder, log::expect_rehearsal(&self.remote.trust)?)?;
@@ -86,11 +74,12 @@ impl RunDrill {
         let journal = drill.journal()?;
         on_network(async {
             let nodes = log::nodes(&self.remote, &self.reader);
-            let cast = log::read(output, &nodes, |log| {
+            let read = log::read(output, &nodes, |log| {
                 check_log(log, &drill)?;
-                self.cast(log, &drill, &journal)
+                Ok((log.election.clone(), self.units(log, &drill, &journal)?))
             });
-            self.play(output, &drill, &journal, &cast.await?).await
+            let (election, units) = read.await?;
+            self.play(output, &drill, &journal, election, &units).await
         })?;
         show(output, &drill, &journal)
     }
@@ -114,46 +103,28 @@ impl RunDrill {
         })
     }
 
-    /// The first run leaves out the units that have got a report, new cards or another drill since the plan was made.
-    fn cast(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<Cast> {
-        let (chairs, earlier) = (self.keys_folder(drill), journal.left_out());
-        let mut cast = Cast {
-            election: Arc::new(log.election.clone()),
-            keys: BTreeMap::new(),
-            left_out: Vec::new(),
-        };
-        let taken = played::read(chairs);
-        for id in drill.saved.plan.units.iter().map(|part| &part.unit.id) {
-            let keys = unit_keys(chairs, id)
-                .or_fail(Exit::Usage, "cannot read the chairs' keys")
-                .now("give their folder with --chairs DIR")?;
-            let is_played = if journal.0.is_empty() {
-                let is_free = log
-                    .view
-                    .head(id)
-                    .and_then(|head| Ok(head.is_none() && are_in_force(log, &keys)?));
-                is_free.or_fail(Exit::Failed, UNREADABLE)? && !taken.contains(id)
-            } else {
-                !earlier.contains(id.as_str())
-            };
-            if is_played {
-                cast.keys.insert(id.clone(), keys);
-            } else {
-                cast.left_out.push(id.to_string());
-            }
-        }
-        if cast.keys.is_empty() {
+    fn units(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<RunUnits> {
+        let chairs = self.keys_folder(drill);
+        let ids = drill.saved.plan.units.iter().map(|part| &part.unit.id);
+        let planned = ids.map(|id| unit_keys(chairs, id).map(|keys| (id.clone(), keys)));
+        let planned = planned
+            .collect::<Result<_, _>>()
+            .or_fail(Exit::Usage, "cannot read the chairs' keys")
+            .now("give their folder with --chairs DIR")?;
+        let units = RunUnits::choose(&log.view, chairs, journal, planned)
+            .or_fail(Exit::Failed, UNREADABLE)?;
+        if units.keys.is_empty() {
             return Err(outdated(
                 "all its precincts have reports, other cards or another drill",
             ));
         }
-        if !cast.left_out.is_empty() {
+        if !units.left_out.is_empty() {
             warn(&format!(
                 "left out, because of a report, a new card or another drill since the plan was made: {}",
-                first_few(&cast.left_out)
+                first_few(&units.left_out)
             ));
         }
-        Ok(cast)
+        Ok(units)
     }
 
     async fn play(
@@ -161,11 +132,12 @@ impl RunDrill {
         output: Output,
         drill: &Drill,
         journal: &Journal,
-        cast: &Cast,
+        election: Election,
+        units: &RunUnits,
     ) -> Outcome<()> {
         let plan = &drill.saved.plan;
         let mut steps = plan.steps();
-        steps.retain(|step| cast.keys.contains_key(step.unit));
+        steps.retain(|step| units.keys.contains_key(step.unit));
         let elapsed = if self.at_once {
             Duration::MAX
         } else {
@@ -179,14 +151,19 @@ impl RunDrill {
         if pace.finished.len() == steps.len() {
             return Ok(());
         }
-        let chairs = self.chairs(drill, cast)?;
+        let chairs = self.chairs(drill, election, units)?;
         let writer = &drill.continue_journal(chairs.clock)?;
         if journal.0.is_empty() {
             writer.write(Event::Start {
-                left_out: cast.left_out.clone(),
+                left_out: units.left_out.clone(),
             })?;
         }
-        played::add(self.keys_folder(drill), cast.keys.keys());
+        // The keys may be on a disk that cannot be written.
+        if let Err(error) = mark_played(self.keys_folder(drill), units.keys.keys()) {
+            warn(&format!(
+                "{error}, so a later drill may take this one's unfinished precincts"
+            ));
+        }
         announce(output, drill, writer.now())?;
         let done = &Cell::new(pace.finished.len());
         let watch = Watch {
@@ -212,15 +189,19 @@ impl RunDrill {
         }
     }
 
-    fn chairs<'c>(&self, drill: &Drill, cast: &'c Cast) -> Outcome<Chairs<'c>> {
+    fn chairs<'c>(
+        &self,
+        drill: &Drill,
+        election: Election,
+        units: &'c RunUnits,
+    ) -> Outcome<Chairs<'c>> {
         let (network, schedule) = (&self.remote.network, PATIENCE.schedule());
         Ok(Chairs {
             patience: schedule.budget,
-            client: Client::new(network.connect()?, Arc::clone(&cast.election))
-                .with_schedule(schedule),
+            client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
             desks: network.desks()?,
             outbox: drill.outbox()?,
-            keys: &cast.keys,
+            keys: &units.keys,
             album: drill.album()?,
             seed: drill.id_seed(),
             clock: SystemClock::start(),

@@ -1,19 +1,16 @@
 //! Chooses the units of a drill, and gives each its true sheet.
 
-use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
-use ceremony::UnitKeys;
+use caucus::{Roster, Rules, Unit, Worksheet};
 use clap::Args;
 use drill::Random;
 use drill::sheets::{first_error, generate};
 use drill_client::words::first_few;
-use ledger::Fault;
-use receipt::VoucherCode;
+use drill_client::{PLAYED, TelephoneCodes, playable_units};
 
+use super::lists;
 use super::log::{UNREADABLE, VerifiedLog};
-use super::{lists, played};
 use crate::cli::headquarters::publish::county_in;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
@@ -37,9 +34,6 @@ pub(super) struct UnitOptions {
     sheets: Option<PathBuf>,
 }
 
-/// The unused telephone codes of each unit that can be played.
-pub(super) type Codes = BTreeMap<UnitId, Vec<VoucherCode>>;
-
 impl UnitOptions {
     /// The chosen units with their true sheets, in the order of the roster.
     pub(super) fn sheets(
@@ -47,7 +41,7 @@ impl UnitOptions {
         seed: u64,
         rules: &Rules,
         roster: &Roster,
-        playable: &Codes,
+        playable: &TelephoneCodes,
     ) -> Outcome<Vec<(Unit, Worksheet)>> {
         let given = self
             .sheets
@@ -68,7 +62,7 @@ impl UnitOptions {
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
             return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
-                .why(format!("a drill plays only precincts that have no report, and that `{}` beside the keys does not list", played::PLAYED))
+                .why(format!("a drill plays only precincts that have no report, and that `{PLAYED}` beside the keys does not list"))
                 .now("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
         let Some(mut given) = given else {
@@ -129,12 +123,13 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
 }
 
 /// The units that have no report and no earlier drill, and whose valid cards are in the folder `chairs`.
-pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
+pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<TelephoneCodes> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)
         .now(ADVICE)?;
-    let (playable, without_cards) = sort_out(log, chairs).or_fail(Exit::Failed, UNREADABLE)?;
+    let units = playable_units(&log.view, chairs, |id| unit_keys(chairs, id).ok());
+    let (playable, without_cards) = units.or_fail(Exit::Failed, UNREADABLE)?;
     let lack = format!(
         "`{}` lacks the valid cards of {}",
         chairs.display(),
@@ -149,42 +144,6 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Codes> {
         )),
     }
     Ok(playable)
-}
-
-fn sort_out(log: &VerifiedLog<'_>, chairs: &Path) -> Result<(Codes, Vec<String>), Fault> {
-    let (mut playable, mut without_cards) = (Codes::new(), Vec::new());
-    let played = played::read(chairs);
-    for Unit { id, .. } in log.view.units()? {
-        if id.is_canary() || played.contains(&id) || log.view.head(&id)?.is_some() {
-            continue;
-        }
-        match unit_keys(chairs, &id) {
-            Ok(keys) if are_in_force(log, &keys)? => {
-                let mut codes = Vec::new();
-                for code in keys.vouchers {
-                    codes.extend(
-                        log.view
-                            .voucher(&id, &code)?
-                            .filter(|it| it.used_by.is_none())
-                            .map(|_| code),
-                    );
-                }
-                playable.insert(id, codes);
-            }
-            Ok(_) | Err(_) => without_cards.push(id.to_string()),
-        }
-    }
-    Ok((playable, without_cards))
-}
-
-/// Whether the chair's and the secretary's key may still sign.
-pub(super) fn are_in_force(log: &VerifiedLog<'_>, keys: &UnitKeys) -> Result<bool, Fault> {
-    let is_in_force = |key: &note::VerifierKey| {
-        log.view
-            .keys_in_force(key.name().as_str())
-            .map(|keys| keys.contains(&key.into()))
-    };
-    Ok(is_in_force(keys.a.verifier())? && is_in_force(keys.s.verifier())?)
 }
 
 fn share(text: &str) -> Result<(usize, usize), &'static str> {

@@ -1,12 +1,12 @@
 //! Empties the log of a rehearsal, and keeps every printed card valid.
 
 use client_core::disk::files_ending;
+use drill_client::PLAYED;
 
 use super::drill::DRILL;
 use super::rehearsal::{Rehearsal, START};
 use super::staff;
 use crate::cli::guided::changes;
-use crate::cli::guided::drill::PLAYED;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.

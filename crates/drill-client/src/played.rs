@@ -1,0 +1,32 @@
+//! The list of units that a drill has begun to play. It lies beside the chairs' keys, which all drills share. The log
+//! cannot tell: a unit whose call or photograph still waits has no report.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use caucus::UnitId;
+use client_core::disk::replace_secret;
+
+use crate::error::{FolderError, unwritable};
+
+/// The name of the list.
+pub const PLAYED: &str = "played-by-drills.txt";
+
+/// The units in the list of the folder `chairs`. There are none if it cannot be read.
+pub(crate) fn read(chairs: &Path) -> BTreeSet<UnitId> {
+    let bytes = std::fs::read(chairs.join(PLAYED)).unwrap_or_default();
+    let text = text::decode(&bytes).unwrap_or_default();
+    text.lines().flat_map(UnitId::parse).collect()
+}
+
+/// Adds units to the list in the folder `chairs`.
+pub fn mark_played<'u>(
+    chairs: &Path,
+    units: impl Iterator<Item = &'u UnitId>,
+) -> Result<(), FolderError> {
+    let mut all = read(chairs);
+    all.extend(units.cloned());
+    let lines: Vec<&str> = all.iter().map(UnitId::as_str).collect();
+    let path = chairs.join(PLAYED);
+    replace_secret(&path, (lines.join("\n") + "\n").as_bytes()).map_err(unwritable(&path))
+}
