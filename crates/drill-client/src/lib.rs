@@ -4,6 +4,7 @@
 
 mod chairs;
 mod error;
+pub mod handouts;
 mod notes;
 mod photograph;
 mod played;

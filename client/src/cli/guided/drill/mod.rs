@@ -1,7 +1,6 @@
 //! `tally drill`: plays the chairs of a night against a rehearsal, and scores the system and headquarters.
 
 mod folder;
-mod handouts;
 mod lists;
 mod log;
 mod plan;

@@ -6,11 +6,11 @@ use std::path::PathBuf;
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
+use drill_client::handouts::{CALLERS, Handouts, LEADER};
 use drill_client::{Drill, PlanFormat, SavedPlan, can_photograph, photograph};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 
-use super::handouts::{CALLERS, Handouts, LEADER};
 use super::lists;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
 use super::units::{self, UnitOptions};

@@ -5,12 +5,12 @@ use std::time::Duration;
 use drill::score::{Miss, MissState, Records, Score, Verdict};
 use drill::{Journal, Outage};
 use drill_client::Drill;
+use drill_client::handouts::{document, text_table};
 use drill_client::words::{self, clock, first_few, place};
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use pdf::statement::{Block, Column, Statement};
 
-use super::handouts::{document, text_table};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::table;
 use crate::cli::shared::time::in_words;

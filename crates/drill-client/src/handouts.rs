@@ -2,22 +2,23 @@
 
 use std::time::Duration;
 
-use caucus::{GroupId, Roster, Rules, Worksheet};
+use caucus::{GroupId, Roster, Rules, Worksheet, counted};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
-use drill_client::words::{self, clock, place};
-use drill_client::{CHAIRS_LIST, Drill, TelephoneCodes};
 use pdf::statement::{Block, Column, Statement};
 
-use crate::cli::guided::folder::Folder;
-use crate::cli::shared::output::counted;
-use crate::cli::shared::{OrFail, Outcome};
+use crate::error::{FolderError, unwritable};
+use crate::saved::{CHAIRS_LIST, Drill};
+use crate::units::TelephoneCodes;
+use crate::words::{self, clock, place};
 
-pub(super) const LEADER: &str = "leader.pdf";
-pub(super) const CALLERS: &str = "callers.pdf";
+/// The file with the timetable and the answers.
+pub const LEADER: &str = "leader.pdf";
+/// The file with the figures that players read on the telephone.
+pub const CALLERS: &str = "callers.pdf";
 
 /// A document of a drill.
-pub(super) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
+pub fn document(footer: &str, blocks: Vec<Block>) -> Statement {
     Statement {
         banner: "REHEARSAL".to_owned(),
         footer: footer.to_owned(),
@@ -26,7 +27,7 @@ pub(super) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
 }
 
 /// A table of texts. Each column has its heading and its relative width.
-pub(super) fn text_table<const N: usize>(
+pub fn text_table<const N: usize>(
     columns: [(&str, u8); N],
     rows: impl IntoIterator<Item = [String; N]>,
 ) -> Block {
@@ -38,15 +39,22 @@ pub(super) fn text_table<const N: usize>(
     }
 }
 
-pub(super) struct Handouts<'a> {
-    pub(super) drill: &'a Drill,
-    pub(super) rules: &'a Rules,
-    pub(super) roster: &'a Roster,
-    pub(super) codes: &'a TelephoneCodes,
+/// The printed pages of a drill.
+#[derive(Debug)]
+pub struct Handouts<'a> {
+    /// The drill.
+    pub drill: &'a Drill,
+    /// The election's rules.
+    pub rules: &'a Rules,
+    /// The election's roster.
+    pub roster: &'a Roster,
+    /// The codes that players read.
+    pub codes: &'a TelephoneCodes,
 }
 
 impl Handouts<'_> {
-    pub(super) fn write(&self) -> Outcome<()> {
+    /// Writes them into the drill's folder. If no chair needs a player, only the leader gets pages.
+    pub fn write(&self) -> Result<(), FolderError> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         drill.print(
@@ -68,10 +76,8 @@ impl Handouts<'_> {
             .iter()
             .flat_map(|(player, part)| self.callers_page(player, part));
         drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
-        Folder::at(&drill.folder).write(
-            CHAIRS_LIST,
-            chairs_list(&calls).or_unwritable(&drill.folder.join(CHAIRS_LIST))?,
-        )
+        let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
+        drill.write(CHAIRS_LIST, &list)
     }
 
     fn publishing(&self) -> &'static str {
