@@ -43,6 +43,9 @@ pub enum FolderError {
     /// The document with this name cannot be drawn.
     #[error("cannot draw `{0}`")]
     Document(&'static str, #[source] pdf::Error),
+    /// A photograph cannot be drawn.
+    #[error("cannot draw a photograph")]
+    Photograph(#[source] io::Error),
 }
 
 pub(crate) fn unreadable<E: Into<Cause>>(path: &Path) -> impl FnOnce(E) -> FolderError {

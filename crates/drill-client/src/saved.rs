@@ -11,15 +11,16 @@ use client_core::clock::{Clock as _, SystemClock, timestamp};
 use client_core::disk::{Directory, replace_secret};
 use client_core::outbox::{Entry, Outbox};
 use client_core::shell;
-use drill::{Event, Journal, JournalEntry, Plan, Random, StepResult};
+use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
 use note::UnixSeconds;
 use pdf::Paper;
 use pdf::statement::Statement;
+use receipt::Election;
 use serde::{Deserialize, Serialize};
 
 use crate::chairs::{Answer, PlayedStep};
 use crate::error::{FolderError, unreadable, unwritable};
-use crate::photograph::Album;
+use crate::photograph::{Album, photograph};
 
 /// The file with the [`SavedPlan`].
 pub const PLAN: &str = "plan.json";
@@ -87,6 +88,34 @@ impl Drill {
             name,
             &pdf.map_err(|error| FolderError::Document(name, error))?,
         )
+    }
+
+    /// Draws the plan's photographs, and notes their files. `progress` hears how many units have theirs.
+    pub fn draw_photographs(
+        &mut self,
+        election: &Election,
+        progress: impl Fn(usize),
+    ) -> Result<(), FolderError> {
+        for part in &self.saved.plan.units {
+            let Some(Photograph { degrees, .. }) = part.photograph else {
+                continue;
+            };
+            let pages = photograph(
+                election,
+                Some(&part.unit),
+                &part.paper,
+                part.blot(),
+                degrees,
+            );
+            for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
+                let name = format!("photographs/{}.{number}.jpg", part.unit.id);
+                self.write(&name, &page)?;
+                let names = self.saved.photographs.entry(part.unit.id.to_string());
+                names.or_default().push(name);
+            }
+            progress(self.saved.photographs.len());
+        }
+        Ok(())
     }
 
     pub(crate) fn write(&self, name: &str, bytes: &[u8]) -> Result<(), FolderError> {

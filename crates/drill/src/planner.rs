@@ -29,6 +29,28 @@ impl Amounts {
             photographs: (units + 14) / 18,
         }
     }
+
+    /// The given numbers, and the usual ones for the others. Those take only the units that the given numbers leave.
+    pub fn or_usual(
+        units: usize,
+        mistakes: Option<usize>,
+        calls: Option<usize>,
+        photographs: Option<usize>,
+    ) -> Self {
+        let given = [mistakes, calls, photographs].into_iter().flatten();
+        let mut left = given.fold(units, usize::saturating_sub);
+        let mut take = |wanted: usize| {
+            let taken = wanted.min(left);
+            left -= taken;
+            taken
+        };
+        let usual = Self::usual(units);
+        Self {
+            mistakes: mistakes.unwrap_or_else(|| take(usual.mistakes)),
+            calls: calls.unwrap_or_else(|| take(usual.calls)),
+            photographs: photographs.unwrap_or_else(|| take(usual.photographs)),
+        }
+    }
 }
 
 /// The amounts need more units than the drill has.

@@ -38,7 +38,9 @@ impl From<FolderError> for Failure {
             FolderError::NoPhotograph(..) => {
                 failure(Exit::Usage).now("copy the drill's whole folder, or make a new plan")
             }
-            FolderError::Unwritable(..) | FolderError::Document(..) => failure(Exit::Failed),
+            FolderError::Unwritable(..)
+            | FolderError::Document(..)
+            | FolderError::Photograph(_) => failure(Exit::Failed),
         }
     }
 }

@@ -7,7 +7,7 @@ use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
 use drill_client::handouts::{CALLERS, Handouts, LEADER};
-use drill_client::{Drill, PlanFormat, SavedPlan, can_photograph, photograph};
+use drill_client::{Drill, PlanFormat, SavedPlan, can_photograph};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 
@@ -102,14 +102,12 @@ impl PlanDrill {
         let codes = &units::playable(log, &self.chairs)?;
         let sheets = self.units.sheets(seed, rules, roster, codes)?;
         let can_photograph = self.can_photograph()?;
-        let amounts = self.amounts(
-            sheets.len(),
-            if can_photograph {
-                self.photographs
-            } else {
-                Some(0)
-            },
-        );
+        let photographs = if can_photograph {
+            self.photographs
+        } else {
+            Some(0)
+        };
+        let amounts = Amounts::or_usual(sheets.len(), self.faults, self.calls, photographs);
         let planner = Planner {
             rules,
             seed,
@@ -122,8 +120,7 @@ impl PlanDrill {
             .plan(&sheets)
             .or_fail(Exit::Usage, "the drill has too few precincts")
             .now("lower --faults, --calls or --photographs")?;
-        let folder = Folder::at(&self.out);
-        folder.create()?;
+        Folder::at(&self.out).create()?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
             fingerprint: Fingerprint::of(*log.election.genesis()).to_string(),
@@ -135,13 +132,14 @@ impl PlanDrill {
             chairs: std::path::absolute(&self.chairs).or_unreadable(&self.chairs)?,
             paper: self.paper.into(),
             outage: !self.no_outage,
-            photographs: draw_photographs(output, &folder, log.election, &plan)?,
+            photographs: BTreeMap::new(),
             plan,
         };
-        let drill = Drill {
+        let mut drill = Drill {
             folder: self.out.clone(),
             saved,
         };
+        draw_photographs(output, &mut drill, log.election)?;
         Handouts {
             drill: &drill,
             rules,
@@ -165,60 +163,13 @@ impl PlanDrill {
         ));
         Ok(false)
     }
-
-    /// Defaults take only the units that the given numbers leave.
-    fn amounts(&self, units: usize, photographs: Option<usize>) -> Amounts {
-        let mut left = [self.faults, self.calls, photographs]
-            .into_iter()
-            .flatten()
-            .fold(units, usize::saturating_sub);
-        let mut take = |wanted: usize| {
-            let taken = wanted.min(left);
-            left -= taken;
-            taken
-        };
-        let usual = Amounts::usual(units);
-        Amounts {
-            mistakes: self.faults.unwrap_or_else(|| take(usual.mistakes)),
-            calls: self.calls.unwrap_or_else(|| take(usual.calls)),
-            photographs: photographs.unwrap_or_else(|| take(usual.photographs)),
-        }
-    }
 }
 
-/// Returns the names of each unit's files.
-fn draw_photographs(
-    output: Output,
-    folder: &Folder,
-    election: &Election,
-    plan: &Plan,
-) -> Outcome<BTreeMap<String, Vec<String>>> {
-    let wanted: Vec<_> = plan
-        .units
-        .iter()
-        .filter_map(|part| Some((part, part.photograph?.degrees)))
-        .collect();
-    let progress = Progress::start(output, "drawing", wanted.len(), "photographs");
-    let mut names = BTreeMap::<_, Vec<_>>::new();
-    for (part, degrees) in wanted {
-        let pages = photograph(
-            election,
-            Some(&part.unit),
-            &part.paper,
-            part.blot(),
-            degrees,
-        );
-        for (number, page) in (1..).zip(pages.or_fail(Exit::Failed, "cannot draw a photograph")?) {
-            let name = format!("photographs/{}.{number}.jpg", part.unit.id);
-            folder.write(&name, page)?;
-            names
-                .entry(part.unit.id.to_string())
-                .or_default()
-                .push(name);
-        }
-        progress.set(names.len());
-    }
-    Ok(names)
+fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> Outcome<()> {
+    let units = drill.saved.plan.units.iter();
+    let wanted = units.filter(|part| part.photograph.is_some()).count();
+    let progress = Progress::start(output, "drawing", wanted, "photographs");
+    Ok(drill.draw_photographs(election, |done| progress.set(done))?)
 }
 
 fn show(output: Output, drill: &Drill) -> Outcome {
