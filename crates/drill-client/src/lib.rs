@@ -4,6 +4,7 @@
 
 mod chairs;
 mod error;
+mod evidence;
 pub mod handouts;
 mod notes;
 mod photograph;
@@ -15,9 +16,10 @@ pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
 pub use error::{Error, FolderError};
+pub use evidence::Evidence;
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
 pub use played::{PLAYED, mark_played};
-pub use records::{check_receipts, read_records, reported_by_others};
+pub use records::{check_receipts, read_records};
 pub use saved::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
 pub use units::{RunUnits, TelephoneCodes, playable_units};

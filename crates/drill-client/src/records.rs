@@ -55,7 +55,7 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
 }
 
 /// The units for which a real chair, or another drill, has sent a report since the log had `from` leaves.
-pub fn reported_by_others(
+pub(crate) fn reported_by_others(
     view: &View<'_, impl Tables>,
     from: u64,
     seed: u64,

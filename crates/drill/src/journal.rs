@@ -98,6 +98,12 @@ impl Journal {
         steps.collect()
     }
 
+    /// How many steps have a receipt.
+    pub fn receipts(&self) -> usize {
+        let steps = self.steps().into_values();
+        steps.filter(|(_, step)| step.leaf.is_some()).count()
+    }
+
     /// The outages, in the order in which they began.
     pub fn outages(&self) -> Vec<Outage> {
         let (mut outages, mut last_leader) = (Vec::<Outage>::new(), None);

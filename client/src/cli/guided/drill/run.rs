@@ -312,10 +312,7 @@ async fn send_all(
 fn show(output: Output, drill: &Drill, before: &Journal) -> Outcome {
     let journal = drill.journal()?;
     let steps = journal.steps();
-    let receipts = steps
-        .values()
-        .filter(|(_, step)| step.leaf.is_some())
-        .count();
+    let receipts = journal.receipts();
     let refused = steps
         .values()
         .filter(|(_, step)| step.refusal.is_some())

@@ -3,12 +3,9 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use caucus::ContestId;
 use clap::Args;
-use client_core::outbox::Entry;
-use drill::Journal;
-use drill::score::{Records, Score, TotalsCheck, Verdict};
-use drill_client::{Drill, check_receipts, read_records, reported_by_others};
+use drill::score::{Records, Score, Verdict};
+use drill_client::{Drill, Evidence, read_records};
 use export::{Download, Format};
 use ledger::View;
 use proto::v1;
@@ -48,14 +45,6 @@ pub(crate) struct ScoreDrill {
 /// How often a log is fetched that is older than the export. Each attempt begins with another node.
 const ATTEMPTS: usize = 6;
 const PAUSE: Duration = Duration::from_millis(500);
-
-/// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
-struct Evidence {
-    journal: Journal,
-    outbox: Vec<Entry>,
-    /// One file for each contest, all of one size of the log. Empty if the log is a copy.
-    exports: Vec<(v1::ExportHead, Vec<u8>)>,
-}
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
@@ -120,7 +109,7 @@ impl ScoreDrill {
         let mut source = self.source.clone();
         for _ in 0..ATTEMPTS {
             if let Some(scored) =
-                log::read(output, &source, |log| evidence.score(drill, log)).await?
+                log::read(output, &source, |log| score_log(drill, evidence, log)).await?
             {
                 return Ok(scored);
             }
@@ -138,62 +127,30 @@ impl ScoreDrill {
     }
 }
 
-impl Evidence {
-    /// `None` if the log is older than the export.
-    fn score(&self, drill: &Drill, log: &VerifiedLog<'_>) -> Outcome<Option<(Score, Records)>> {
-        let size = log
-            .view
-            .tree_size()
-            .or_fail(Exit::Failed, UNREADABLE)?
-            .get();
-        let mut records = present(read_records(&log.view))?;
-        let totals = match self.exports.first() {
-            None => None,
-            Some((head, _)) if head.tree_size > size => return Ok(None),
-            Some((head, _)) if head.tree_size == size => self.totals(&records),
-            Some((head, _)) => self.totals(&records_at(log, head.tree_size)?),
-        };
-        // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
-        let others = reported_by_others(
-            &log.view,
-            drill.saved.leaves,
-            drill.id_seed(),
-            &drill.saved.plan.steps(),
-        );
-        for unit in others.or_fail(Exit::Failed, UNREADABLE)? {
-            records.units.remove(&unit);
-        }
-        let receipts = check_receipts(&log.view, log.election, &self.outbox)
-            .or_fail(Exit::Failed, UNREADABLE)?;
-        let in_journal = self
-            .journal
-            .steps()
-            .values()
-            .filter(|(_, step)| step.leaf.is_some())
-            .count();
-        if receipts.verified + receipts.problems.len() < in_journal {
-            return Err(Failure::new(
-                Exit::CannotVerify,
-                format!("receipts are missing in {}", drill.quoted("outbox")),
-            )
-            .now("score in the folder in which the drill ran"));
-        }
-        Ok(Some((
-            Score::of(&drill.saved.plan, &self.journal, &records, receipts, totals),
-            records,
-        )))
-    }
-
-    /// Checks every contest. If its file is missing, all its sums are missing.
-    fn totals(&self, records: &Records) -> Option<TotalsCheck> {
-        let checks = records.rules.parts().map(|part| {
-            let contest = part.contest().map(|contest| contest.id);
-            let mut files = self.exports.iter();
-            let file = files.find(|(head, _)| ContestId::parse(&head.contest) == contest);
-            TotalsCheck::of_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
-        });
-        checks.reduce(TotalsCheck::and)
-    }
+/// `None` if the log is older than the export.
+fn score_log(
+    drill: &Drill,
+    evidence: &Evidence,
+    log: &VerifiedLog<'_>,
+) -> Outcome<Option<(Score, Records)>> {
+    let size = log
+        .view
+        .tree_size()
+        .or_fail(Exit::Failed, UNREADABLE)?
+        .get();
+    let mut records = present(read_records(&log.view))?;
+    let totals = match evidence.exports.first() {
+        None => None,
+        Some((head, _)) if head.tree_size > size => return Ok(None),
+        Some((head, _)) if head.tree_size == size => evidence.totals(&records),
+        Some((head, _)) => evidence.totals(&records_at(log, head.tree_size)?),
+    };
+    let score = evidence.score(drill, &log.view, log.election, &mut records, totals);
+    let score = score.or_fail(Exit::Failed, UNREADABLE)?.ok_or_else(|| {
+        let what = format!("receipts are missing in {}", drill.quoted("outbox"));
+        Failure::new(Exit::CannotVerify, what).now("score in the folder in which the drill ran")
+    })?;
+    Ok(Some((score, records)))
 }
 
 /// The records after the first `size` leaves.
