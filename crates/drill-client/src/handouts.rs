@@ -18,7 +18,7 @@ pub const LEADER: &str = "leader.pdf";
 pub const CALLERS: &str = "callers.pdf";
 
 /// A document of a drill.
-pub fn document(footer: &str, blocks: Vec<Block>) -> Statement {
+pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
     Statement {
         banner: "REHEARSAL".to_owned(),
         footer: footer.to_owned(),
@@ -27,7 +27,7 @@ pub fn document(footer: &str, blocks: Vec<Block>) -> Statement {
 }
 
 /// A table of texts. Each column has its heading and its relative width.
-pub fn text_table<const N: usize>(
+pub(crate) fn text_table<const N: usize>(
     columns: [(&str, u8); N],
     rows: impl IntoIterator<Item = [String; N]>,
 ) -> Block {

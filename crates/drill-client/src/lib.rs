@@ -1,25 +1,29 @@
-//! Plays scripted chairs against a cluster, and reads the log for their score. `tally drill` and the demo use it.
+//! The parts of a drill that need files or a cluster: its folder, its printed pages, the scripted chairs, and reading
+//! the log for their score. `tally drill` and the demo use it.
 //!
 //! Scripted chairs use the outbox, the retries and the verification of real ones, and no key of headquarters.
 
 mod chairs;
 mod error;
 mod evidence;
-pub mod handouts;
+mod handouts;
 mod notes;
 mod photograph;
 mod played;
 mod records;
 mod saved;
+mod score_page;
 mod units;
 pub mod words;
 
 pub use chairs::{Answer, Chairs, Pace, PlayedStep};
 pub use error::{Error, FolderError};
 pub use evidence::Evidence;
+pub use handouts::{CALLERS, Handouts, LEADER};
 pub use notes::{deliver, leaf_of};
 pub use photograph::{Album, can_photograph, photograph};
 pub use played::{PLAYED, mark_played};
 pub use records::{check_receipts, read_records};
 pub use saved::{CHAIRS_LIST, Drill, JournalWriter, PLAN, PlanFormat, SavedPlan};
+pub use score_page::ScorePage;
 pub use units::{RunUnits, TelephoneCodes, playable_units};

@@ -82,7 +82,11 @@ impl Drill {
     }
 
     /// Writes a document as a PDF on the plan's paper.
-    pub fn print(&self, name: &'static str, document: &Statement) -> Result<(), FolderError> {
+    pub(crate) fn print(
+        &self,
+        name: &'static str,
+        document: &Statement,
+    ) -> Result<(), FolderError> {
         let pdf = document.to_pdf(self.saved.paper);
         self.write(
             name,

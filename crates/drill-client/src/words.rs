@@ -13,7 +13,7 @@ pub fn clock(time: Duration) -> String {
 }
 
 /// A unit's name with that of its county, because many precincts share a name.
-pub fn place(roster: &Roster, unit: &Unit) -> String {
+pub(crate) fn place(roster: &Roster, unit: &Unit) -> String {
     let county = roster
         .counties()
         .find(|county| county.id.as_str() == unit.kind.area());
@@ -24,7 +24,7 @@ pub fn place(roster: &Roster, unit: &Unit) -> String {
 }
 
 /// A kind of work, as the tables name it.
-pub const fn task(task: Task) -> &'static str {
+pub(crate) const fn task(task: Task) -> &'static str {
     match task {
         Task::Planted(Mistake::Contradiction) => "Report breaks the rules",
         Task::Planted(Mistake::Swapped) => "Two candidates swapped",
@@ -38,7 +38,7 @@ pub const fn task(task: Task) -> &'static str {
 }
 
 /// What headquarters should do about a mistake.
-pub const fn remedy(mistake: Mistake) -> &'static str {
+pub(crate) const fn remedy(mistake: Mistake) -> &'static str {
     match mistake {
         Mistake::Contradiction => {
             "The rules flag it at once. Two reviewers correct it from the true sheet."

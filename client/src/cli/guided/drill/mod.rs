@@ -6,7 +6,6 @@ mod log;
 mod plan;
 mod run;
 mod score;
-mod score_page;
 mod units;
 mod watch;
 

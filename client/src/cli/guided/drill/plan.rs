@@ -6,8 +6,7 @@ use std::path::PathBuf;
 use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use drill::{Amounts, Channel, Plan, Planner, Player, UnitPlan};
-use drill_client::handouts::{CALLERS, Handouts, LEADER};
-use drill_client::{Drill, PlanFormat, SavedPlan, can_photograph};
+use drill_client::{CALLERS, Drill, Handouts, LEADER, PlanFormat, SavedPlan, can_photograph};
 use receipt::{Election, Fingerprint};
 use serde_json::json;
 

@@ -5,19 +5,18 @@ use std::time::Duration;
 
 use clap::Args;
 use drill::score::{Records, Score, Verdict};
-use drill_client::{Drill, Evidence, read_records};
+use drill_client::{Drill, Evidence, ScorePage, read_records};
 use export::{Download, Format};
 use ledger::View;
 use proto::v1;
 
 use super::folder::open_drill;
 use super::log::{self, UNREADABLE, VerifiedLog, present};
-use super::score_page::{SCORE, ScorePage};
 use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::on_network;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, table};
 
 /// Say what the system and headquarters have caught, and write it on one page.
 #[derive(Debug, Args)]
@@ -70,8 +69,8 @@ impl ScoreDrill {
                 records,
                 score,
             };
-            drill.print(SCORE, &page.document())?;
-            output.result("tally.drill-score/v1", score, || page.text())?;
+            page.print()?;
+            output.result("tally.drill-score/v1", score, || page.text(table))?;
             Ok(match score.system {
                 Verdict::Failed => Exit::Invalid,
                 Verdict::Passed | Verdict::Unfinished => {

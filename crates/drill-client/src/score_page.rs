@@ -2,21 +2,21 @@
 
 use std::time::Duration;
 
+use caucus::counted;
+use client_core::clock::in_words;
+use comparison::cell_name;
 use drill::score::{Miss, MissState, Records, Score, Verdict};
 use drill::{Journal, Outage};
-use drill_client::Drill;
-use drill_client::handouts::{document, text_table};
-use drill_client::words::{self, clock, first_few, place};
 use jiff::tz::TimeZone;
 use note::UnixSeconds;
 use pdf::statement::{Block, Column, Statement};
 
-use crate::cli::shared::output::counted;
-use crate::cli::shared::table;
-use crate::cli::shared::time::in_words;
-use crate::compare::cell_name;
+use crate::error::FolderError;
+use crate::handouts::{document, text_table};
+use crate::saved::Drill;
+use crate::words::{self, clock, first_few, place};
 
-pub(super) const SCORE: &str = "score.pdf";
+const SCORE: &str = "score.pdf";
 
 /// More misses never fit on the page.
 const PRINTED_MISSES: usize = 15;
@@ -30,16 +30,26 @@ const HEADER: [&str; 5] = [
 ];
 const LEGEND: &str = "Flagged: came under review. Time to fix: the median, from when the chair reported or should have.";
 
-pub(super) struct ScorePage<'a> {
-    pub(super) drill: &'a Drill,
-    pub(super) journal: &'a Journal,
-    pub(super) records: &'a Records,
-    pub(super) score: &'a Score,
+/// The score in words.
+#[derive(Debug)]
+pub struct ScorePage<'a> {
+    /// The drill.
+    pub drill: &'a Drill,
+    /// What it has done.
+    pub journal: &'a Journal,
+    /// The records that were scored.
+    pub records: &'a Records,
+    /// The score.
+    pub score: &'a Score,
 }
 
 impl ScorePage<'_> {
-    /// The misses come first, so that the verdicts stay on the screen.
-    pub(super) fn text(&self) -> String {
+    /// The text for a terminal; `table` lays out its one table. The misses come first, so that the verdicts stay on
+    /// the screen.
+    pub fn text(
+        &self,
+        table: impl FnOnce([&'static str; 5], Vec<Vec<String>>) -> String,
+    ) -> String {
         let misses = self.score.misses.iter().map(|miss| {
             let [place, kind, state] = self.miss(miss);
             format!("{place}: {kind}. {state}\n    tally trace {}\n", miss.unit)
@@ -62,14 +72,15 @@ impl ScorePage<'_> {
         lines.join("\n")
     }
 
-    /// One page, with as many misses as fit.
-    pub(super) fn document(&self) -> Statement {
+    /// Writes one page into the drill's folder, with as many misses as fit.
+    pub fn print(&self) -> Result<(), FolderError> {
         let mut drafts = (1..=PRINTED_MISSES)
             .rev()
             .map(|misses| self.with_misses(misses));
-        drafts
+        let page = drafts
             .find(|draft| draft.pages(self.drill.saved.paper) == 1)
-            .unwrap_or_else(|| self.with_misses(0))
+            .unwrap_or_else(|| self.with_misses(0));
+        self.drill.print(SCORE, &page)
     }
 
     fn with_misses(&self, most: usize) -> Statement {
