@@ -13,6 +13,7 @@ mod played;
 mod records;
 mod saved;
 mod score_page;
+pub mod tables;
 mod units;
 pub mod words;
 
