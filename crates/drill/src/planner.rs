@@ -92,30 +92,30 @@ impl Planner<'_> {
                 units: sheets.len(),
             });
         }
-        let mut casting = Casting::new(self, sheets);
+        let mut draft = DraftPlan::new(self, sheets);
         for number in 0..mistakes {
             let kind = if number < Mistake::ALL.len() {
                 Some(number)
             } else {
-                casting.random.weighted(&FREQUENCIES)
+                draft.random.weighted(&FREQUENCIES)
             };
-            casting.plant(kind.unwrap_or_default());
+            draft.plant(kind.unwrap_or_default());
         }
         let mut channels = std::iter::repeat_n(Channel::Call, calls)
             .chain(std::iter::repeat_n(Channel::Photograph, photographs));
-        while let Some((_, sheet)) = casting.free.pop() {
+        while let Some((_, sheet)) = draft.free.pop() {
             let channel = channels.next().unwrap_or_else(|| Channel::Page {
                 typed: sheet.1.clone(),
-                second_entry: casting.random.chance(500),
+                second_entry: draft.random.chance(500),
             });
-            casting.add(sheet, channel, None);
+            draft.add(sheet, channel, None);
         }
         let mut plan = Plan {
             seed: self.seed,
             minutes: self.minutes,
-            units: casting.units,
+            units: draft.units,
         };
-        schedule(&mut casting.random, &mut plan);
+        schedule(&mut draft.random, &mut plan);
         let called = plan.units.iter_mut().filter(|unit| needs_player(unit));
         for (unit, player) in called.zip(self.players.iter().cycle()) {
             unit.player = Some(player.clone());
@@ -157,8 +157,8 @@ fn needs_player(unit: &UnitPlan) -> bool {
     }
 }
 
-/// The units that have their part, and the others.
-struct Casting<'a> {
+/// A plan in the making: the units that have their channel, and the others.
+struct DraftPlan<'a> {
     planner: &'a Planner<'a>,
     sheets: &'a [(Unit, Worksheet)],
     races: Vec<Race<'a>>,
@@ -170,7 +170,7 @@ struct Casting<'a> {
     units: Vec<UnitPlan>,
 }
 
-impl<'a> Casting<'a> {
+impl<'a> DraftPlan<'a> {
     fn new(planner: &'a Planner<'a>, sheets: &'a [(Unit, Worksheet)]) -> Self {
         let mut random = Random::fork(planner.seed, "parts");
         let mut free: Vec<_> = sheets.iter().enumerate().collect();
