@@ -1,6 +1,6 @@
 /** The reviewers' pile of paper sheets. A sheet's code opens the review of its precinct. */
-import { useState } from "preact/hooks";
-import { useRepeated } from "../../shared/repeated.ts";
+
+import { usePolled } from "../fetched.ts";
 import { read, type SheetRow } from "../session.ts";
 import { LOOKS_MS } from "../sheets/sheets.tsx";
 import type { PaperDesk } from "./desk.ts";
@@ -9,8 +9,7 @@ import { nameOf } from "./precinct.ts";
 import { say, stateName } from "./words.ts";
 
 export function Pile({ desk, does }: PaperDesk) {
-  const [rows, setRows] = useState<readonly SheetRow[]>([]);
-  useRepeated(() => void read<SheetRow[]>("/v1/headquarters/sheets").then(setRows, () => undefined), LOOKS_MS);
+  const rows = usePolled(() => read<SheetRow[]>("/v1/headquarters/sheets"), LOOKS_MS) ?? [];
   const waiting = rows.filter(({ paper }) => paper === "differs" || paper === "only-paper");
   const review = (unit: string): void => void does({ review: { unit } });
   return (

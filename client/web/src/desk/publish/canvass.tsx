@@ -1,15 +1,12 @@
 /** How far the results were checked against paper. It prevents no certification: the party's rules decide. */
-import { useState } from "preact/hooks";
 import { type Canvass, get } from "../../shared/api.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import { usePolled } from "../fetched.ts";
 import { say } from "../paper/words.ts";
 
 /** Withheld precincts are certified too, so the lines include them. */
 export function CanvassLines() {
-  const [canvass, setCanvass] = useState<Canvass | null>(null);
-  const look = (): void => void get<Canvass>("/v1/canvass?unreleased=true", "no-cache").then(setCanvass, () => null);
-  useRepeated(look, REFRESH_MS);
+  const canvass = usePolled(() => get<Canvass>("/v1/canvass?unreleased=true", "no-cache"), REFRESH_MS);
   if (canvass === null) return <p role="status">{say.readingCanvass}</p>;
   return (
     <p class={canvass.counts.checked === canvass.counts.units ? "done" : "again"}>

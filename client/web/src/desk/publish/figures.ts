@@ -5,6 +5,7 @@ import { get, Refused } from "../../shared/api.ts";
 import { useRepeated } from "../../shared/repeated.ts";
 import { publishedIn, type Totals } from "../../shared/results/documents.ts";
 import { type Effect, effectOf, REFRESH_MS, stopIn } from "../act-effect.ts";
+import { usePolled } from "../fetched.ts";
 import { type Act, previewOf, totalsReason } from "./act.ts";
 
 const ALL_ON_RECORD = previewOf({ kind: "publish", scope: { of: "all" } }, true);
@@ -42,15 +43,8 @@ function useCertified(text: string | null): Totals | null {
 
 /** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
 export function useTotalsAt(address: string | null, version: unknown = null): Totals | null {
-  const [found, setFound] = useState<{ address: string; totals: Totals } | null>(null);
-  const look = (): void => {
-    if (address === null) return;
-    get<Totals>(address, "no-cache").then(
-      (totals) => setFound({ address, totals }),
-      () => undefined,
-    );
-  };
-  useRepeated(look, REFRESH_MS / 2, [address, version]);
+  const look = async (address: string) => ({ address, totals: await get<Totals>(address, "no-cache") });
+  const found = usePolled(() => (address === null ? null : look(address)), REFRESH_MS / 2, [address, version]);
   return found?.address === address ? found.totals : null;
 }
 

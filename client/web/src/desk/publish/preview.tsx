@@ -1,5 +1,4 @@
 /** All figures of an act, for every contest. A publish or hold has the current figures next to the new ones. */
-import { useEffect, useState } from "preact/hooks";
 import { get } from "../../shared/api.ts";
 import { Says } from "../../shared/frame.tsx";
 import { hasResults, type Precincts, publishedIn, type Totals } from "../../shared/results/documents.ts";
@@ -7,6 +6,7 @@ import { count } from "../../shared/results/numbers.ts";
 import { type DataSet, rankingOf, setsOf } from "../../shared/results/ranking.ts";
 import { words } from "../../shared/words/index.ts";
 import { type Effect, stopIn } from "../act-effect.ts";
+import { useFetched } from "../fetched.ts";
 import { hasScope, type Kind } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
 import { Headline, labelOf, partsOf } from "./contests.tsx";
@@ -170,15 +170,8 @@ function National({ totals, before }: { totals: Totals; before: Totals }) {
 
 /** Nodes mark only published precincts as impossible, so the names appear only if those are all of them. */
 function Impossible({ units }: { units: number }) {
-  const [names, setNames] = useState<readonly string[]>([]);
-  useEffect(
-    () =>
-      void get<Precincts>("/v1/page/precincts", "no-cache").then(
-        (found) => setNames(found.units.filter(({ impossible }) => impossible).map(({ name }) => name)),
-        () => undefined,
-      ),
-    [units],
-  );
+  const found = useFetched(() => get<Precincts>("/v1/page/precincts", "no-cache"), [units]);
+  const names = found?.units.filter(({ impossible }) => impossible).map(({ name }) => name) ?? [];
   return (
     <Says what="again">
       {words.includesImpossible(units)} {names.length === units ? `${names.join(" · ")}.` : say.reviewersKnow}

@@ -5,9 +5,10 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get } from "../../shared/api.ts";
 import { Says } from "../../shared/frame.tsx";
-import type { Area, Counties } from "../../shared/results/documents.ts";
+import type { Counties } from "../../shared/results/documents.ts";
 import { time, words } from "../../shared/words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import { useFetched } from "../fetched.ts";
 import { actIn, together } from "./act.ts";
 import { Choose } from "./choose.tsx";
 import { stateOf } from "./effect.tsx";
@@ -20,7 +21,7 @@ import { markRecorded, useWaiting } from "./waiting.ts";
 import { say } from "./words.ts";
 
 export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "does">) {
-  const counties = useCounties();
+  const counties = useFetched(() => get<Counties>("/v1/page/counties"))?.counties ?? [];
   /** Null for the overview. */
   const [page, setPage] = useState<Page | null>(null);
   const [done, setDone] = useState<Outcome | null>(null);
@@ -77,19 +78,6 @@ export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "d
       {warning !== null && <Says what="again">{warning}</Says>}
     </Overview>
   );
-}
-
-function useCounties(): readonly Area[] {
-  const [counties, setCounties] = useState<readonly Area[]>([]);
-  useEffect(
-    () =>
-      void get<Counties>("/v1/page/counties").then(
-        (found) => setCounties(found.counties),
-        () => undefined,
-      ),
-    [],
-  );
-  return counties;
 }
 
 /** `note` is the recorded act. */

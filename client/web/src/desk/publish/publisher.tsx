@@ -1,9 +1,9 @@
 /** What the publishers' pages share. */
-import { useEffect, useState } from "preact/hooks";
-import { formOf, type SheetOfUnit } from "../../shared/api.ts";
+import { formOf } from "../../shared/api.ts";
 import type { Area, Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
 import type { Does } from "../current-item.ts";
+import { useFetched } from "../fetched.ts";
 import type { SigningKey } from "../keys.ts";
 import type { Desk } from "../session.ts";
 import type { Kind, Scope } from "./act.ts";
@@ -47,12 +47,8 @@ export interface Publisher {
 
 /** The name of a scope. */
 export function useName(scope: Scope, counties: readonly Area[]): string {
-  const [unit, setUnit] = useState<SheetOfUnit | null>(null);
   const id = scope.of === "unit" ? scope.id : null;
-  useEffect(() => {
-    setUnit(null);
-    if (id !== null) void formOf(id).then(setUnit, () => undefined);
-  }, [id]);
+  const unit = useFetched(() => (id === null ? null : formOf(id)), [id]);
   if (scope.of === "all") return say.everything;
   if (scope.of === "county") return say.countyOf(counties.find((county) => county.id === scope.id)?.name ?? "…");
   return unit === null ? "…" : [unit.name, unit.county].filter(Boolean).join(", ");

@@ -1,9 +1,9 @@
 /** The precincts behind a warning. They are fetched only while the list is open. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../shared/repeated.ts";
 import { words } from "../../shared/words/index.ts";
 import { REFRESH_MS, type Warning } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
+import { usePolled } from "../fetched.ts";
 import { read, type SheetRow } from "../session.ts";
 import { say } from "./words.ts";
 
@@ -33,9 +33,7 @@ export function UnitList({ warning }: { warning: Warning }) {
 }
 
 function Units({ filter, expected, label }: { filter: Filter; expected: number; label: string }) {
-  const [rows, setRows] = useState<readonly SheetRow[] | null>(null);
-  const look = (): void => void read<SheetRow[]>("/v1/headquarters/sheets").then(setRows, () => undefined);
-  useRepeated(look, 3 * REFRESH_MS, [expected]);
+  const rows = usePolled(() => read<SheetRow[]>("/v1/headquarters/sheets"), 3 * REFRESH_MS, [expected]);
   const names = rows?.filter(filter).map(({ name, county }) => [name, county].filter(Boolean).join(", "));
   const others = expected - (names?.length ?? expected);
   return (

@@ -1,22 +1,17 @@
 /** What headquarters knows about a precinct besides its records: comments, open calls and untyped photographs. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
 import type { Unit } from "../../shared/api.ts";
 import { valueIn } from "../../shared/lines.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { time } from "../../shared/words/index.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import { usePolled } from "../fetched.ts";
 import { isOfOtherUnit } from "../notes.ts";
 import { read, type SheetNotes } from "../session.ts";
 import { say } from "../words.ts";
 import { say as ofReview } from "./words.ts";
 
-export function useSheetNotes(unit: string): SheetNotes | null {
-  const [notes, setNotes] = useState<SheetNotes | null>(null);
-  const path = `/v1/headquarters/sheets/${encodeURIComponent(unit)}`;
-  useRepeated(() => void read<SheetNotes>(path).then(setNotes, () => undefined), REFRESH_MS, [path]);
-  return notes;
-}
+export const useSheetNotes = (unit: string): SheetNotes | null =>
+  usePolled(() => read<SheetNotes>(`/v1/headquarters/sheets/${encodeURIComponent(unit)}`), REFRESH_MS, [unit]);
 
 type Comment = SheetNotes["comments"][number];
 

@@ -1,8 +1,7 @@
 /** The other precincts that have reported the same counts. */
-import { useState } from "preact/hooks";
 import { formOf, get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import { usePolled } from "../fetched.ts";
 import { recordsOf, type SheetRecord } from "./records.ts";
 
 export interface Twin {
@@ -31,14 +30,6 @@ async function twinOf(id: string): Promise<Twin[]> {
 /** Empty until a node has answered. */
 export function useTwins(unit: Unit | null): Twin[] {
   const ids = unit === null ? [] : twinsIn(unit).slice(0, MOST_TWINS);
-  const [known, setKnown] = useState<readonly Twin[]>([]);
-  const look = (): void => {
-    if (ids.length === 0) return;
-    Promise.all(ids.map(twinOf)).then(
-      (all) => setKnown(all.flat()),
-      () => undefined,
-    );
-  };
-  useRepeated(look, REFRESH_MS, [ids.join()]);
-  return known.filter(({ place }) => ids.includes(place.unit));
+  const known = usePolled(() => (ids.length === 0 ? null : Promise.all(ids.map(twinOf))), REFRESH_MS, [ids.join()]);
+  return (known ?? []).flat().filter(({ place }) => ids.includes(place.unit));
 }

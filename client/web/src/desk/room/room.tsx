@@ -1,9 +1,9 @@
 /** The supervisor's view of the room: what to do next, the queues, the missing reports, and the people. */
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { words } from "../../shared/words/index.ts";
 import type { Chair } from "../chairs/state.ts";
+import { usePolled } from "../fetched.ts";
 import { type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
 import { Cards } from "./cards.tsx";
@@ -28,7 +28,6 @@ export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) 
   const { desk, does, confirm, show } = props;
   const [room, setRoom] = useState<RoomState | null>(null);
   const [silence, setSilence] = useState<string | null>(null);
-  const [chairs, setChairs] = useState<readonly Chair[]>([]);
   const requests = useRef({ sent: 0, shown: 0 }).current;
   // The room is requested repeatedly, and also after each act. A slow answer counts unless a later one has come.
   useEffect(() => {
@@ -45,15 +44,9 @@ export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) 
       },
     );
   }, [desk]);
-  useRepeated(
-    () =>
-      void read<{ chairs: Chair[] }>("/v1/headquarters/chairs").then(
-        (seen) => setChairs(seen.chairs),
-        () => undefined,
-      ),
-    CHAIRS_MS,
-    [room && Math.min(room.forecast.expected - room.forecast.reported, LAST_PRECINCTS)],
-  );
+  const missing = room && Math.min(room.forecast.expected - room.forecast.reported, LAST_PRECINCTS);
+  const chairs =
+    usePolled(() => read<{ chairs: Chair[] }>("/v1/headquarters/chairs"), CHAIRS_MS, [missing])?.chairs ?? [];
   const counties = useMemo(() => new Map(chairs.map(({ unit, county }) => [unit, county])), [chairs]);
   if (room === null)
     return (
