@@ -6,6 +6,7 @@ import { Menu } from "./menu.tsx";
 import { Problem } from "./problem.tsx";
 import type { Ending } from "./session.ts";
 import { Dialog, SureButton } from "./sure.tsx";
+import { TextField } from "./text-field.tsx";
 import { say } from "./words.ts";
 
 /** The time until a chair who does not answer is called again. */
@@ -96,17 +97,7 @@ export function AskNumber({ item, does, next }: Pick<CurrentItem, "item" | "does
   return (
     <form onSubmit={reach}>
       <p class="say">{say.askNumber}</p>
-      <p>
-        <label for="phone">{say.phone}</label>
-        <input
-          id="phone"
-          data-next=""
-          inputmode="tel"
-          autocomplete="off"
-          value={phone}
-          onInput={({ currentTarget }) => setPhone(currentTarget.value)}
-        />
-      </p>
+      <TextField id="phone" label={say.phone} inputmode="tel" value={phone} change={setPhone} isNext />
       <Problem text={problem} />
       <button type="submit">{say.goOn}</button>
     </form>

@@ -8,6 +8,7 @@ import { signed } from "../keys.ts";
 import { plain } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { SignButton } from "../sign-button.tsx";
+import { TextField } from "../text-field.tsx";
 import { actText, hasScope, type Scope, scopeIn, written } from "./act.ts";
 import { namesOf } from "./effect.tsx";
 import { OUTDATED, useFigures, useTotalsReason } from "./figures.ts";
@@ -101,17 +102,7 @@ export function Choose({ start, publisher }: { start: NewAct; publisher: Publish
       {why !== OUTDATED && scope !== null && <Preview kind={kind} effect={effect} now={now} figures={figures} />}
       {points}
       {figures !== null && kind !== "certify" && (
-        <p>
-          <label for="why">{say.reason}</label>
-          <input
-            id="why"
-            required
-            maxLength={200}
-            autocomplete="off"
-            value={reason}
-            onInput={({ currentTarget }) => setReason(currentTarget.value)}
-          />
-        </p>
+        <TextField id="why" label={say.reason} required maxLength={200} value={reason} change={setReason} />
       )}
       <Problem what="again" text={problem} />
       {figures !== null && effect !== null && (

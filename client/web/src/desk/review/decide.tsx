@@ -7,6 +7,7 @@ import { type Cells, changesOf } from "../figures.ts";
 import { signed } from "../keys.ts";
 import { evidence, plain, recanvassText, reviewText } from "../notes.ts";
 import { inTab } from "../remembered.ts";
+import { TextField } from "../text-field.tsx";
 import { useUndo } from "../undo.ts";
 import { say } from "../words.ts";
 import { type Choice, Choices } from "./choices.tsx";
@@ -16,7 +17,6 @@ import { Overview } from "./overview.tsx";
 import { newestRecordOf, type SheetRecord } from "./records.ts";
 import { checked, type Reviewed, sheetIn, startOf } from "./reviewed.ts";
 import { Signing, SigningPage } from "./signing.tsx";
-import { TextField } from "./text-field.tsx";
 import { say as ofReview } from "./words.ts";
 
 /** An unsigned correction, which outlasts a reload. `of` names the person, the item and the figures that it corrects. */

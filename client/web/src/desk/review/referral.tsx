@@ -5,8 +5,8 @@ import { notesOf } from "../call-notes.tsx";
 import type { CurrentItem } from "../current-item.ts";
 import { Problem } from "../problem.tsx";
 import type { Act } from "../session.ts";
+import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
-import { TextField } from "./text-field.tsx";
 
 /** A comment has at most 1,000 bytes, so a longer text becomes several. */
 const PARTS = /\S.{0,240}(?=\s|$)|\S{1,240}/gu;

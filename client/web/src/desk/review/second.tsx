@@ -6,13 +6,13 @@ import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";
 import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
+import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
 import { checked, type Reviewed } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
 import { SideBySide } from "./side-by-side.tsx";
 import { Signing, SigningPage } from "./signing.tsx";
 import { Step } from "./step.tsx";
-import { TextField } from "./text-field.tsx";
 import { say as ofReview } from "./words.ts";
 
 export function Second({ reviewed, note }: { reviewed: Reviewed; note: string }) {

@@ -1,8 +1,10 @@
-/** A labelled line of text in a review: a reason, a question or a request. */
+/** A labelled line of text, such as a reason or a telephone number. */
 interface Field {
   id: string;
   label: string;
   maxLength?: number;
+  required?: boolean;
+  inputmode?: "tel";
   value: string;
   change: (text: string) => void;
   /** Whether it takes the focus. */
