@@ -33,13 +33,14 @@ interface Props<Row> {
   columns: readonly Column<Row>[];
   rows: readonly Row[];
   keyOf: (row: Row) => string | number;
-  sort: Sort;
-  change: (sort: Sort) => void;
+  /** Only for a table that has a column with a `value`. */
+  sort?: Sort;
+  change?: (sort: Sort) => void;
   /** Whether a row needs attention. */
   isUrgent?: (row: Row) => boolean;
 }
 
-export function Sorted<Row>({ label, columns, rows, keyOf, sort, change, isUrgent }: Props<Row>) {
+export function Sorted<Row>({ label, columns, rows, keyOf, sort = { by: -1, isDown: false }, change, isUrgent }: Props<Row>) {
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label={label}>
       <table class="fit sorted">
@@ -49,7 +50,7 @@ export function Sorted<Row>({ label, columns, rows, keyOf, sort, change, isUrgen
             const shape = isSorted ? (sort.isDown ? " ▼" : " ▲") : "";
             return head === null ? <td key={at} /> : (
               <th key={head} scope="col" class={isNumber === true ? "number" : ""} aria-sort={isSorted ? (sort.isDown ? "descending" : "ascending") : undefined}>
-                {value === undefined ? head : <button class="plain" type="button" onClick={() => change({ by: at, isDown: isSorted && !sort.isDown })}>{head}{shape}</button>}
+                {value === undefined ? head : <button class="plain" type="button" onClick={() => change?.({ by: at, isDown: isSorted && !sort.isDown })}>{head}{shape}</button>}
               </th>
             );
           })}

@@ -2,6 +2,7 @@
 import { count } from "../../shared/words/index.ts";
 import type { Chair } from "../chairs/state.ts";
 import type { RoomState } from "../session.ts";
+import { type Column, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { forecastIn } from "./forecast.ts";
 import type { RoomProps } from "./props.ts";
@@ -16,6 +17,22 @@ interface Props extends Pick<RoomProps, "showChairs"> {
 export function Reported({ forecast, chairs, showChairs }: Props) {
   const { reported, expected } = forecast;
   const counties = countiesBehind(chairs).slice(0, MOST_COUNTIES);
+  const callButton = ({ name }: County) => (
+    <button
+      class="second"
+      type="button"
+      aria-label={`${say.room.callChairs}: ${name}`}
+      onClick={() => showChairs("unreported", name)}
+    >
+      {say.room.callChairs}
+    </button>
+  );
+  const columns: Column<County>[] = [
+    { head: say.room.behind, cell: ({ name }) => <span translate={false}>{name}</span> },
+    { head: say.room.haveReported, isNumber: true, cell: (one) => say.sumOf(count(one.reported), count(one.all)) },
+    { head: say.room.overdue, isNumber: true, cell: ({ late }) => count(late) },
+    { head: null, cell: callButton },
+  ];
   return (
     <section>
       <h2>{say.room.reported(count(reported), count(expected))}</h2>
@@ -24,43 +41,7 @@ export function Reported({ forecast, chairs, showChairs }: Props) {
       </div>
       <p class="soft">{forecastIn(forecast, Date.now(), say.room)}</p>
       {counties.length > 0 && (
-        <div class="scroll" tabIndex={0} role="region" aria-label={say.room.behind}>
-          <table class="fit sorted">
-            <thead>
-              <tr>
-                <th scope="col">{say.room.behind}</th>
-                <th scope="col" class="number">
-                  {say.room.haveReported}
-                </th>
-                <th scope="col" class="number">
-                  {say.room.overdue}
-                </th>
-                <td />
-              </tr>
-            </thead>
-            <tbody>
-              {counties.map(({ name, reported: some, all, late }) => (
-                <tr key={name}>
-                  <th scope="row" translate={false}>
-                    {name}
-                  </th>
-                  <td class="number">{say.sumOf(count(some), count(all))}</td>
-                  <td class="number">{count(late)}</td>
-                  <td class="act">
-                    <button
-                      class="second"
-                      type="button"
-                      aria-label={`${say.room.callChairs}: ${name}`}
-                      onClick={() => showChairs("unreported", name)}
-                    >
-                      {say.room.callChairs}
-                    </button>
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Sorted label={say.room.behind} columns={columns} rows={counties} keyOf={({ name }) => name} />
       )}
     </section>
   );
