@@ -12,12 +12,16 @@ export type Does = (act: Act, tell?: (why: string) => void) => Promise<Desk | nu
 /** Sends what was typed and is not saved yet. False if the nodes did not take it. */
 export type KeepDraft = (tell?: (why: string) => void) => Promise<boolean>;
 
-export interface CurrentItem {
+/** What every view that can sign gets. */
+export interface AtDesk {
   desk: Desk;
-  item: Item;
   /** The person's key, if its signatures count. */
   own: SigningKey | null;
   does: Does;
+}
+
+export interface CurrentItem extends AtDesk {
+  item: Item;
   /** `does` calls these before an act with which the item may leave this person. */
   drafts: Set<KeepDraft>;
   /** Shows the code of the report with which the item has ended, below a sentence on how the chair gets it. */

@@ -5,9 +5,8 @@ import { useRepeated } from "../../shared/repeated.ts";
 import type { components } from "../../schema.d.ts";
 import { count, words as common } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
-import type { Does } from "../current-item.ts";
-import type { SigningKey } from "../keys.ts";
-import { type Desk, type Me, read } from "../session.ts";
+import type { Does, AtDesk } from "../current-item.ts";
+import { type Me, read } from "../session.ts";
 import { People } from "./contacts.tsx";
 import { Messages } from "./messages.tsx";
 import { type Chair, LISTS, type List, type Selection, isOn, stateOf } from "./state.ts";
@@ -22,7 +21,7 @@ const ROWS = 50;
 /** How many calls one press adds to the queue. One signed act may name no more precincts. */
 const MOST_CALLS = 100;
 
-export function Chairs({ selection, desk, me, own, does }: { selection: Selection | null; desk: Desk; me: Me; own: SigningKey | null; does: Does }) {
+export function Chairs({ selection, desk, me, own, does }: AtDesk & { selection: Selection | null; me: Me }) {
   const [board, setBoard] = useState<components["schemas"]["Chairs"] | null>(null);
   const [isOld, setOld] = useState(false);
   const [chosen, choose] = useState<List | null>(selection?.list ?? null);

@@ -3,7 +3,7 @@ import { useId, useState } from "preact/hooks";
 import { Says } from "../../shared/frame.tsx";
 import { textOf } from "../../shared/report/note.ts";
 import type { components } from "../../schema.d.ts";
-import type { Does } from "../current-item.ts";
+import type { AtDesk } from "../current-item.ts";
 import { type SigningKey, signed } from "../keys.ts";
 import { Problem } from "../problem.tsx";
 import type { Desk } from "../session.ts";
@@ -14,7 +14,7 @@ export type Addressees = components["schemas"]["Addressees"];
 /** The longest text, in bytes. Crate `headquarters` has the same limit. */
 const LONGEST = 1_000;
 
-interface Props { desk: Desk; to: Addressees; label: string; own: SigningKey | null; does: Does; sent: () => void }
+interface Props extends AtDesk { to: Addressees; label: string; sent: () => void }
 
 export const messageNote = ({ election, genesis, time }: Desk, to: Addressees, text: string, own: SigningKey): Promise<string> =>
   signed(textOf("precinct-tally/message/v1", { election, genesis, time: time ?? Date.now(), to, text: text.trim() }), own);

@@ -1,16 +1,14 @@
 /** Messages to many chairs. A supervisor writes them, and sees how many chairs have read the earlier ones. */
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
-import type { Does } from "../current-item.ts";
-import type { SigningKey } from "../keys.ts";
-import type { Desk } from "../session.ts";
+import type { AtDesk } from "../current-item.ts";
 import { type Addressees, Compose } from "./compose.tsx";
 import type { Chair } from "./state.ts";
 import { say } from "./words.ts";
 
 type Sent = components["schemas"]["SentMessage"];
 
-interface Props { desk: Desk; own: SigningKey | null; does: Does; chairs: readonly Chair[]; messages: readonly Sent[]; look: () => void }
+interface Props extends AtDesk { chairs: readonly Chair[]; messages: readonly Sent[]; look: () => void }
 
 export function Messages({ desk, own, does, chairs, messages, look }: Props) {
   const [to, setTo] = useState("all");

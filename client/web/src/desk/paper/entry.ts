@@ -1,6 +1,7 @@
 /** The entry of a paper sheet, from the first figure to the receipt. */
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { entryText } from "../../shared/report/note.ts";
+import type { AtDesk } from "../current-item.ts";
 import { type Cells, figuresOn, sheetOf, UNREAD, unfinished } from "../figures.ts";
 import { focusFigure } from "../grid.tsx";
 import { signed } from "../keys.ts";
@@ -8,12 +9,11 @@ import { useRecorder } from "../recorder.ts";
 import { useUndo } from "../undo.ts";
 import { say as atDesk } from "../words.ts";
 import { askAgain, differingIn, NOTHING_TYPED, type Typed } from "./comparison.ts";
-import type { PaperDesk } from "./desk.ts";
 import { draftAt, keepDraft } from "./draft.ts";
 import { type Outcome, outcomeOf, type Precinct, readPrecinct, whyUnread } from "./precinct.ts";
 import { say } from "./words.ts";
 
-export interface OpenPaper extends PaperDesk {
+export interface OpenPaper extends AtDesk {
   /** The precinct as it was when the sheet was opened. */
   first: Precinct;
   /** Returns to the search. Null if nothing was recorded. */

@@ -3,8 +3,8 @@ import { useState } from "preact/hooks";
 import { Says } from "../../shared/frame.tsx";
 import { useRepeated } from "../../shared/repeated.ts";
 import { REFRESH_MS } from "../act-effect.ts";
+import type { AtDesk } from "../current-item.ts";
 import { say as atDesk } from "../words.ts";
-import type { PaperDesk } from "./desk.ts";
 import { draftAt, forgetDraft } from "./draft.ts";
 import { FindSheet } from "./find.tsx";
 import { Pile } from "./pile.tsx";
@@ -12,7 +12,7 @@ import { type Outcome, type Precinct, readPrecinct } from "./precinct.ts";
 import { PaperSheet } from "./sheet.tsx";
 import { say } from "./words.ts";
 
-export function Paper(props: PaperDesk) {
+export function Paper(props: AtDesk) {
   const { item, me } = props.desk;
   if (item === null) return me?.role === "reviewer" ? <Pile {...props} /> : <TypeSheets {...props} />;
   return (
@@ -23,7 +23,7 @@ export function Paper(props: PaperDesk) {
   );
 }
 
-function TypeSheets(props: PaperDesk) {
+function TypeSheets(props: AtDesk) {
   const { desk } = props;
   const [precinct, setPrecinct] = useState<Precinct | null>(null);
   const [outcome, setOutcome] = useState<Outcome | null>(null);

@@ -8,6 +8,7 @@ import { Says } from "../../shared/frame.tsx";
 import type { Counties } from "../../shared/results/documents.ts";
 import { time, words } from "../../shared/words/index.ts";
 import { effectOf, textIn, useEffectOf } from "../act-effect.ts";
+import type { AtDesk } from "../current-item.ts";
 import { useFetched } from "../fetched.ts";
 import { actIn, together } from "./act.ts";
 import { Choose } from "./choose.tsx";
@@ -15,12 +16,12 @@ import { stateOf } from "./effect.tsx";
 import { useTotalsAt } from "./figures.ts";
 import { Overview } from "./overview.tsx";
 import { Waiting } from "./proposal.tsx";
-import type { Page, Publisher } from "./publisher.tsx";
+import type { Page } from "./publisher.tsx";
 import { Scans } from "./scans.tsx";
 import { markRecorded, useWaiting } from "./waiting.ts";
 import { say } from "./words.ts";
 
-export function Publish({ desk, own, does }: Pick<Publisher, "desk" | "own" | "does">) {
+export function Publish({ desk, own, does }: AtDesk) {
   const counties = useFetched(() => get<Counties>("/v1/page/counties"))?.counties ?? [];
   /** Null for the overview. */
   const [page, setPage] = useState<Page | null>(null);

@@ -2,9 +2,8 @@
 import { formOf } from "../../shared/api.ts";
 import type { Area, Totals } from "../../shared/results/documents.ts";
 import type { Effect } from "../act-effect.ts";
-import type { Does } from "../current-item.ts";
+import type { AtDesk } from "../current-item.ts";
 import { useFetched } from "../fetched.ts";
-import type { SigningKey } from "../keys.ts";
 import type { Desk } from "../session.ts";
 import type { Kind, Scope } from "./act.ts";
 import { exceptionsIn, namesOf } from "./effect.tsx";
@@ -26,10 +25,7 @@ export interface NewAct {
 
 export type Page = NewAct | Proposed | "scans";
 
-export interface Publisher {
-  desk: Desk;
-  own: SigningKey | null;
-  does: Does;
+export interface Publisher extends AtDesk {
   counties: readonly Area[];
   /** What the results page shows now. */
   now: Totals;
