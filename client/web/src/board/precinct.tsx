@@ -5,7 +5,7 @@ import { hexOf } from "../shared/api.ts";
 import { alignmentsOf, isAgainstChance, toElect } from "../shared/caucus/award.ts";
 import { hasContests, partsOf, rowName, wholeCell, wholeGroup } from "../shared/caucus/contests.ts";
 import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../shared/caucus/rules.ts";
-import { kindForPeople } from "../shared/lines.ts";
+import { kindForPeople, valueIn } from "../shared/lines.ts";
 import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
 import {
   ARCHIVED_AT,
@@ -209,8 +209,7 @@ function Checks({
 }) {
   const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
     notes.find((note) => note.leaf === leaf);
-  const lineOf = (text: string | undefined, word: string): string =>
-    new RegExp(`^${word} (.*)$`, "m").exec(text ?? "")?.[1] ?? "";
+  const lineOf = (text: string | undefined, word: string): string => valueIn(text ?? "", word) ?? "";
   const sentenceOf = ({ code, groups }: (typeof findings)[number]): string => {
     const candidates = rules.groups.filter(({ id }) => groups.includes(id));
     const rows = candidates.length > 0 ? candidates.map(({ id }) => id) : groups;

@@ -18,7 +18,7 @@ import { type CurrentItem, hasSignature, numbersOf, type OpenSheet, useElsewhere
 import { Differences } from "./differences.tsx";
 import { Ends, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { cellsFrom, changesOf, figuresOn, sheetOf, UNREAD, unfinished } from "./figures.ts";
+import { cellsFrom, changesOf, figuresOn, labelIn, sheetOf, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -302,13 +302,7 @@ function CallSheet({ line, unit }: { line: Line; unit: OpenSheet }) {
         <BeforeSigning>
           <p>{say.settledByOther(item.differences[0]?.by ?? "")}</p>
           {item.differences.map(({ name, own, other }) => (
-            <p key={name}>
-              {say.chairConfirmed(
-                figuresOn(rules).find((one) => one.name === name)?.label ?? name,
-                other ?? "0",
-                own ?? "0",
-              )}
-            </p>
+            <p key={name}>{say.chairConfirmed(labelIn(rules, name), other ?? "0", own ?? "0")}</p>
           ))}
         </BeforeSigning>
         {broken}

@@ -1,7 +1,7 @@
 /** Figures that two people have entered differently. Nothing is recorded until both entries agree. */
 import { useEffect, useState } from "preact/hooks";
 import type { Entry } from "./entry.tsx";
-import { figuresOn } from "./figures.ts";
+import { labelIn } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import type { Item } from "./session.ts";
 import { say } from "./words.ts";
@@ -28,7 +28,6 @@ export function Differences({ differences, entry: { rules, cells, change }, see,
   }, [name, see]);
   if (open === undefined || name === undefined) return null;
   const [own, other] = [open.own ?? "0", open.other ?? "0"];
-  const label = figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
   const choose = (figure: string): void => {
     if (figure !== cells[name]) change({ ...cells, [name]: figure });
     setChosen([...chosen, name]);
@@ -37,7 +36,7 @@ export function Differences({ differences, entry: { rules, cells, change }, see,
   return (
     <div role="group" aria-label={say.differences}>
       <p class="say" tabIndex={-1} data-next="">
-        {(see === undefined ? say.askAgain : say.lookAgain)(label, own, other)}
+        {(see === undefined ? say.askAgain : say.lookAgain)(labelIn(rules, name), own, other)}
       </p>
       <div class="row">
         <button key={`${name} own`} class="second" type="button" onClick={() => choose(own)}>

@@ -58,6 +58,10 @@ export function figuresOn(rules: Rules): Figure[] {
   return cellsOf(rules).map((cell) => ({ name: nameInNote(rules, cell), label: labelOf(cell), cell }));
 }
 
+/** The label of the figure with this name. */
+export const labelIn = (rules: Rules, name: string): string =>
+  figuresOn(rules).find((figure) => figure.name === name)?.label ?? name;
+
 /** The typed figures that are on this sheet. Others were typed while the item had a precinct with other contests. */
 export function onSheet(rules: Rules, cells: Cells): Cells {
   const names = new Set(figuresOn(rules).map(({ name }) => name));

@@ -10,7 +10,7 @@ import { type CurrentItem, type OpenSheet, useElsewhere, useUnit } from "./curre
 import { Differences } from "./differences.tsx";
 import { Ends, Remarks, WrongPrecinct } from "./ends.tsx";
 import { useEntry } from "./entry.tsx";
-import { type Cells, cellsFrom, changesOf, figuresOn, UNREAD, unfinished } from "./figures.ts";
+import { type Cells, cellsFrom, changesOf, figuresOn, labelIn, UNREAD, unfinished } from "./figures.ts";
 import { useNext } from "./focus.ts";
 import { focusFigure, Grid } from "./grid.tsx";
 import { signed } from "./keys.ts";
@@ -259,7 +259,7 @@ function Read({
               <div class="remarks">
                 {Object.entries(item.answers).map(([name, answer]) => (
                   <p key={name} class="wait">
-                    {say.chairSaid(figures.find((figure) => figure.name === name)?.label ?? name, answer)}
+                    {say.chairSaid(labelIn(rules, name), answer)}
                   </p>
                 ))}
                 {unread.length > 0 ? (

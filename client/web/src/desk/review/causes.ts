@@ -119,7 +119,7 @@ const groupsOf = (rules: Rules, { cells }: Finding): string =>
 const subjectOf = (rules: Rules, finding: Finding): string => groupsOf(rules, finding) || (finding.contest?.name ?? "");
 
 /** The groups whose delegates are not those of the rules. */
-function departures(rules: Rules, sheet: Sheet): { group: string; delegates: number; given: string }[] {
+export function departures(rules: Rules, sheet: Sheet): { group: string; delegates: number; given: string }[] {
   const all = byRules(rules, sheet);
   if (all === undefined) return [];
   return rules.groups

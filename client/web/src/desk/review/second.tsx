@@ -1,6 +1,7 @@
 /** Another reviewer's decision, to be signed or to be rejected with a reason. */
 import { useState } from "preact/hooks";
 import { hexOf } from "../../shared/api.ts";
+import { valueIn } from "../../shared/lines.ts";
 import { stopIn, textIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { alsoSigned } from "../keys.ts";
@@ -28,12 +29,11 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
     tell,
   } = reviewed;
   const [why, setWhy] = useState<string | null>(null);
-  const lineOf = (name: string): string | undefined => new RegExp(`^${name} (.*)$`, "m").exec(note)?.[1];
-  const decision = lineOf("decision") ?? (lineOf("adopt") === "no" ? "decline" : "correct");
+  const decision = valueIn(note, "decision") ?? (valueIn(note, "adopt") === "no" ? "decline" : "correct");
   const effect = useEffectOf(textIn(note));
   const stop = stopIn(effect);
-  const taken = records.find(({ leaf }) => leaf === hexOf(lineOf("takes") ?? ""));
-  const shown = lineOf("adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
+  const taken = records.find(({ leaf }) => leaf === hexOf(valueIn(note, "takes") ?? ""));
+  const shown = valueIn(note, "adopt") !== undefined ? { figures: figuresOf(note), note } : (taken ?? report);
   const reject = async (reason: string): Promise<boolean> =>
     (await does({ disagree: { item: item.id, why: reason } }, tell)) !== null;
   const disagree = async (reason: string, outcome: string): Promise<void> => {
@@ -48,7 +48,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   const sign = async (): Promise<void> => (own === null ? tell(say.keyWaits) : settle(await alsoSigned(note, own)));
   const lede = (
     <>
-      {ofReview.reasonGiven} <q>{lineOf("reason")}</q>
+      {ofReview.reasonGiven} <q>{valueIn(note, "reason")}</q>
     </>
   );
   // A record that the decision takes may have been replaced, so no figures are marked as those that would count.

@@ -1,10 +1,9 @@
 /** Chooses the sheets that a review shows side by side, and marks their figures. */
-import { ofGroup } from "../../shared/caucus/rules.ts";
 import { minute } from "../../shared/words/index.ts";
 import { changesOf, figuresOn } from "../figures.ts";
 import { say as atDesk } from "../words.ts";
-import { byRules, departsFrom } from "./by-rules.ts";
-import { causesOf } from "./causes.ts";
+import { byRules } from "./by-rules.ts";
+import { causesOf, departures } from "./causes.ts";
 import { differingIn, isDisputed, isWhole, type SheetRecord } from "./records.ts";
 import { type Figures, type Reviewed, settledIn, sheetIn, startOf } from "./reviewed.ts";
 import type { ShownSheet } from "./side-by-side.tsx";
@@ -27,16 +26,14 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
     .filter((name) => isDisputed([...shown, ...added], name));
   const checked = (figures: Figures, settled: readonly string[]): Omit<ShownSheet, "key" | "title" | "notes"> => {
     const sheet = sheetIn(reviewed, figures);
-    const given = byRules(rules, sheet);
-    const departs = ({ id }: { id: string }): boolean =>
-      departsFrom(given?.get(id) ?? "0", ofGroup(sheet, rules.form.result, id));
+    // Beside other sheets there is room for the column of the rules only where it says something.
+    const hasColumn = shown.length + added.length + twins.length === 1 || departures(rules, sheet).length > 0;
     return {
       figures: figures.figures,
       sheet,
       marked: [...differing, ...causesOf(rules, sheet, settled).flatMap(({ marked }) => marked)],
       outdated: figures.outdated ?? [],
-      // Beside other sheets there is room for this column only where it says something.
-      byRules: shown.length + added.length + twins.length === 1 || rules.groups.some(departs) ? given : undefined,
+      byRules: hasColumn ? byRules(rules, sheet) : undefined,
     };
   };
   return [
