@@ -84,22 +84,18 @@ export function Photo({ current }: { current: CurrentItem }) {
   );
   if (item.unit === null || isElsewhere) {
     const hasOthers = item.sheets.some(({ id, unit: other }) => id !== item.id && other !== null);
-    return (
-      <>
-        {screen(undefined, {
-          task: say.tasks.findPrecinct,
-          sheet: (
-            <div class="talk">
-              {hasOthers && <Says what="again">{say.otherSheets}</Says>}
-              <FindPlace choose={(to) => void move(to)} proposed={proposed} />
-            </div>
-          ),
-        })}
-      </>
-    );
+    return screen(undefined, {
+      task: say.tasks.findPrecinct,
+      sheet: (
+        <div class="talk">
+          {hasOthers && <Says what="again">{say.otherSheets}</Says>}
+          <FindPlace choose={(to) => void move(to)} proposed={proposed} />
+        </div>
+      ),
+    });
   }
   if (unit === null || (unit.head !== null && reported === null))
-    return <>{screen(undefined, { task: say.tasks.photo, sheet: null })}</>;
+    return screen(undefined, { task: say.tasks.photo, sheet: null });
   return <Read key={unit.unit} current={current} unit={unit} reported={reported} album={album} screen={screen} />;
 }
 
@@ -239,58 +235,54 @@ function Read({
         : item.differences.length > 0
           ? say.differsFromReader
           : say.firstEntry;
-  return (
-    <>
-      {screen(
-        rowOf(rules, at),
-        {
-          task: step === "typing" ? say.tasks.photo : say.tasks.locked,
-          sheet: (
-            <>
-              <Grid
-                rules={rules}
-                cells={cells}
-                change={step === "typing" ? entry.change : null}
-                marked={[...open.map(({ name }) => name), ...(warning?.cells ?? [])]}
-                sheet={entry.sheet()}
-                see={see}
-                done={() => void check()}
-              />
-              <div class="remarks">
-                {Object.entries(item.answers).map(([name, answer]) => (
-                  <p key={name} class="wait">
-                    {say.chairSaid(labelIn(rules, name), answer)}
-                  </p>
-                ))}
-                {unread.length > 0 ? (
-                  <p class="again">{say.willAsk(named)}</p>
-                ) : (
-                  warning !== null && <Says what="again">{warning.sentence}</Says>
-                )}
-                {unit.certified && <Says what="again">{say.afterCertification}</Says>}
-                {entry.trouble}
-              </div>
-            </>
-          ),
-          footer: isSigning ? (
-            <>
-              <BeforeSigning>{unit.isOvertaken && !entry.isSent ? say.photoOvertaken : outcome}</BeforeSigning>
-              <SignButton sign={sign}>{say.signAndSend}</SignButton>
-              <button class="second" type="button" onClick={() => retype()}>
-                {say.changeFigure}
-              </button>
-            </>
-          ) : step === "typing" ? (
-            <>
-              <Keys isKept={entry.isKept} hasUnread />
-              <button type="button" onClick={() => void check()}>
-                {say.photoDone}
-              </button>
-            </>
-          ) : undefined,
-        },
-        talk,
-      )}
-    </>
+  return screen(
+    rowOf(rules, at),
+    {
+      task: step === "typing" ? say.tasks.photo : say.tasks.locked,
+      sheet: (
+        <>
+          <Grid
+            rules={rules}
+            cells={cells}
+            change={step === "typing" ? entry.change : null}
+            marked={[...open.map(({ name }) => name), ...(warning?.cells ?? [])]}
+            sheet={entry.sheet()}
+            see={see}
+            done={() => void check()}
+          />
+          <div class="remarks">
+            {Object.entries(item.answers).map(([name, answer]) => (
+              <p key={name} class="wait">
+                {say.chairSaid(labelIn(rules, name), answer)}
+              </p>
+            ))}
+            {unread.length > 0 ? (
+              <p class="again">{say.willAsk(named)}</p>
+            ) : (
+              warning !== null && <Says what="again">{warning.sentence}</Says>
+            )}
+            {unit.certified && <Says what="again">{say.afterCertification}</Says>}
+            {entry.trouble}
+          </div>
+        </>
+      ),
+      footer: isSigning ? (
+        <>
+          <BeforeSigning>{unit.isOvertaken && !entry.isSent ? say.photoOvertaken : outcome}</BeforeSigning>
+          <SignButton sign={sign}>{say.signAndSend}</SignButton>
+          <button class="second" type="button" onClick={() => retype()}>
+            {say.changeFigure}
+          </button>
+        </>
+      ) : step === "typing" ? (
+        <>
+          <Keys isKept={entry.isKept} hasUnread />
+          <button type="button" onClick={() => void check()}>
+            {say.photoDone}
+          </button>
+        </>
+      ) : undefined,
+    },
+    talk,
   );
 }

@@ -55,20 +55,18 @@ export function Station({ place, about, actions, source, task: [task, hint], she
   );
 }
 
+const Key = ({ name, children }: { name: string; children: string }) => (
+  <span>
+    <kbd>{name}</kbd> {children}
+  </span>
+);
+
 /** The keys of the grid, and whether the nodes have what was typed. */
 export const Keys = ({ isKept, hasUnread }: { isKept: boolean; hasUnread: boolean }) => (
   <small class="keys">
-    <span>
-      <kbd>Enter</kbd> {say.nextField}
-    </span>
-    {hasUnread && (
-      <span>
-        <kbd>?</kbd> {say.cannotRead}
-      </span>
-    )}
-    <span>
-      <kbd>Ctrl Z</kbd> {say.undo}
-    </span>
+    <Key name="Enter">{say.nextField}</Key>
+    {hasUnread && <Key name="?">{say.cannotRead}</Key>}
+    <Key name="Ctrl Z">{say.undo}</Key>
     <span role="status">{isKept ? say.saved : say.notSaved}</span>
   </small>
 );
@@ -76,11 +74,7 @@ export const Keys = ({ isKept, hasUnread }: { isKept: boolean; hasUnread: boolea
 /** The keys that sign after a text has got the focus. */
 export const SigningKeys = () => (
   <small class="keys">
-    <span>
-      <kbd>Tab</kbd> {say.toSignButton}
-    </span>
-    <span>
-      <kbd>{say.spaceBar}</kbd> {say.signsThere}
-    </span>
+    <Key name="Tab">{say.toSignButton}</Key>
+    <Key name={say.spaceBar}>{say.signsThere}</Key>
   </small>
 );

@@ -47,6 +47,19 @@ function Feeds() {
   };
   const formats = contest === null ? say.formats : [[say.allContests, "/v1/contests"], ...say.formats];
   const isEmbargoed = totals?.embargoed === true;
+  const download = (look: "" | "second", path: string, name: string) => (
+    <p>
+      {isEmbargoed ? (
+        <button class={look} type="button" disabled>
+          {name}
+        </button>
+      ) : (
+        <a class={`button ${look}`} href={addressOf(path)}>
+          {name}
+        </a>
+      )}
+    </p>
+  );
   const columns =
     totals?.sets[0]?.id === "result"
       ? Object.entries(totals.columns)
@@ -87,30 +100,10 @@ function Feeds() {
           </p>
         </>
       )}
-      <p>
-        {isEmbargoed ? (
-          <button type="button" disabled>
-            {say.press}
-          </button>
-        ) : (
-          <a class="button" href={addressOf("/v1/exports/press")}>
-            {say.press}
-          </a>
-        )}
-      </p>
+      {download("", "/v1/exports/press", say.press)}
       <p>{say.aboutPress}</p>
       <h2>{say.programs}</h2>
-      <p>
-        {isEmbargoed ? (
-          <button class="second" type="button" disabled>
-            {say.wide}
-          </button>
-        ) : (
-          <a class="button second" href={addressOf("/v1/exports/csv-wide")}>
-            {say.wide}
-          </a>
-        )}
-      </p>
+      {download("second", "/v1/exports/csv-wide", say.wide)}
       <p>
         {say.aboutWide} {totals?.rehearsal === true && say.rehearsal}
       </p>

@@ -367,25 +367,20 @@ export function Counted({
   );
 }
 
+interface SumProps {
+  contest?: string | undefined;
+  part: number;
+  all: number;
+  say: (part: string, all: string) => string;
+}
+
 /** The running sum, which stays at the top while the list scrolls. It repeats the name of its contest. */
-export function Sum(
-  props: { contest?: string | undefined } & (
-    | { children: ComponentChildren }
-    | { part: number; all: number; say: (part: string, all: string) => string }
-  ),
-) {
-  if ("children" in props)
-    return (
-      <p class="sum running" role="status" data-contest={props.contest}>
-        {props.children}
-      </p>
-    );
-  const { part, all } = props;
+export function Sum({ contest, part, all, say: inWords }: SumProps) {
   const shape = part > all ? "! " : part === all && all > 0 ? "✓ " : "";
   return (
-    <p class={`sum running ${part > all ? "over" : ""}`} role="status" data-contest={props.contest}>
+    <p class={`sum running ${part > all ? "over" : ""}`} role="status" data-contest={contest}>
       {shape}
-      {props.say(count(part), count(all))}
+      {inWords(count(part), count(all))}
     </p>
   );
 }
@@ -398,9 +393,9 @@ export function Votes({ room, part, columns }: { room: Room; part: Rules; column
   if (target?.isOneEach === true && !later.some(({ id }) => target.columns.includes(id)))
     return <Sum contest={contest} part={target.sum} all={target.all} say={say.sumOf} />;
   return (
-    <Sum contest={contest}>
+    <p class="sum running" role="status" data-contest={contest}>
       {say.sum(ids.map((id) => count(total(part, partSheet(part, sheet), [id]))).join(" · "))}
-    </Sum>
+    </p>
   );
 }
 
