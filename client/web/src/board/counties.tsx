@@ -1,8 +1,7 @@
 /** The table of counties and satellites, the largest first, and the search for a county or a precinct. */
 import { useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
-import type { Area, Counties, Totals } from "../shared/results/documents.ts";
-import { publishedIn } from "../shared/results/documents.ts";
+import { type Area, type Counties, publishedIn, type Totals } from "../shared/results/documents.ts";
 import { count, margin, share } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/ranking.ts";
 import { words } from "../shared/words/index.ts";

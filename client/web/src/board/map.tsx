@@ -2,8 +2,7 @@
 import type { CountyMap } from "counties:all";
 import { useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
-import type { Area, Totals } from "../shared/results/documents.ts";
-import { publishedIn } from "../shared/results/documents.ts";
+import { type Area, publishedIn, type Totals } from "../shared/results/documents.ts";
 import { count, share } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Ranking, rankingOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";

@@ -1,8 +1,7 @@
 /** The headlines in a publisher's preview, one for each contest. */
 
 import { Says } from "../../shared/frame.tsx";
-import type { Totals } from "../../shared/results/documents.ts";
-import { hasResults } from "../../shared/results/documents.ts";
+import { hasResults, type Totals } from "../../shared/results/documents.ts";
 import { headline } from "../../shared/results/headline.ts";
 import { rankingOf } from "../../shared/results/ranking.ts";
 import { withFullStops } from "../../shared/words/headline.ts";

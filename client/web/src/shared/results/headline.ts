@@ -3,8 +3,7 @@ import type { Outlook } from "../api.ts";
 import { embargoWords } from "../words/embargo.ts";
 import { sentencesOf } from "../words/headline.ts";
 import { date, day, percent, time, words } from "../words/index.ts";
-import type { Area, Totals } from "./documents.ts";
-import { publishedIn } from "./documents.ts";
+import { type Area, publishedIn, type Totals } from "./documents.ts";
 import { count } from "./numbers.ts";
 import { rankingOf } from "./ranking.ts";
 

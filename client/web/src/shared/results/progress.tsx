@@ -2,8 +2,7 @@
 import { embargoWords } from "../words/embargo.ts";
 import { words } from "../words/index.ts";
 import { OPEN } from "./addresses.ts";
-import type { Progress } from "./documents.ts";
-import { publishedIn } from "./documents.ts";
+import { type Progress, publishedIn } from "./documents.ts";
 import { count } from "./numbers.ts";
 
 interface Props {
