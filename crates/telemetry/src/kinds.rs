@@ -77,11 +77,6 @@ impl Gauge {
     pub fn set_signed(&self, value: i64) {
         self.0.set(value);
     }
-
-    /// The current value.
-    pub fn value(&self) -> i64 {
-        self.0.get()
-    }
 }
 
 impl Seconds {
@@ -102,11 +97,6 @@ impl<L: Label> CounterBy<L> {
     /// Adds one to this label.
     pub fn increment(&self, label: L) {
         self.0.with_label_values(&[label.as_str()]).inc();
-    }
-
-    /// The current value of this label.
-    pub fn value(&self, label: L) -> u64 {
-        self.0.with_label_values(&[label.as_str()]).get()
     }
 }
 

@@ -1,12 +1,11 @@
 //! The metrics, the log lines and the traces of a node.
 //!
 //! [`Metrics`] is one struct, built once and passed down; its registry is private. [`logging`]
-//! starts the subscriber, [`fields`] lists the names that log fields may have, and [`traces`] sends
-//! the path of each call to a collector. There is no HTTP here and no policy: the node serves
-//! [`Metrics::encode`] on its operations listener and decides what to log.
+//! starts the subscriber, and [`traces`] sends the path of each call to a collector. There is no
+//! HTTP here and no policy: the node serves [`Metrics::encode`] on its operations listener and
+//! decides what to log.
 
 mod error;
-pub mod fields;
 mod kinds;
 mod labels;
 pub mod logging;
