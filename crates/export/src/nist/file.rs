@@ -3,139 +3,119 @@
 //! An optional part that is absent is empty or `None`. A number is kept as its digits.
 #![expect(clippy::struct_field_names, reason = "the names are the standard's")]
 
-use std::borrow::Cow;
-
 use serde::Deserialize;
 use serde_json::value::RawValue;
-
-type Word<'a> = Cow<'a, str>;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct File<'a> {
-    #[serde(borrow)]
-    pub(super) generated_date: Word<'a>,
-    #[serde(borrow)]
-    pub(super) issuer: Word<'a>,
-    #[serde(borrow)]
-    pub(super) status: Word<'a>,
-    #[serde(borrow)]
-    pub(super) vendor_application_id: Word<'a>,
+    pub(super) generated_date: String,
+    pub(super) issuer: String,
+    pub(super) status: String,
+    pub(super) vendor_application_id: String,
     pub(super) is_test: Option<bool>,
+    #[serde(default)]
+    pub(super) test_type: String,
+    #[serde(default)]
+    pub(super) external_identifier: Vec<Identifier>,
+    #[serde(default)]
+    pub(super) gp_unit: Vec<GpUnit>,
     #[serde(borrow, default)]
-    pub(super) test_type: Word<'a>,
-    #[serde(default)]
-    pub(super) external_identifier: Vec<Identifier<'a>>,
-    #[serde(default)]
-    pub(super) gp_unit: Vec<GpUnit<'a>>,
-    #[serde(default)]
     pub(super) election: Vec<Election<'a>>,
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-pub(super) struct Identifier<'a> {
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) value: Word<'a>,
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Identifier {
+    pub(super) r#type: String,
+    pub(super) other_type: String,
+    pub(super) value: String,
 }
 
-#[derive(Deserialize, Default)]
-#[serde(rename_all = "PascalCase")]
-pub(super) struct Text<'a> {
-    #[serde(default, borrow)]
-    text: Vec<Words<'a>>,
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Text {
+    text: Vec<Words>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-struct Words<'a> {
-    #[serde(borrow)]
-    content: Word<'a>,
+struct Words {
+    content: String,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(super) struct GpUnit<'a> {
-    #[serde(rename = "@id", borrow)]
-    pub(super) id: Word<'a>,
-    #[serde(rename = "@type", borrow, default)]
-    pub(super) class: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
+pub(super) struct GpUnit {
+    #[serde(rename = "@id")]
+    pub(super) id: String,
+    #[serde(rename = "@type", default)]
+    pub(super) class: String,
     #[serde(default)]
-    pub(super) name: Text<'a>,
+    pub(super) r#type: String,
     #[serde(default)]
-    pub(super) composing_gp_unit_ids: Vec<Word<'a>>,
+    pub(super) other_type: String,
+    #[serde(default)]
+    pub(super) name: Text,
+    #[serde(default)]
+    pub(super) composing_gp_unit_ids: Vec<String>,
     pub(super) sub_units_reported: Option<u64>,
     pub(super) total_sub_units: Option<u64>,
     pub(super) voters_participated: Option<u64>,
     pub(super) voters_registered: Option<u64>,
     #[serde(default)]
-    pub(super) count_status: Vec<Status<'a>>,
+    pub(super) count_status: Vec<Status>,
     #[serde(default)]
-    pub(super) external_identifier: Vec<Identifier<'a>>,
+    pub(super) external_identifier: Vec<Identifier>,
 }
 
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-pub(super) struct Status<'a> {
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) status: Word<'a>,
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct Status {
+    pub(super) r#type: String,
+    pub(super) other_type: String,
+    pub(super) status: String,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Election<'a> {
     #[serde(default)]
-    pub(super) name: Text<'a>,
-    #[serde(borrow)]
-    pub(super) start_date: Word<'a>,
-    #[serde(borrow)]
-    pub(super) end_date: Word<'a>,
+    pub(super) name: Text,
+    pub(super) start_date: String,
+    pub(super) end_date: String,
+    #[serde(default)]
+    pub(super) election_scope_id: String,
+    #[serde(default)]
+    pub(super) external_identifier: Vec<Identifier>,
+    #[serde(default)]
+    pub(super) candidate: Vec<Candidate>,
     #[serde(borrow, default)]
-    pub(super) election_scope_id: Word<'a>,
-    #[serde(default)]
-    pub(super) external_identifier: Vec<Identifier<'a>>,
-    #[serde(default)]
-    pub(super) candidate: Vec<Candidate<'a>>,
-    #[serde(default)]
     pub(super) ballot_counts: Vec<BallotCounts<'a>>,
-    #[serde(default)]
+    #[serde(borrow, default)]
     pub(super) contest: Vec<Contest<'a>>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
-pub(super) struct Candidate<'a> {
-    #[serde(rename = "@id", borrow)]
-    pub(super) id: Word<'a>,
+pub(super) struct Candidate {
+    #[serde(rename = "@id")]
+    pub(super) id: String,
     #[serde(default)]
-    pub(super) ballot_name: Text<'a>,
+    pub(super) ballot_name: Text,
     pub(super) pre_election_status: Option<String>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct BallotCounts<'a> {
-    #[serde(borrow)]
-    pub(super) gp_unit_id: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
+    pub(super) gp_unit_id: String,
+    #[serde(default)]
+    pub(super) r#type: String,
+    #[serde(default)]
+    pub(super) other_type: String,
     pub(super) round: Option<i64>,
-    #[serde(borrow)]
-    pub(super) device_class: Option<DeviceClass<'a>>,
+    pub(super) device_class: Option<DeviceClass>,
     #[serde(borrow)]
     pub(super) ballots_cast: Option<&'a RawValue>,
     #[serde(borrow)]
@@ -143,74 +123,68 @@ pub(super) struct BallotCounts<'a> {
 }
 
 /// The devices that a count comes from.
-#[derive(Deserialize)]
-#[serde(rename_all = "PascalCase")]
-pub(super) struct DeviceClass<'a> {
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) manufacturer: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) model: Word<'a>,
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(super) struct DeviceClass {
+    pub(super) r#type: String,
+    pub(super) other_type: String,
+    pub(super) manufacturer: String,
+    pub(super) model: String,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Contest<'a> {
-    #[serde(rename = "@id", borrow)]
-    pub(super) id: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) name: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) election_district_id: Word<'a>,
+    #[serde(rename = "@id")]
+    pub(super) id: String,
+    #[serde(default)]
+    pub(super) name: String,
+    #[serde(default)]
+    pub(super) election_district_id: String,
     pub(super) sub_units_reported: Option<u64>,
     pub(super) total_sub_units: Option<u64>,
-    #[serde(default)]
+    #[serde(borrow, default)]
     pub(super) contest_selection: Vec<Selection<'a>>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct Selection<'a> {
-    #[serde(rename = "@id", borrow)]
-    pub(super) id: Word<'a>,
+    #[serde(rename = "@id")]
+    pub(super) id: String,
     #[serde(default)]
-    pub(super) candidate_ids: Vec<Word<'a>>,
+    pub(super) candidate_ids: Vec<String>,
     /// The answer to a ballot measure.
     #[serde(rename = "Selection")]
-    pub(super) answer: Option<Text<'a>>,
-    #[serde(default)]
+    pub(super) answer: Option<Text>,
+    #[serde(borrow, default)]
     pub(super) vote_counts: Vec<VoteCounts<'a>>,
 }
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
 pub(super) struct VoteCounts<'a> {
-    #[serde(borrow)]
-    pub(super) gp_unit_id: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) r#type: Word<'a>,
-    #[serde(borrow, default)]
-    pub(super) other_type: Word<'a>,
+    pub(super) gp_unit_id: String,
+    #[serde(default)]
+    pub(super) r#type: String,
+    #[serde(default)]
+    pub(super) other_type: String,
     pub(super) round: Option<i64>,
-    #[serde(borrow)]
-    pub(super) device_class: Option<DeviceClass<'a>>,
+    pub(super) device_class: Option<DeviceClass>,
     #[serde(borrow)]
     pub(super) count: &'a RawValue,
 }
 
-impl Text<'_> {
+impl Text {
     /// The first text.
     pub(super) fn content(&self) -> &str {
-        self.text.first().map_or("", |words| words.content.as_ref())
+        self.text.first().map_or("", |words| words.content.as_str())
     }
 }
 
 /// The value of the identifier with this `OtherType`.
-pub(super) fn identified<'a>(list: &'a [Identifier<'_>], kind: &str) -> Option<&'a str> {
+pub(super) fn identified<'a>(list: &'a [Identifier], kind: &str) -> Option<&'a str> {
     list.iter()
         .find(|one| one.r#type == "other" && one.other_type == kind)
-        .map(|one| one.value.as_ref())
+        .map(|one| one.value.as_str())
 }

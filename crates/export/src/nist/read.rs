@@ -71,7 +71,7 @@ impl NistFacts<'_, '_> {
         self.fact(whole, Fact::RulesHash, rules)?;
         self.fact(whole, Fact::Generated, &file.generated_date)?;
         let (mode, issuer) = match (file.issuer.strip_prefix(REHEARSAL), file.is_test) {
-            (None, Some(false)) => ("live", file.issuer.as_ref()),
+            (None, Some(false)) => ("live", file.issuer.as_str()),
             (Some(issuer), Some(true)) => ("rehearsal", issuer),
             (None, Some(true) | None) | (Some(_), Some(false) | None) => {
                 return Err(stranger(&file.issuer));
@@ -84,13 +84,13 @@ impl NistFacts<'_, '_> {
         self.maybe(whole, Fact::LogRoot, identified(LOG_ROOT))
     }
 
-    fn gp_unit(&self, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
+    fn gp_unit(&self, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         if let Some(contest) = gp_unit.id.strip_prefix(OF_CONTEST) {
             return self.district(Level::Contest.of(contest), gp_unit);
         }
         let place = named(&gp_unit.id)?;
         self.fact(place, Fact::Name, gp_unit.name.content())?;
-        let level = match (gp_unit.r#type.as_ref(), gp_unit.other_type.as_ref()) {
+        let level = match (gp_unit.r#type.as_str(), gp_unit.other_type.as_str()) {
             ("congressional", "") => "district",
             ("other", SATELLITE) => "satellite",
             ("other", POOL) => "pool",
@@ -111,7 +111,7 @@ impl NistFacts<'_, '_> {
     }
 
     /// The district of a contest. The checker compares its numbers of units with its parts.
-    fn district(&self, contest: Place<'_>, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
+    fn district(&self, contest: Place<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         if gp_unit.other_type != CONTEST_DISTRICT {
             return Err(stranger(&gp_unit.other_type));
         }
@@ -123,7 +123,7 @@ impl NistFacts<'_, '_> {
         self.fact(contest, Fact::ContestUnits, &units)
     }
 
-    fn unit(&self, place: Place<'_>, gp_unit: &GpUnit<'_>) -> Result<(), ExportFault> {
+    fn unit(&self, place: Place<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         let identified = |kind| identified(&gp_unit.external_identifier, kind);
         self.maybe(place, Fact::LeafHash, identified(RECEIPT))?;
         self.maybe(place, Fact::Leaf, identified(LEAF))?;
@@ -171,7 +171,7 @@ impl NistFacts<'_, '_> {
         }
         for ballots in &election.ballot_counts {
             let place = named(&ballots.gp_unit_id)?;
-            let cast = match ballots.r#type.as_ref() {
+            let cast = match ballots.r#type.as_str() {
                 "total" => BALLOTS,
                 EARLY => EARLY,
                 _ => &ballots.other_type,
@@ -208,7 +208,7 @@ impl NistFacts<'_, '_> {
             .repeat(place, Column::Fact(Fact::Name), &contest.name)?;
         self.maybe(place, Fact::Units, contest.total_sub_units)?;
         self.maybe(place, Fact::Reported, contest.sub_units_reported)?;
-        let district = contest.election_district_id.as_ref();
+        let district = contest.election_district_id.as_str();
         if district != "gp-state" && district.strip_prefix(OF_CONTEST) != Some(place.id) {
             return Err(stranger(district));
         }
@@ -280,23 +280,23 @@ const ATTENDED: Column<'_> = Column::Cell(Basis::Reported, ColumnId::ATTENDEES, 
 const OWN: [&str; 3] = ["withheld", "second-entry", "under-review"];
 
 /// The statuses of one unit.
-struct Statuses<'a>(&'a [Status<'a>]);
+struct Statuses<'a>(&'a [Status]);
 
 impl Statuses<'_> {
     /// The status of this `OtherType`.
     fn of(&self, kind: &str) -> Option<&str> {
         let mut all = self.0.iter();
         all.find(|one| one.r#type == "other" && one.other_type == kind)
-            .map(|one| one.status.as_ref())
+            .map(|one| one.status.as_str())
     }
 
     /// What is shown of the unit. `contradictory` if the statuses do not agree.
     fn published(&self) -> &'static str {
         let total = self.0.iter().find(|one| one.r#type == "total");
-        let total = total.map(|one| one.status.as_ref());
+        let total = total.map(|one| one.status.as_str());
         let is_column = |kind: &str| !OWN.contains(&kind) && Mark::parse(kind).is_none();
         let mut columns = self.0.iter().filter(|one| is_column(&one.other_type));
-        if columns.any(|one| Some(one.status.as_ref()) != total) {
+        if columns.any(|one| Some(one.status.as_str()) != total) {
             return "contradictory";
         }
         match (total, self.of("withheld")) {

@@ -26,15 +26,9 @@ struct Part<'a> {
 struct Cells<'a>(BTreeMap<(&'a str, Kind<'a>, Part<'a>), TenThousandths>);
 
 impl<'a> Part<'a> {
-    fn of(round: Option<i64>, devices: Option<&'a DeviceClass<'_>>) -> Self {
-        let devices = devices.map(|class| {
-            let DeviceClass {
-                r#type,
-                other_type,
-                manufacturer,
-                model,
-            } = class;
-            [r#type, other_type, manufacturer, model].map(AsRef::as_ref)
+    fn of(round: Option<i64>, devices: Option<&'a DeviceClass>) -> Self {
+        let devices = devices.map(|it| {
+            [&it.r#type, &it.other_type, &it.manufacturer, &it.model].map(String::as_str)
         });
         Self { round, devices }
     }
@@ -74,30 +68,14 @@ fn counted(kind: Kind<'_>) -> NumberKind {
 pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
     let (mut cells, mut rejected) = (Cells::default(), Cells::default());
     for ballots in &election.ballot_counts {
-        let kind = (ballots.r#type.as_ref(), ballots.other_type.as_ref());
+        let kind = (ballots.r#type.as_str(), ballots.other_type.as_str());
         let part = Part::of(ballots.round, ballots.device_class.as_ref());
-        if let Some(number) = ballots.ballots_rejected {
-            let place = (
-                &*ballots.gp_unit_id,
-                kind,
-                Part::of(ballots.round, ballots.device_class.as_ref()),
-            );
-            add(
-                &mut rejected,
-                "BallotsRejected",
-                place,
-                number.get(),
-                problems,
-            );
+        let key = (ballots.gp_unit_id.as_str(), kind, part);
+        if let Some(count) = ballots.ballots_rejected {
+            add(&mut rejected, "BallotsRejected", key, count.get(), problems);
         }
-        if let Some(cast) = ballots.ballots_cast {
-            add(
-                &mut cells,
-                "BallotCounts",
-                (&ballots.gp_unit_id, kind, part),
-                cast.get(),
-                problems,
-            );
+        if let Some(count) = ballots.ballots_cast {
+            add(&mut cells, "BallotCounts", key, count.get(), problems);
         }
     }
     add_up(tree, "BallotCounts", None, &cells, problems);
@@ -128,7 +106,7 @@ pub(super) fn votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<P
         .flat_map(|(_, cells)| cells.0.keys())
         .map(|(unit, kind, _)| (*unit, *kind))
         .collect();
-    let district = contest.election_district_id.as_ref();
+    let district = contest.election_district_id.as_str();
     for (selection, cells) in &selections {
         for (unit, kind) in all.iter().filter(|(unit, kind)| !cells.has(unit, *kind)) {
             let place = format!("{} at {unit}", selection.id);
@@ -143,15 +121,10 @@ pub(super) fn votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<P
 fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Cells<'a> {
     let mut cells = Cells::default();
     for cell in &selection.vote_counts {
-        let kind = (cell.r#type.as_ref(), cell.other_type.as_ref());
+        let kind = (cell.r#type.as_str(), cell.other_type.as_str());
         let part = Part::of(cell.round, cell.device_class.as_ref());
-        add(
-            &mut cells,
-            &selection.id,
-            (&cell.gp_unit_id, kind, part),
-            cell.count.get(),
-            problems,
-        );
+        let key = (cell.gp_unit_id.as_str(), kind, part);
+        add(&mut cells, &selection.id, key, cell.count.get(), problems);
     }
     cells
 }
@@ -268,10 +241,10 @@ fn complete(
     let kinds: BTreeSet<Kind<'_>> = all.iter().map(|(_, kind)| *kind).collect();
     let within = tree.leaves(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
-        let is_asked = within.contains(unit.id.as_ref());
+        let is_asked = within.contains(unit.id.as_str());
         for kind in &kinds {
-            let has = all.contains(&(unit.id.as_ref(), *kind));
-            let problem = match total_status(unit) {
+            let has = all.contains(&(unit.id.as_str(), *kind));
+            let (problem, what) = match total_status(unit) {
                 Some("completed") if is_asked && !has => {
                     (ProblemKind::MissingCell, "is completed and has no")
                 }
@@ -280,7 +253,6 @@ fn complete(
                 }
                 _ => continue,
             };
-            let (problem, what) = problem;
             problems.push(Problem::new(
                 problem,
                 &unit.id,

@@ -7,7 +7,7 @@ use crate::nist::file::{File, GpUnit};
 
 /// All reporting units by id.
 pub(super) struct Tree<'a> {
-    units: BTreeMap<&'a str, &'a GpUnit<'a>>,
+    units: BTreeMap<&'a str, &'a GpUnit>,
     /// The districts of contests that are neither the scope of an election nor a part of another unit.
     districts: BTreeSet<&'a str>,
 }
@@ -17,19 +17,19 @@ impl<'a> Tree<'a> {
     pub(super) fn of(file: &'a File<'a>) -> Self {
         let contests = file.election.iter().flat_map(|it| &it.contest);
         let mut districts: BTreeSet<&str> = contests
-            .map(|contest| contest.election_district_id.as_ref())
+            .map(|contest| contest.election_district_id.as_str())
             .collect();
         let scopes = file.election.iter().map(|it| &it.election_scope_id);
         let parts = file.gp_unit.iter().flat_map(|it| &it.composing_gp_unit_ids);
         for id in scopes.chain(parts) {
-            districts.remove(id.as_ref());
+            districts.remove(id.as_str());
         }
         let units = file
             .gp_unit
             .iter()
             .filter(|unit| !unit.class.ends_with("ReportingDevice"));
         Self {
-            units: units.map(|unit| (unit.id.as_ref(), unit)).collect(),
+            units: units.map(|unit| (unit.id.as_str(), unit)).collect(),
             districts,
         }
     }
@@ -40,22 +40,22 @@ impl<'a> Tree<'a> {
     }
 
     /// The units, ascending by id.
-    pub(super) fn units(&self) -> impl Iterator<Item = &'a GpUnit<'a>> {
+    pub(super) fn units(&self) -> impl Iterator<Item = &'a GpUnit> {
         self.units.values().copied()
     }
 
-    pub(super) fn unit(&self, id: &str) -> Option<&'a GpUnit<'a>> {
+    pub(super) fn unit(&self, id: &str) -> Option<&'a GpUnit> {
         self.units.get(id).copied()
     }
 
     /// The parts of a unit.
-    pub(super) fn parts<'u>(&self, unit: &'u GpUnit<'_>) -> impl Iterator<Item = &'u str> {
-        let parts = unit.composing_gp_unit_ids.iter().map(AsRef::as_ref);
+    pub(super) fn parts<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
+        let parts = unit.composing_gp_unit_ids.iter().map(String::as_str);
         parts.filter(|id| self.units.contains_key(*id))
     }
 
     /// Whether a unit has no parts. An area without any unit has a total of 0 and is not a leaf.
-    pub(super) fn is_leaf(&self, unit: &GpUnit<'_>) -> bool {
+    pub(super) fn is_leaf(&self, unit: &GpUnit) -> bool {
         self.parts(unit).next().is_none() && unit.total_sub_units.is_none()
     }
 
@@ -66,11 +66,11 @@ impl<'a> Tree<'a> {
         let mut open = vec![id];
         while let Some(id) = open.pop() {
             let Some(unit) = self.unit(id) else { continue };
-            if !met.insert(unit.id.as_ref()) {
+            if !met.insert(unit.id.as_str()) {
                 return Err(format!("`{id}` is part of it twice, or of itself"));
             }
             if self.is_leaf(unit) {
-                leaves.insert(unit.id.as_ref());
+                leaves.insert(unit.id.as_str());
             }
             open.extend(self.parts(unit));
         }
@@ -88,7 +88,7 @@ impl<'a> Tree<'a> {
             let scope = self.leaves(&election.election_scope_id).unwrap_or_default();
             let adrift = self
                 .units()
-                .filter(|unit| self.is_leaf(unit) && !scope.contains(unit.id.as_ref()));
+                .filter(|unit| self.is_leaf(unit) && !scope.contains(unit.id.as_str()));
             problems.extend(adrift.map(|unit| {
                 Problem::new(
                     ProblemKind::BadTree,
@@ -122,7 +122,7 @@ impl<'a> Tree<'a> {
             .count()
     }
 
-    fn counted(&self, unit: &GpUnit<'_>, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
+    fn counted(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
         let said = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
             self.said(&unit.id, said, leaves, problems);
@@ -153,19 +153,19 @@ impl<'a> Tree<'a> {
 }
 
 /// The status of a unit's counts as a whole.
-pub(super) fn total_status<'a>(unit: &'a GpUnit<'_>) -> Option<&'a str> {
+pub(super) fn total_status(unit: &GpUnit) -> Option<&str> {
     let mut statuses = unit.count_status.iter();
     statuses
         .find(|one| one.r#type == "total")
-        .map(|one| one.status.as_ref())
+        .map(|one| one.status.as_str())
 }
 
-fn is_completed(unit: &GpUnit<'_>) -> bool {
+fn is_completed(unit: &GpUnit) -> bool {
     total_status(unit) == Some("completed")
 }
 
 fn status(file: &File<'_>, complete: bool, problems: &mut Vec<Problem>) {
-    let contradicts = match file.status.as_ref() {
+    let contradicts = match file.status.as_str() {
         "unofficial-partial" | "pre-election" => complete,
         "unofficial-complete" => !complete,
         _ => false,
