@@ -13,11 +13,11 @@
 //! Zeros are written. A unit that is silent or withheld has empty cells from the room's numbers on. The table
 //! has no areas, so that a spreadsheet cannot add them to the units by mistake.
 
-use caucus::{Rules, Unit};
+use caucus::{Column, Rules, Unit};
 
 use crate::cells::of_unit;
 use crate::facts::{certified_at, joined};
-use crate::publication::{Publication, UnitRow};
+use crate::publication::{Figures, Publication, UnitRow};
 
 const HEADER: [&str; 14] = [
     "election",
@@ -39,69 +39,53 @@ const HEADER: [&str; 14] = [
 /// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
-    for column in HEADER {
-        table.write_field(column)?;
-    }
     let rules = &publication.rules;
-    let room = rules.form().room();
-    for column in room {
-        table.write_field(column.id.as_str())?;
-    }
-    if rules.award().is_some() {
-        table.write_field("undecided")?;
-    }
-    let headings = headings(rules);
-    for group in rules.groups() {
-        for column in &headings {
-            table.write_field(format!("{} {column}", group.id))?;
-        }
-    }
-    table.write_field("result_status")?;
-    table.write_field("certified_at")?;
-    table.write_record(None::<&[u8]>)?;
+    let headings = figure_headings(rules);
+    let header = HEADER
+        .into_iter()
+        .chain(headings.iter().map(String::as_str));
+    table.write_record(header.chain(["result_status", "certified_at"]))?;
     for (unit, row) in publication.listed() {
-        for text in facts(publication, unit, row) {
-            table.write_field(text)?;
-        }
-        let figures = row.report.figures();
-        for column in room {
-            let number = figures.map(|figures| figures.worksheet.number(column.id, None));
-            table.write_field(number.map(|number| number.to_string()).unwrap_or_default())?;
-        }
-        if rules.award().is_some() {
-            let undecided = figures.map(|figures| figures.recomputed.undecided.to_string());
-            table.write_field(undecided.unwrap_or_default())?;
-        }
-        for group in rules.groups() {
-            match figures {
-                None => headings.iter().try_for_each(|_| table.write_field(""))?,
-                Some(figures) => {
-                    for (.., figure) in of_unit(rules, figures, &group.id) {
-                        table.write_field(figure)?;
-                    }
-                }
-            }
-        }
-        table.write_field(publication.status().as_str())?;
-        table.write_field(certified_at(publication))?;
-        table.write_record(None::<&[u8]>)?;
+        let figures = match row.report.figures() {
+            Some(figures) => figure_cells(rules, figures),
+            None => vec![String::new(); headings.len()],
+        };
+        let status = [publication.status().to_string(), certified_at(publication)];
+        let cells = facts(publication, unit, row).into_iter().chain(figures);
+        table.write_record(cells.chain(status))?;
     }
     table
         .into_inner()
         .map_err(|error| error.into_error().into())
 }
 
-/// The headings of a group's figures, in the order of [`of_unit`].
-fn headings(rules: &Rules) -> Vec<String> {
-    let columns = rules.form().columns().iter();
-    let mut headings: Vec<String> = columns.map(|column| column.id.to_string()).collect();
+/// The headings of all figures. Those of a group are in the order of [`of_unit`].
+fn figure_headings(rules: &Rules) -> Vec<String> {
+    let (form, name) = (rules.form(), |column: &Column| column.id.to_string());
+    let mut headings: Vec<String> = form.room().iter().map(name).collect();
+    let mut of_group: Vec<String> = form.columns().iter().map(name).collect();
     if rules.award().is_some() {
-        headings.push("sde".to_owned());
-        let result = rules.form().result().columns();
-        headings.extend(result.map(|column| format!("recomputed {column}")));
-        headings.push("recomputed sde".to_owned());
+        headings.push("undecided".to_owned());
+        of_group.push("sde".to_owned());
+        let result = form.result().columns();
+        of_group.extend(result.map(|column| format!("recomputed {column}")));
+        of_group.push("recomputed sde".to_owned());
+    }
+    for group in rules.groups() {
+        headings.extend(of_group.iter().map(|it| format!("{} {it}", group.id)));
     }
     headings
+}
+
+fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
+    let number = |column: &Column| figures.worksheet.number(column.id, None).to_string();
+    let room = rules.form().room().iter().map(number);
+    let undecided = rules.award().map(|_| figures.recomputed.undecided);
+    let groups = rules.groups().iter();
+    let groups = groups.flat_map(|group| of_unit(rules, figures, &group.id));
+    room.chain(undecided.map(|it| it.to_string()))
+        .chain(groups.map(|(.., figure)| figure))
+        .collect()
 }
 
 fn facts(publication: &Publication, unit: &Unit, row: &UnitRow) -> [String; 14] {
