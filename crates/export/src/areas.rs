@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{Basis, CountyId, DistrictId, Kind, PoolId, ResultRow, Results, Standing, Unit};
+use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, Unit};
 use serde::Serialize;
 
-use crate::place::{Level, Place};
+use crate::place::{Level, Place, area_of};
 use crate::publication::{Publication, Published, UnitRow};
 
 /// How many units of an area are in each state. Percent reporting and percent verified are different numbers,
@@ -126,13 +126,9 @@ fn districts(publication: &Publication) -> BTreeSet<&DistrictId> {
 
 /// The areas that a unit belongs to: the state, its county or pool, and the district of that.
 pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<Place<'a>> {
-    let place = match &unit.kind {
-        Kind::Precinct { county, .. } => Level::County.of(county.as_str()),
-        Kind::Satellite { pool } => Level::Pool.of(pool.as_str()),
-    };
     let district = publication.roster.district_of(&publication.rules, unit);
     let district = district.map(|district| Level::District.of(district.as_str()));
-    let places = [Some(Place::STATE), district, Some(place)];
+    let places = [Some(Place::STATE), district, Some(area_of(unit))];
     places.into_iter().flatten().collect()
 }
 

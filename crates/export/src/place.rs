@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use caucus::words;
+use caucus::{Kind, Unit, words};
 
 words! {
     /// The kind of a place.
@@ -54,6 +54,14 @@ impl fmt::Display for Place<'_> {
             "" => write!(f, "the {}", self.level),
             id => write!(f, "{} {id}", self.level),
         }
+    }
+}
+
+/// The county or pool of a unit.
+pub(crate) fn area_of(unit: &Unit) -> Place<'_> {
+    match &unit.kind {
+        Kind::Precinct { county, .. } => Level::County.of(county.as_str()),
+        Kind::Satellite { pool } => Level::Pool.of(pool.as_str()),
     }
 }
 

@@ -10,12 +10,12 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Column, ColumnId, Group, GroupId, Kind, Rules, Standing, Unit};
+use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 
 use crate::areas::rows;
 use crate::facts::decimal;
 use crate::names::{area_name, as_name, as_text};
-use crate::place::{Level, Place};
+use crate::place::{Place, area_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
@@ -74,10 +74,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let units: Vec<Listed<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
-        let place = match &unit.kind {
-            Kind::Precinct { county, .. } => Level::County.of(county.as_str()),
-            Kind::Satellite { pool } => Level::Pool.of(pool.as_str()),
-        };
+        let place = area_of(unit);
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }

@@ -5,7 +5,7 @@ use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rules};
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
 };
-use super::values::{PARTY, STATE, count_type, gp_id, identifier, made_text, text};
+use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, rows};
 use crate::cells::{Cell, of_area, of_unit};
@@ -123,7 +123,7 @@ impl<'a> Contest<'a> {
             election_district_id: self.own_district().map_or_else(|| STATE.to_owned(), gp_id),
             votes_allowed: has_candidates.then(|| method.marks().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
-            passage_threshold: threshold.map(|it| made_text(it.into())),
+            passage_threshold: threshold.map(text),
             vote_variation: award.map_or_else(|| variation(method), |_| "other"),
             other_vote_variation: award.map(|_| "caucus-alignment-viability"),
             primary_party_ids: has_candidates.then_some([PARTY]),

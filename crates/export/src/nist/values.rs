@@ -17,13 +17,9 @@ pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdenti
     }
 }
 
-pub(super) fn text(content: &str) -> OutputText<'_> {
-    made_text(content.into())
-}
-
-pub(super) fn made_text(content: Cow<'_, str>) -> OutputText<'_> {
+pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
     let words = OutputWords {
-        content,
+        content: content.into(),
         language: "en",
     };
     OutputText { text: [words] }

@@ -18,7 +18,7 @@ use super::{
 };
 use crate::Official;
 use crate::areas::{Area, areas, places_of};
-use crate::place::{Level, Place};
+use crate::place::{Level, Place, area_of};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
 
 /// The document's bytes.
@@ -146,10 +146,8 @@ fn area_unit<'a>(
         | Level::Contest => ("state", None, Vec::new()),
     };
     let parts = areas.iter().filter(|part| part.is_part_of(place));
-    let units = publication.roster.units().filter(|unit| match &unit.kind {
-        Kind::Precinct { county, .. } => place == Level::County.of(county.as_str()),
-        Kind::Satellite { pool } => place == Level::Pool.of(pool.as_str()),
-    });
+    let units = publication.roster.units();
+    let units = units.filter(|unit| area_of(unit) == place);
     let parts = parts
         .map(|part| part.place)
         .chain(units.map(|unit| Level::Unit.of(unit.id.as_str())))
