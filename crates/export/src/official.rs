@@ -1,9 +1,7 @@
 //! How official the results are.
 
-use std::fmt;
-
-/// How official the results are.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// How official the results are. `Display` gives the words that people read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 #[non_exhaustive]
 pub enum Official {
     /// The publishers have not certified them.
@@ -11,8 +9,10 @@ pub enum Official {
     /// They have certified these figures under these names, and withhold none.
     Certified,
     /// A figure, a name, the roster or a withdrawal has changed since the certification.
+    #[display("Corrected since certification")]
     Corrected,
     /// The results are certified, but the figures of a precinct are not published.
+    #[display("Unofficial while results are withheld")]
     Withheld,
 }
 
@@ -47,17 +47,5 @@ impl Official {
     /// Reads that word.
     pub fn parse(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|it| it.as_str() == word)
-    }
-}
-
-/// The words that people read.
-impl fmt::Display for Official {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Self::Unofficial => "Unofficial",
-            Self::Certified => "Certified",
-            Self::Corrected => "Corrected since certification",
-            Self::Withheld => "Unofficial while results are withheld",
-        })
     }
 }
