@@ -70,9 +70,6 @@ pub(crate) enum NotIssued {
     /// There is no manifest yet, or the clock's date is out of range.
     #[error("this node cannot date a publication")]
     Undated,
-    /// The node is shutting down.
-    #[error("this node is shutting down")]
-    CutShort,
     /// The file failed its check.
     #[error("the file failed its check and is not offered: {0}")]
     Unsound(DownloadFault),
@@ -106,7 +103,7 @@ impl Issues {
 
     /// The current publication of one contest, or of the whole election.
     async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<Issue>, NotIssued> {
-        let make = async || {
+        let make = async {
             let made = self
                 .core
                 .read_for_caller(move |core, view| Issue::read(core, &view.of_contest(contest)));
@@ -125,7 +122,7 @@ impl Issues {
         if format.has_all_contests() {
             return Ok(vec![self.newest(None).await?]);
         }
-        let make = async || {
+        let make = async {
             let made = self.core.read_for_caller(|core, view| {
                 let views = view.contests()?;
                 let issues = views.iter().map(|view| Issue::read(core, view));
@@ -155,7 +152,7 @@ impl Issues {
         let writing = crate::process::blocking::run(move || {
             format.checked(&of.publication).map(Compressed::new)
         });
-        let written = writing.await.map_err(|_panicked| NotIssued::CutShort)?;
+        let written = writing.await.map_err(|_panicked| ReadError::CutShort)?;
         let file = written.map_err(|fault| self.failed(format, fault))?;
         let file = file.map_err(|_| NotIssued::Unwritten)?;
         let mut files = lock(&issue.files);
@@ -266,16 +263,14 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     } = &core.publisher;
     let or_election =
         |text: &Option<String>| text.clone().unwrap_or_else(|| core.whoami.election.clone());
-    let title = || {
-        view.rules()
-            .map(|rules| rules.map(|rules| rules.title().to_owned()))
-    };
     let issuer = Issuer {
         name: or_election(name),
         abbreviation: or_election(abbreviation),
         state: match state {
             Some(state) => state.clone(),
-            None => title()?.unwrap_or_default(),
+            None => view
+                .rules()?
+                .map_or_else(String::new, |it| it.title().to_owned()),
         },
     };
     Publication::of(

@@ -54,14 +54,14 @@ impl<K, T> Newest<K, T> {
 
 impl<K: Ord, T> Newest<K, T> {
     /// A response from a tree of at least `size` leaves, or one that is younger than `max_age`. This is the last
-    /// response, or one that is being computed for another caller, or the result of `make`. `make` also returns the
-    /// size of the tree that it read.
+    /// response, or one that is being computed for another caller, or the result of `make`. `make` runs only in the
+    /// last case, and also returns the size of the tree that it read.
     pub(crate) async fn get<E>(
         &self,
         kind: K,
         size: u64,
         max_age: Duration,
-        make: impl AsyncFnOnce() -> Result<(u64, T), E>,
+        make: impl Future<Output = Result<(u64, T), E>>,
     ) -> Result<Arc<T>, E> {
         let of_kind = self.last(kind);
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.
@@ -73,7 +73,7 @@ impl<K: Ord, T> Newest<K, T> {
             sleep_until(made.next).await;
         }
         let at = Instant::now();
-        let (size, answer) = make().await?;
+        let (size, answer) = make.await?;
         let answer = Arc::new(answer);
         let pause = PACE.max(at.elapsed().saturating_mul(SHARE));
         *made = Some(CachedValue {
@@ -95,6 +95,18 @@ impl<K: Ord, T> Newest<K, T> {
         let (asked, last) = kinds.entry(kind).or_insert_with(|| (now, Last::default()));
         *asked = now;
         Arc::clone(last)
+    }
+}
+
+impl<T> Newest<(), T> {
+    /// Like [`Self::get`], for data that can change without a new leaf. Only its age shows whether it is current.
+    pub(crate) async fn younger_than<E>(
+        &self,
+        max_age: Duration,
+        make: impl Future<Output = Result<T, E>>,
+    ) -> Result<Arc<T>, E> {
+        let make = async { Ok((0, make.await?)) };
+        self.get((), u64::MAX, max_age, make).await
     }
 }
 
@@ -122,7 +134,7 @@ mod tests {
     impl Tree {
         /// A response for a caller that asks now, if computing one takes this long.
         async fn get(&self, takes: Duration) -> u64 {
-            let make = async || {
+            let make = async {
                 let size = self.size.get();
                 tokio::time::sleep(takes).await;
                 self.made.set(self.made.get() + 1);
@@ -175,7 +187,7 @@ mod tests {
     async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
         let (newest, mut made) = (Newest::at_most(2), Vec::new());
         for kind in ["a", "b", "a", "c", "a", "b"] {
-            let make = async || {
+            let make = async {
                 made.push(kind);
                 Ok::<_, Infallible>((1, ()))
             };
@@ -188,9 +200,9 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_failure_is_for_who_saw_it_and_the_next_tries_again() {
         let newest: Newest<(), u64> = Newest::default();
-        let failed = newest.get((), 1, Duration::ZERO, async || Err("no"));
+        let failed = newest.get((), 1, Duration::ZERO, async { Err("no") });
         assert_eq!(failed.await, Err("no"));
-        let made = newest.get((), 1, Duration::ZERO, async || Ok::<_, &str>((1, 5)));
+        let made = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
         assert_eq!(made.await.map(|answer| *answer), Ok(5));
     }
 
@@ -198,7 +210,7 @@ mod tests {
     async fn an_answer_is_made_anew_when_the_tree_has_grown_and_a_moment_has_passed() {
         let (recent, made) = (Newest::default(), Cell::new(0));
         let get = async |size| {
-            let make = async || {
+            let make = async {
                 made.set(made.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };

@@ -25,8 +25,11 @@ pub(crate) struct Access {
     phase: Phase,
 }
 
+#[derive(derive_more::Debug)]
 enum Credential {
+    #[debug("Credential(not printable)")]
     Session(SecretHash),
+    #[debug("Credential(not printable)")]
     Request(Source, SignedNote),
 }
 
@@ -211,11 +214,5 @@ impl Credential {
                 Ok(reach.unwrap_or(Reach::Nothing))
             }
         }
-    }
-}
-
-impl std::fmt::Debug for Credential {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Credential(not printable)")
     }
 }

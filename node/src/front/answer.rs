@@ -36,7 +36,12 @@ pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
 }
 
 /// JSON that may change.
-pub(crate) fn json(status: StatusCode, value: &impl Serialize) -> Response {
+pub(crate) fn json(value: &impl Serialize) -> Response {
+    json_with(StatusCode::OK, value)
+}
+
+/// The same with another status than 200.
+pub(crate) fn json_with(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
         Ok(bytes) => (status, answer(JSON, NOW, bytes.into())).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
@@ -55,25 +60,27 @@ fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
 
 /// Content with a tag that changes with it, so that clients that have the current version are not sent it again.
 #[derive(Debug)]
-pub(crate) struct TaggedContent<'a> {
-    pub(crate) tag: &'a HeaderValue,
+pub(crate) struct TaggedContent {
+    pub(crate) tag: merkle::Hash,
     pub(crate) keep: &'static str,
     pub(crate) kind: &'static str,
 }
 
-impl TaggedContent<'_> {
+impl TaggedContent {
     /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
     pub(crate) fn answer(
         &self,
         asked: &HeaderMap,
         body: impl FnOnce() -> (Option<&'static str>, Bytes),
     ) -> Response {
+        let tag = HeaderValue::try_from(format!("\"{}\"", self.tag.to_hex()));
+        let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
         let kept = [
-            (header::ETAG, self.tag.clone()),
+            (header::ETAG, tag.clone()),
             (header::CACHE_CONTROL, HeaderValue::from_static(self.keep)),
             (header::VARY, HeaderValue::from_static("accept-encoding")),
         ];
-        if asked.get(header::IF_NONE_MATCH) == Some(self.tag) {
+        if asked.get(header::IF_NONE_MATCH) == Some(&tag) {
             return (StatusCode::NOT_MODIFIED, kept).into_response();
         }
         let (encoding, bytes) = body();

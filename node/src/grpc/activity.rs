@@ -26,11 +26,8 @@ impl Activity for Service {
         request: Request<GetActivityRequest>,
     ) -> Result<Response<NodeActivity>, Status> {
         let core = &self.core;
-        let read = async || {
-            let reading = core.read_tables(ReadFor::Chair, |core, tables| activity(core, tables));
-            reading.await.map(|activity| (0, activity))
-        };
-        let shared = self.activity.get((), u64::MAX, LARGEST_AGE, read).await?;
+        let read = core.read_tables(ReadFor::Chair, |core, tables| activity(core, tables));
+        let shared = self.activity.younger_than(LARGEST_AGE, read).await?;
         let mut activity = NodeActivity::clone(&shared);
         if networks::check(&core.desks, request.extensions()).is_err() {
             activity.desks = None;

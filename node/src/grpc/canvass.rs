@@ -23,14 +23,11 @@ impl Canvass for Service {
         } else {
             Shown::Released
         };
-        let make = async || {
-            let reading = self.core.read_for_caller(move |_, view| {
-                let canvass = export::canvass::Canvass::read(view, shown)?;
-                let json = serde_json::json!(canvass).to_string().into();
-                Ok((view.tree_size()?.get(), CanvassDocument { json }))
-            });
-            reading.await
-        };
+        let make = self.core.read_for_caller(move |_, view| {
+            let canvass = export::canvass::Canvass::read(view, shown)?;
+            let json = serde_json::json!(canvass).to_string().into();
+            Ok((view.tree_size()?.get(), CanvassDocument { json }))
+        });
         let size = self.core.applied_size().get();
         let newest = self.canvass.get(shown, size, Duration::ZERO, make).await?;
         Ok(Response::new(CanvassDocument::clone(&newest)))

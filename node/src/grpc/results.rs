@@ -38,9 +38,6 @@ use crate::{Core, ReadError};
 const OPEN_UNITS: usize = 50;
 const MOST_OPEN_UNITS: usize = 2_000;
 
-/// A snapshot for one caller.
-type Snapshot = SharedAnswer;
-
 #[derive(Debug, Clone)]
 pub(crate) struct ResultsService {
     core: Arc<Core>,
@@ -67,18 +64,15 @@ impl ResultsService {
         &self,
         (detail, shown, contest): Kind,
         linearizable: bool,
-    ) -> Result<Snapshot, ReadError> {
-        let make = async || {
-            let reading = self.core.read_for_caller(move |core, view| {
-                let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
-                Ok((made.tree_size, Bytes::from(made.encode_to_vec())))
-            });
-            reading.await
-        };
+    ) -> Result<SharedAnswer, ReadError> {
+        let make = self.core.read_for_caller(move |core, view| {
+            let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
+            Ok((made.tree_size, Bytes::from(made.encode_to_vec())))
+        });
         let size = self.core.applied_size().get();
         let kind = (detail, shown, contest);
         let common = self.newest.get(kind, size, Duration::ZERO, make).await?;
-        Ok(Snapshot {
+        Ok(SharedAnswer {
             common: Bytes::clone(&common),
             own: ResultsSnapshot {
                 linearizable,
@@ -153,7 +147,7 @@ impl ResultsService {
     async fn get_results(
         &self,
         request: Request<GetResultsRequest>,
-    ) -> Result<Response<Snapshot>, Status> {
+    ) -> Result<Response<SharedAnswer>, Status> {
         let access = Access::of(&request)?;
         let GetResultsRequest {
             units,
@@ -203,7 +197,7 @@ impl ResultsService {
     fn watch_results(
         &self,
         request: Request<WatchResultsRequest>,
-    ) -> Result<Response<ReceiverStream<Result<Snapshot, Status>>>, Status> {
+    ) -> Result<Response<ReceiverStream<Result<SharedAnswer, Status>>>, Status> {
         let access = Access::of(&request)?;
         let WatchResultsRequest {
             units,
@@ -225,7 +219,7 @@ async fn watch(
     service: &ResultsService,
     access: &Access,
     kind: Kind,
-    sender: &tokio::sync::mpsc::Sender<Result<Snapshot, Status>>,
+    sender: &tokio::sync::mpsc::Sender<Result<SharedAnswer, Status>>,
 ) {
     let core = &service.core;
     let mut applied = core.replica.applied_watch();

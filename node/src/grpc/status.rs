@@ -140,7 +140,7 @@ impl From<NotIssued> for Status {
         let sentence = error.to_string();
         match error {
             NotIssued::Read(error) => error.into(),
-            NotIssued::Undated | NotIssued::CutShort => Self::unavailable(sentence),
+            NotIssued::Undated => Self::unavailable(sentence),
             NotIssued::Unsound(_) => Self::data_loss(sentence),
             NotIssued::BeyondLog => Self::invalid_argument(sentence),
             NotIssued::Unwritten => Self::internal(sentence),

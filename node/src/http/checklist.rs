@@ -33,7 +33,7 @@ pub(crate) async fn list(
     if person.is_some_and(|person| person.role == Role::Supervisor) {
         list = list.with(lock(&shared).current(core.clock.seconds().get()));
     }
-    Ok(answer::json(StatusCode::OK, &list))
+    Ok(answer::json(&list))
 }
 
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
@@ -59,7 +59,7 @@ pub(crate) async fn findings(
     kept.map_err(|error| Problem::bad(error.to_string()))?;
     let list = own_list(&core, &waiting).await?;
     let list = list.with(lock(&shared).current(now));
-    Ok(answer::json(StatusCode::OK, &list))
+    Ok(answer::json(&list))
 }
 
 async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Problem> {

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::StatusCode;
 use axum::response::Response;
 use ledger::AmendView;
 use merkle::Hash;
@@ -48,7 +47,7 @@ pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response,
             version.amendments.get_or_insert_default().push(hash);
         }
     }
-    Ok(answer::json(StatusCode::OK, &versions))
+    Ok(answer::json(&versions))
 }
 
 /// `GET /v1/manifests/{version}`: the note as it was signed. Caches must not keep it, because the next election at this

@@ -166,7 +166,7 @@ impl EventCache {
             Topic::Results(shown, _, contest) => (Some(shown), contest),
             Topic::Page(_, contest) => (None, contest),
         };
-        let make = async || {
+        let make = async {
             let made = core.read_for_caller(move |core, view| {
                 let view = &view.of_contest(kind.1);
                 let json = match topic {

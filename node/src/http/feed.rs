@@ -53,9 +53,8 @@ pub(super) async fn file(
     let named = named.unwrap_or_else(|_| HeaderValue::from_static("attachment"));
     let size = HeaderValue::from(issue.publication.log.size.get());
     // The same log always gives the same file, except for the time of its creation.
-    let tag = HeaderValue::try_from(format!("\"{}\"", merkle::sha256(&file.plain).to_hex()));
     let tagged = TaggedContent {
-        tag: &tag.unwrap_or_else(|_| HeaderValue::from_static("\"\"")),
+        tag: merkle::sha256(&file.plain),
         keep: NOW,
         kind: format.media_type(),
     };
@@ -69,9 +68,7 @@ impl From<NotIssued> for Problem {
         let sentence = error.to_string();
         match error {
             NotIssued::Read(error) => error.into(),
-            NotIssued::Undated | NotIssued::CutShort => {
-                Self::unavailable(format!("{sentence}; use another node"))
-            }
+            NotIssued::Undated => Self::unavailable(format!("{sentence}; use another node")),
             NotIssued::Unsound(_) | NotIssued::Unwritten => Self::broken(sentence),
             NotIssued::BeyondLog => Self::bad(sentence),
         }

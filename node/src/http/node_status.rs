@@ -121,7 +121,7 @@ pub(super) async fn status(
         },
         time_zone: core.publisher.time_zone.clone(),
     };
-    Ok(answer::json(StatusCode::OK, &node))
+    Ok(answer::json(&node))
 }
 
 /// Identifies the members' data directories without publishing the incarnations by which peers recognise them.

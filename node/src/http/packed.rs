@@ -3,7 +3,7 @@
 use std::io;
 use std::sync::Arc;
 
-use axum::http::{HeaderMap, HeaderValue};
+use axum::http::HeaderMap;
 use axum::response::Response;
 use bytes::Bytes;
 use ledger::{Fault, View};
@@ -18,7 +18,7 @@ use crate::front::problem::Problem;
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
 pub(super) struct PackedJson {
-    tag: HeaderValue,
+    tag: merkle::Hash,
     bytes: Compressed,
 }
 
@@ -26,13 +26,10 @@ impl PackedJson {
     /// Reads a value from one state and encodes it. Also returns the size of the tree that it was read from.
     pub(super) async fn read<V: Serialize>(
         core: &Arc<Core>,
-        read: impl FnOnce(&Core, &View<'_, FrozenTables<'_>>) -> Result<(u64, V), Fault>
-        + Send
-        + 'static,
+        read: impl FnOnce(&Core, &View<'_, FrozenTables<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
         let reading = core.read_for_caller(move |core, view| {
-            let (size, value) = read(core, view)?;
-            Ok((size, Self::json(&value)))
+            Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
         let (size, packed) = reading.await?;
         let packed = packed.map_err(|error| Problem::broken(error.to_string()))?;
@@ -41,10 +38,8 @@ impl PackedJson {
 
     fn json(value: &impl Serialize) -> io::Result<Self> {
         let plain = serde_json::to_vec(value)?;
-        let hash = merkle::sha256(&plain).to_hex();
-        let tag = HeaderValue::try_from(format!("\"{hash}\"")).map_err(io::Error::other)?;
         Ok(Self {
-            tag,
+            tag: merkle::sha256(&plain),
             bytes: Compressed::new(plain)?,
         })
     }
@@ -52,7 +47,7 @@ impl PackedJson {
     /// The response to a request with these headers. It has no body if the client already has the current version.
     pub(super) fn answer(&self, asked: &HeaderMap) -> Response {
         let tagged = TaggedContent {
-            tag: &self.tag,
+            tag: self.tag,
             keep: NOW,
             kind: JSON,
         };
@@ -71,7 +66,7 @@ pub(super) fn smaller(bytes: &Compressed, asked: &HeaderMap) -> (Option<&'static
 
 #[cfg(test)]
 mod tests {
-    use axum::http::header;
+    use axum::http::{HeaderValue, header};
 
     use super::*;
 
@@ -83,8 +78,8 @@ mod tests {
             headers.insert(name, value.parse().unwrap());
             packed.answer(&headers)
         };
-        let tag = packed.tag.to_str().unwrap();
-        assert_eq!(with(header::IF_NONE_MATCH, tag).status(), 304);
+        let tag = format!("\"{}\"", packed.tag.to_hex());
+        assert_eq!(with(header::IF_NONE_MATCH, &tag).status(), 304);
         assert_eq!(with(header::IF_NONE_MATCH, "\"other\"").status(), 200);
         for (accepted, encoding) in [
             ("gzip, deflate, br", Some("gzip")),

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use axum::response::{IntoResponse as _, Response};
 use caucus::ContestId;
 use export::Shown;
@@ -90,25 +90,23 @@ impl PageCache {
         match document {
             Document::Totals => {
                 PackedJson::read(core, move |core, view| {
-                    sized(view, self.totals(core, &view.of_contest(contest))?)
+                    self.totals(core, &view.of_contest(contest))
                 })
                 .await
             }
             Document::Counties => {
                 PackedJson::read(core, move |_, view| {
-                    sized(view, Counties::read(&view.of_contest(contest))?)
+                    Counties::read(&view.of_contest(contest))
                 })
                 .await
             }
             Document::Precincts => {
                 PackedJson::read(core, move |_, view| {
-                    sized(view, Precincts::read(&view.of_contest(contest))?)
+                    Precincts::read(&view.of_contest(contest))
                 })
                 .await
             }
-            Document::Contests => {
-                PackedJson::read(core, move |_, view| sized(view, self.contests(view)?)).await
-            }
+            Document::Contests => PackedJson::read(core, move |_, view| self.contests(view)).await,
             Document::Corrections | Document::AllCorrections => {
                 let is_all = document == Document::AllCorrections;
                 let most = if is_all {
@@ -117,30 +115,26 @@ impl PageCache {
                     NEWEST_CORRECTIONS
                 };
                 let timeline = timeline.read(core).await?;
+                let size = timeline.size().get();
                 let read = PackedJson::read(core, move |_, view| {
-                    let newest = timeline
+                    timeline
                         .corrections()
-                        .newest(&view.of_contest(contest), most)?;
-                    Ok((timeline.size().get(), newest))
+                        .newest(&view.of_contest(contest), most)
                 });
-                read.await
+                Ok((size, read.await?.1))
             }
             Document::Disputes => {
                 let timeline = timeline.read(core).await?;
+                let size = timeline.size().get();
                 let read = PackedJson::read(core, move |_, view| {
-                    let list = timeline
+                    timeline
                         .disputes()
-                        .list(&view.of_contest(contest), Shown::Released)?;
-                    Ok((timeline.size().get(), list))
+                        .list(&view.of_contest(contest), Shown::Released)
                 });
-                read.await
+                Ok((size, read.await?.1))
             }
         }
     }
-}
-
-fn sized<T: Tables, D>(view: &View<'_, T>, document: D) -> Result<(u64, D), Fault> {
-    Ok((view.tree_size()?.get(), document))
 }
 
 /// The parts that the handler of a document needs.
@@ -158,16 +152,10 @@ pub(super) async fn document(
     contest: Option<ContestId>,
     (State(core), State(cache), State(timeline), published, headers): Parts,
 ) -> Result<Response, Problem> {
-    let make = async || {
-        Arc::clone(&cache)
-            .make(&core, &timeline, (document, contest))
-            .await
-    };
+    let kind = (document, contest);
+    let make = Arc::clone(&cache).make(&core, &timeline, kind);
     let size = core.applied_size().get();
-    let newest = cache
-        .documents
-        .get((document, contest), size, FRESH, make)
-        .await?;
+    let newest = cache.documents.get(kind, size, FRESH, make).await?;
     Ok((published, newest.answer(&headers)).into_response())
 }
 
@@ -189,7 +177,7 @@ pub(super) async fn precinct(
         }));
         Ok(Some(precinct))
     });
-    let found = reading.await?.map(|it| answer::json(StatusCode::OK, &it));
+    let found = reading.await?.map(|it| answer::json(&it));
     let missing = || Problem::not_found(format!("the roster has no unit `{unit}`"));
     Ok((published, found.ok_or_else(missing)).into_response())
 }

@@ -1,7 +1,6 @@
 //! The pages. The output of `client/web` is embedded in this program. A debug build reads it from the checkout for each
 //! request, so that changes are visible immediately.
 
-use std::borrow::Cow;
 use std::path::Path;
 use std::sync::{Arc, LazyLock};
 
@@ -111,9 +110,6 @@ fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> 
     if let Some(policy) = policy {
         hash = merkle::sha256(&[hash.as_bytes(), policy.as_bytes()].concat());
     }
-    let hash = hash.to_hex();
-    let tag = HeaderValue::try_from(format!("\"{hash}\""));
-    let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
     // The names of files in `assets` change with their content.
     let keep = match path {
         _ if path.starts_with("assets/") => FOR_EVER,
@@ -121,7 +117,7 @@ fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> 
         _ => NEVER_SHARED,
     };
     let tagged = TaggedContent {
-        tag: &tag,
+        tag: hash,
         keep,
         kind: media_type(path),
     };
@@ -131,11 +127,7 @@ fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> 
             Some((Some(*encoding), packed??))
         });
         let (encoding, file) = packed.next().unwrap_or((None, file));
-        let body = match file.data {
-            Cow::Borrowed(data) => Bytes::from_static(data),
-            Cow::Owned(data) => Bytes::from(data),
-        };
-        (encoding, body)
+        (encoding, Bytes::from_owner(file.data))
     })
 }
 

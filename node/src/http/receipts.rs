@@ -59,7 +59,7 @@ pub(super) async fn written(
                 Problem::broken(format!("request the file instead of JSON: {error}"))
             })?;
             let level = level(core, &receipt).await?;
-            answer::json(StatusCode::OK, &ReceiptJson::new(&receipt, level))
+            answer::json(&ReceiptJson::new(&receipt, level))
         }
     };
     let by_accept = HeaderValue::from_static("accept");
@@ -95,7 +95,7 @@ pub(super) fn pending(leaf: LeafRef) -> Response {
         index: leaf.index.get(),
         leaf_hash: leaf.hash.to_hex(),
     };
-    answer::json(StatusCode::ACCEPTED, &pending)
+    answer::json_with(StatusCode::ACCEPTED, &pending)
 }
 
 /// The ways to name a leaf.
@@ -223,7 +223,7 @@ pub(super) async fn head(
         secretary_entries: secretary_entries(&recorded),
         head: head.into(),
     };
-    Ok(answer::json(StatusCode::OK, &report))
+    Ok(answer::json(&report))
 }
 
 #[cfg(test)]

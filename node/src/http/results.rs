@@ -71,13 +71,10 @@ pub(super) async fn results(
         (false, false) => Detail::Statewide,
     };
     let shown = shown(&access, &query)?;
-    let make = async || {
-        let read = PackedJson::read(&core, move |core, view| {
-            let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
-            Ok((made.tree_size, published(&made)))
-        });
-        read.await
-    };
+    let make = PackedJson::read(&core, move |core, view| {
+        let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
+        Ok(published(&made))
+    });
     let size = core.applied_size().get();
     let newest = cache
         .results
@@ -106,13 +103,9 @@ pub(super) async fn outlook(
             return Err(Problem::bad(sentence));
         }
     };
-    let make = async || {
-        let read = PackedJson::read(&core, move |_, view| {
-            let made = outlook::of(&view.of_contest(contest), shown, questions, listed)?;
-            Ok((made.tree_size, made))
-        });
-        read.await
-    };
+    let make = PackedJson::read(&core, move |_, view| {
+        outlook::of(&view.of_contest(contest), shown, questions, listed)
+    });
     let size = core.applied_size().get();
     let newest = cache
         .outlook
@@ -131,12 +124,7 @@ pub(super) async fn canvass(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let shown = shown(&access, &query)?;
-    let make = async || {
-        let read = PackedJson::read(&core, move |_, view| {
-            Ok((view.tree_size()?.get(), Canvass::read(view, shown)?))
-        });
-        read.await
-    };
+    let make = PackedJson::read(&core, move |_, view| Canvass::read(view, shown));
     let size = core.applied_size().get();
     let newest = cache.canvass.get(shown, size, FRESH_ENOUGH, make);
     let answer = newest.await?.answer(&headers);
@@ -152,15 +140,13 @@ pub(super) async fn timeline(
     marks: Published,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let make = async || {
+    let make = async {
         let timeline = reader.read(&core).await?;
+        let size = timeline.size().get();
         let read = PackedJson::read(&core, move |_, view| {
-            Ok((
-                timeline.size().get(),
-                timeline.to_json(&view.of_contest(contest))?,
-            ))
+            timeline.to_json(&view.of_contest(contest))
         });
-        read.await
+        read.await.map(|(_, packed)| (size, packed))
     };
     let size = core.applied_size().get();
     let newest = cache.timeline.get(contest, size, FRESH_ENOUGH, make);

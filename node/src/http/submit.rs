@@ -12,7 +12,7 @@ use std::sync::Arc;
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use caucus::{Refusal, RefusalClass};
 use ledger::{Head, Outcome};
 use proto::convert::answer::Answer;
@@ -72,7 +72,7 @@ fn refused(refusal: &Refusal, head: Option<Head>) -> Response {
         advice: refusal.advice(),
         head: head.map(Into::into),
     };
-    answer::json(status_of(refusal.class()), &refused).into_response()
+    answer::json_with(status_of(refusal.class()), &refused)
 }
 
 fn status_of(class: RefusalClass) -> StatusCode {

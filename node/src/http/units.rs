@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Extension, Path, Query, State};
-use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::{CountyId, Standing};
 use note::b64;
@@ -68,7 +67,7 @@ pub(super) async fn list(
         }
         Ok(listed)
     });
-    Ok(answer::json(StatusCode::OK, &listed.await?))
+    Ok(answer::json(&listed.await?))
 }
 
 /// A unit's trace with its row of the results.
@@ -116,7 +115,7 @@ pub(super) async fn unit(
         result,
         scans: scans.await?,
     };
-    Ok(answer::json(StatusCode::OK, &unit))
+    Ok(answer::json(&unit))
 }
 
 /// The data that a chair's page needs before the first figure is entered.
@@ -215,7 +214,7 @@ pub(super) async fn sheet(
         }))
     });
     let sheet = made.await?.ok_or_else(|| unknown(&unit))?;
-    Ok(answer::json(StatusCode::OK, &sheet))
+    Ok(answer::json(&sheet))
 }
 
 /// The owner of a card.
@@ -242,7 +241,7 @@ pub(super) async fn card(
     let owner = CardOwner {
         name: key.name.to_string(),
     };
-    Ok(answer::json(StatusCode::OK, &owner))
+    Ok(answer::json(&owner))
 }
 
 fn unknown(unit: &str) -> Problem {

@@ -59,7 +59,7 @@ pub(crate) async fn act(
     }
     if let DeskRequest::Card { key, card } = &asked {
         let known = sign_in::card(&core, key, card).await?;
-        return Ok(answer::json(StatusCode::OK, &known));
+        return Ok(answer::json(&known));
     }
     if let DeskRequest::FindCode { code, unit } = asked {
         return lookups::find_code(&core, &headers, code, unit).await;
@@ -167,7 +167,7 @@ async fn draw(
         challenge: challenge.ok_or_else(|| Problem::unavailable("try again in a minute"))?,
         credentials: credentials.into_iter().map(|key| key.id).collect(),
     };
-    Ok(answer::json(StatusCode::OK, &drawn))
+    Ok(answer::json(&drawn))
 }
 
 /// The security keys of a person.

@@ -29,7 +29,7 @@ pub(crate) async fn call(
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let Some(question) = question(&headers) else {
-        return Ok(answer::json(StatusCode::OK, &CallStatus::default()));
+        return Ok(answer::json(&CallStatus::default()));
     };
     let own = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
@@ -64,5 +64,5 @@ pub(crate) async fn call(
             counts,
         }),
     };
-    Ok(answer::json(StatusCode::OK, &call))
+    Ok(answer::json(&call))
 }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use axum::extract::State;
-use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::Refusal;
 
@@ -23,5 +22,5 @@ pub(crate) async fn chairs(
         return Err(Refusal::NotYours.into());
     }
     let board = waiting.chairs(&core).await?;
-    Ok(answer::json(StatusCode::OK, &*board))
+    Ok(answer::json(&*board))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::State;
-use axum::http::{Extensions, HeaderMap, StatusCode};
+use axum::http::{Extensions, HeaderMap};
 use axum::response::Response;
 use headquarters::{
     DecisionView, Desk, Headquarters, ItemId, KeyStanding, Me, Offer, OfferedKey, Person, Queue,
@@ -117,7 +117,7 @@ pub(super) async fn shown(
         }
         Ok(desk)
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 /// The keys that still need the signatures of two registrars.

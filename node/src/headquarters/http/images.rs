@@ -50,7 +50,7 @@ pub(crate) async fn part(
             ));
         }
     };
-    Ok(answer::json(StatusCode::OK, &received))
+    Ok(answer::json(&received))
 }
 
 /// `GET /v1/images/{image}`: for signed-in people and registrars only, because a photograph may show names.

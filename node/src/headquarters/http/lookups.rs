@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, StatusCode};
+use axum::http::HeaderMap;
 use axum::response::Response;
 use headquarters::{CodeLookup, Refusal};
 
@@ -25,7 +25,7 @@ pub(super) async fn find_code(
     person(core, headers).await?.ok_or(Refusal::SignedOut)?;
     let found = work::read(core, move |work| work.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
-        Ok(found) => answer::json(StatusCode::OK, &CodeLookup { found }),
+        Ok(found) => answer::json(&CodeLookup { found }),
         Err(refusal) => refused(&refusal),
     })
 }
@@ -38,5 +38,5 @@ pub(crate) async fn history(
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
     let history = work::read(&core, move |work| work.history_of(&unit));
-    Ok(answer::json(StatusCode::OK, &history.await?))
+    Ok(answer::json(&history.await?))
 }

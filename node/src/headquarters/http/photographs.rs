@@ -30,7 +30,7 @@ pub(crate) async fn list(
         return Err(Problem::new(StatusCode::UNAUTHORIZED, sentence));
     }
     let photographs = work::read(&core, |work| work.photographs()).await?;
-    Ok(answer::json(StatusCode::OK, &photographs))
+    Ok(answer::json(&photographs))
 }
 
 /// Whether a registrar's valid request to read came with a call.

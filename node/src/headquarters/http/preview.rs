@@ -36,7 +36,7 @@ pub(crate) async fn preview(
         let view = View::new(&then).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
-    Ok(answer::json(StatusCode::OK, &published(&reading.await?)))
+    Ok(answer::json(&published(&reading.await?)))
 }
 
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
@@ -54,7 +54,7 @@ pub(crate) async fn page(
         }
         Ok(totals)
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
@@ -66,7 +66,7 @@ pub(crate) async fn with_reasons(State(core): State<Arc<Core>>) -> Result<Respon
         }
         Ok(totals)
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 /// A publish or hold that is not signed yet.
@@ -127,7 +127,7 @@ pub(crate) async fn effect(
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::pass(&core).await;
     let effect = effect::read(&core, ReadFor::Chair, question).await?;
-    Ok(answer::json(StatusCode::OK, &effect))
+    Ok(answer::json(&effect))
 }
 
 /// The totals that publishers certify.
@@ -150,7 +150,7 @@ pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Pr
         })
     });
     match newest.await? {
-        Some(totals) => Ok(answer::json(StatusCode::OK, &totals)),
+        Some(totals) => Ok(answer::json(&totals)),
         None => Err(Problem::new(
             StatusCode::CONFLICT,
             "results have changed since the last totals in the log; close the night again first",

@@ -21,7 +21,7 @@ pub(super) fn refused(refusal: &Refusal) -> Response {
         message: refusal.to_string(),
         refusal,
     };
-    answer::json(status_of(refusal), &refused)
+    answer::json_with(status_of(refusal), &refused)
 }
 
 const fn status_of(refusal: &Refusal) -> StatusCode {

@@ -4,7 +4,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::extract::State;
-use axum::http::StatusCode;
 use axum::response::Response;
 use headquarters::{Headquarters, Machines, Pace, Refusal, Role, Room};
 use ledger::View;
@@ -45,7 +44,7 @@ pub(crate) async fn room(
             machines: machines(core),
         })
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 /// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
@@ -59,7 +58,7 @@ pub(crate) async fn reviews(
         items.retain(|item| item.queue == headquarters::Queue::Review);
         Ok(items)
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 pub(crate) fn machines(core: &Core) -> Machines {

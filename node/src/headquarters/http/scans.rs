@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::{HeaderMap, HeaderValue, StatusCode};
+use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse as _, Response};
 use caucus::UnitId;
 use headquarters::{COPY_MEDIA_TYPES, Headquarters, ListedScan, ScanList};
@@ -82,9 +82,8 @@ async fn released_copy(
     });
     let kind = kind.await?.ok_or_else(missing)?;
     let bytes = find(&core, hash).await?.ok_or_else(missing)?;
-    let tag = HeaderValue::try_from(format!("\"{image}\""));
     let tagged = TaggedContent {
-        tag: &tag.map_err(|_| missing())?,
+        tag: hash,
         keep: BRIEFLY,
         kind,
     };
@@ -130,5 +129,5 @@ pub(crate) async fn list(
             scans: listed.collect(),
         })
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
-use axum::http::StatusCode;
 use axum::response::Response;
 use caucus::Standing;
 use headquarters::{Headquarters, PersonNumber, Refusal, SheetNotes};
@@ -80,7 +79,7 @@ pub(crate) async fn list(
         });
         Ok(rows.collect())
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }
 
 fn names<T: Tables>(work: &Headquarters<'_, T>) -> Result<BTreeMap<PersonNumber, String>, Fault> {
@@ -104,5 +103,5 @@ pub(crate) async fn sheet(
             people: names(work)?,
         })
     });
-    Ok(answer::json(StatusCode::OK, &reading.await?))
+    Ok(answer::json(&reading.await?))
 }

@@ -23,9 +23,6 @@ const QUEUES: Duration = Duration::from_millis(500);
 /// The largest age of a chair's call status.
 const CALLS: Duration = Duration::from_secs(2);
 
-/// Headquarters' work can change without a new leaf, so the tree size never shows whether a result is current.
-const WITHOUT_A_LEAF: u64 = u64::MAX;
-
 /// The last results.
 #[derive(Debug, Default)]
 pub(crate) struct Waiting {
@@ -39,11 +36,8 @@ pub(crate) struct Waiting {
 impl Waiting {
     /// The queues and the mailbox.
     pub(super) async fn waits(&self, core: &Arc<Core>) -> Result<Arc<WaitingWork>, ReadError> {
-        let look = async || {
-            let waits = core.read_tables(ReadFor::Chair, |core, tables| work::waits(core, tables));
-            Ok((0, waits.await?))
-        };
-        self.waits.get((), WITHOUT_A_LEAF, QUEUES, look).await
+        let look = core.read_tables(ReadFor::Chair, |core, tables| work::waits(core, tables));
+        self.waits.younger_than(QUEUES, look).await
     }
 
     /// The status of all chairs' calls, by unit.
@@ -51,33 +45,30 @@ impl Waiting {
         &self,
         core: &Arc<Core>,
     ) -> Result<Arc<BTreeMap<String, CallProgress>>, ReadError> {
-        let look = async || Ok((0, work::read(core, |work| work.calls()).await?));
-        self.calls.get((), WITHOUT_A_LEAF, CALLS, look).await
+        let look = work::read(core, |work| work.calls());
+        self.calls.younger_than(CALLS, look).await
     }
 
     /// The messages to chairs.
     pub(super) async fn messages(&self, core: &Arc<Core>) -> Result<Arc<Messages>, ReadError> {
-        let look = async || Ok((0, work::read(core, |work| work.messages()).await?));
-        self.messages.get((), WITHOUT_A_LEAF, CALLS, look).await
+        let look = work::read(core, |work| work.messages());
+        self.messages.younger_than(CALLS, look).await
     }
 
     /// The chairs by county, and the cards by role.
     pub(crate) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
-        let look = async || Ok((0, work::read(core, |work| work.headcount()).await?));
-        self.headcount.get((), WITHOUT_A_LEAF, QUEUES, look).await
+        let look = work::read(core, |work| work.headcount());
+        self.headcount.younger_than(QUEUES, look).await
     }
 
     /// Every precinct with its chair.
     pub(super) async fn chairs(&self, core: &Arc<Core>) -> Result<Arc<ChairsBoard>, ReadError> {
-        let look = async || {
-            let board = work::read(core, |work| {
-                Ok(ChairsBoard {
-                    chairs: work.chairs()?,
-                    messages: work.sent_to_many()?,
-                })
-            });
-            Ok((0, board.await?))
-        };
-        self.chairs.get((), WITHOUT_A_LEAF, QUEUES, look).await
+        let look = work::read(core, |work| {
+            Ok(ChairsBoard {
+                chairs: work.chairs()?,
+                messages: work.sent_to_many()?,
+            })
+        });
+        self.chairs.younger_than(QUEUES, look).await
     }
 }
