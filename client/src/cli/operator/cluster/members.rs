@@ -12,7 +12,6 @@ use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
 use note::{SignerKey, b64};
-use proto::v1;
 use receipt::Election;
 use serde_json::json;
 
@@ -156,34 +155,46 @@ pub(crate) struct NodeOrder {
     options: OrderOptions,
 }
 
+/// What one node is told to do.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum Order {
+    Remove,
+    Transfer,
+    Drain,
+    Resume,
+    ResumeCosigning,
+}
+
 impl NodeOrder {
-    /// Sends the order. Then prints that the node did what `words` say.
-    pub(crate) async fn give(
-        self,
-        output: Output,
-        words: (&str, &str),
-        order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
-    ) -> Outcome {
+    /// Sends the order, and prints what the node did.
+    pub(super) async fn give(self, output: Output, order: Order) -> Outcome {
         let open = self.options.open(output)?;
-        self.send(output, &open, words, order).await
+        self.send(output, &open, order).await
     }
 
-    async fn send(
-        self,
-        output: Output,
-        open: &OrderSession,
-        (did, words): (&str, &str),
-        order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
-    ) -> Outcome {
-        let obeyed = order(&open.controls()?, &self.node).await?;
+    async fn send(self, output: Output, open: &OrderSession, order: Order) -> Outcome {
+        let (controls, node) = (open.controls()?, self.node.as_str());
+        let unconfirmed_seconds = match order {
+            Order::Remove => controls.remove(node).await.map(|()| None)?,
+            Order::Transfer => controls.transfer(node).await.map(|()| None)?,
+            Order::Drain => controls.drain(node).await?.unconfirmed_seconds,
+            Order::Resume => controls.resume(node).await?.unconfirmed_seconds,
+            Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
+        };
         // A node without contact to the others obeys every administrator whom it knows, even one
         // who was removed since.
-        if let Some(seconds) = obeyed.unconfirmed_seconds {
+        if let Some(seconds) = unconfirmed_seconds {
             warn(&format!(
-                "{} has had no contact to the other nodes for {seconds} s; it accepted the administrators known to it",
-                self.node
+                "{node} has had no contact to the other nodes for {seconds} s; it accepted the administrators known to it"
             ));
         }
+        let (did, words) = match order {
+            Order::Remove => ("removed", "has left"),
+            Order::Transfer => ("transferred", "leads"),
+            Order::Drain => ("drained", "is drained"),
+            Order::Resume => ("resumed", "takes part again"),
+            Order::ResumeCosigning => ("cosigning-resumed", "signs again"),
+        };
         done(output, open, did, &[self.node], words).await
     }
 }
@@ -199,19 +210,13 @@ pub(crate) struct GuardedOrder {
 
 impl GuardedOrder {
     /// As [`NodeOrder::give`], unless the loss of the node endangers the majority.
-    pub(crate) async fn give(
-        self,
-        output: Output,
-        loss: Loss,
-        words: (&str, &str),
-        order: impl AsyncFnOnce(&Controls<'_>, &str) -> Result<v1::Obeyed, Error>,
-    ) -> Outcome {
+    pub(super) async fn give(self, output: Output, order: Order, loss: Loss) -> Outcome {
         let open = self.order.options.open(output)?;
         let node = std::slice::from_ref(&self.order.node);
         self.guard
             .check(output, &open.connections, loss, node)
             .await?;
-        self.order.send(output, &open, words, order).await
+        self.order.send(output, &open, order).await
     }
 }
 

@@ -14,11 +14,10 @@ use admin::members::majority::Loss;
 use clap::{Args, Subcommand};
 use client_core::clock::SystemClock;
 use client_core::connection::NodeAddress;
-use proto::v1::Obeyed;
 use receipt::Fingerprint;
 use serde_json::json;
 
-use self::members::{NodeOrder, OrderOptions};
+use self::members::{NodeOrder, Order, OrderOptions};
 use super::administrator::Administrator;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::trust::PinSource;
@@ -105,46 +104,15 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(node) => {
-                node.give(
-                    output,
-                    Loss::Removal,
-                    ("removed", "has left"),
-                    async |it, id| it.remove(id).await.map(|()| Obeyed::default()),
-                )
-                .await
-            }
+            ClusterCommand::Remove(node) => node.give(output, Order::Remove, Loss::Removal).await,
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
-            ClusterCommand::Transfer(node) => {
-                node.give(output, ("transferred", "leads"), async |it, id| {
-                    it.transfer(id).await.map(|()| Obeyed::default())
-                })
-                .await
-            }
-            ClusterCommand::Drain(node) => {
-                node.give(
-                    output,
-                    Loss::Stop,
-                    ("drained", "is drained"),
-                    async |it, id| it.drain(id).await,
-                )
-                .await
-            }
-            ClusterCommand::Resume(node) => {
-                node.give(output, ("resumed", "takes part again"), async |it, id| {
-                    it.resume(id).await
-                })
-                .await
-            }
+            ClusterCommand::Transfer(node) => node.give(output, Order::Transfer).await,
+            ClusterCommand::Drain(node) => node.give(output, Order::Drain, Loss::Stop).await,
+            ClusterCommand::Resume(node) => node.give(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
             ClusterCommand::ResumeCosigning(node) => {
-                node.give(
-                    output,
-                    ("cosigning-resumed", "signs again"),
-                    async |it, id| it.resume_cosigning(id).await,
-                )
-                .await
+                node.give(output, Order::ResumeCosigning).await
             }
             ClusterCommand::Restart(restart) => restart.run(output).await,
             ClusterCommand::Freeze(freeze) => freeze.run(output).await,
