@@ -77,11 +77,13 @@ impl Restart {
                 version,
             } = step
             {
-                nodes.push(json!({ "node": node, "version": version, "took_ms": ms(*after) }));
+                nodes.push(
+                    json!({ "node": node, "version": version, "took_ms": after.as_millis() }),
+                );
             }
         });
         restarting.await?;
-        let restarted = json!({ "nodes": nodes, "took_ms": ms(clock.monotonic()) });
+        let restarted = json!({ "nodes": nodes, "took_ms": clock.monotonic().as_millis() });
         output.result("tally.cluster-restarted/v1", &restarted, || {
             let names = nodes.iter().filter_map(|node| node["node"].as_str());
             let names = names.collect::<Vec<_>>().join(", ");
@@ -102,11 +104,7 @@ fn describe_step(step: &RestartStep) -> String {
             version,
         } => format!(
             "{node} is healthy after {} ms, version {version}",
-            ms(*after)
+            after.as_millis()
         ),
     }
-}
-
-fn ms(time: Duration) -> u64 {
-    u64::try_from(time.as_millis()).unwrap_or(u64::MAX)
 }
