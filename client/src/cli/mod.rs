@@ -20,6 +20,8 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 
+use operator::debug::DebugCommand;
+use operator::pages::PagesCommand;
 use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
@@ -118,9 +120,9 @@ enum TallyCommand {
     #[command(subcommand)]
     Hotline(headquarters::hotline::HotlineCommand),
     #[command(subcommand)]
-    Pages(operator::pages::PagesCommand),
+    Pages(PagesCommand),
     #[command(subcommand)]
-    Debug(operator::debug::DebugCommand),
+    Debug(DebugCommand),
     #[command(subcommand)]
     Log(auditor::log::LogCommand),
     #[command(subcommand)]
@@ -236,8 +238,8 @@ fn dispatch(verb: TallyCommand, output: Output) -> Outcome {
         TallyCommand::Canary(verb) => on_network(verb.run(output)),
         TallyCommand::Headquarters(verb) => verb.run(output),
         TallyCommand::Hotline(verb) => verb.run(output),
-        TallyCommand::Pages(verb) => verb.run(output),
-        TallyCommand::Debug(verb) => verb.run(output),
+        TallyCommand::Pages(PagesCommand::Export(export)) => export.run(output),
+        TallyCommand::Debug(DebugCommand::Bundle(bundle)) => on_network(bundle.run(output)),
         TallyCommand::Log(verb) => verb.run(output),
         TallyCommand::Backup(verb) => verb.run(output),
         TallyCommand::Recover(verb) => verb.run(output),

@@ -16,7 +16,6 @@ use serde_json::json;
 
 use super::doctor::Checkup;
 use super::status::Cluster;
-use crate::cli::on_network;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
@@ -57,16 +56,8 @@ pub(crate) struct DebugBundle {
     network: Network,
 }
 
-impl DebugCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
-        match self {
-            Self::Bundle(verb) => on_network(verb.run(output)),
-        }
-    }
-}
-
 impl DebugBundle {
-    async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::of(&connections).await;
         let checkup = Checkup::of(&connections, &view, &[]).await;

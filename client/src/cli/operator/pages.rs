@@ -43,16 +43,8 @@ pub(crate) struct ExportPages {
     nodes: Vec<NodeAddress>,
 }
 
-impl PagesCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
-        match self {
-            Self::Export(export) => export.run(output),
-        }
-    }
-}
-
 impl ExportPages {
-    fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> Outcome {
         let nodes: Vec<String> = self
             .nodes
             .iter()
