@@ -419,7 +419,8 @@ impl Teller<'_> {
                 let (from, into) = (self.unit(from), self.unit(into));
                 match (self.rules().award(), delegates.get()) {
                     (Some(_), _) => format!(
-                        "{from} meets together with {into}, which elects {delegates} delegates from now on"
+                        "{from} meets together with {into}, which elects {} from now on",
+                        caucus::counted(delegates, "delegate")
                     ),
                     (None, 0) => format!("{from} meets together with {into}"),
                     (None, voters) => {
