@@ -4,7 +4,7 @@ pub(crate) mod install;
 mod material;
 mod renew;
 mod service;
-mod settings;
+pub(crate) mod settings;
 
 use std::path::PathBuf;
 
@@ -137,9 +137,7 @@ impl Keygen {
         output.say("keep the secret keys here; give this line to the authority, for the manifest:");
         output.result("tally.node-keys/v1", &made, || line)
     }
-}
 
-impl Keygen {
     /// The log key: the given one, or a new one.
     fn log_key(&self, output: Output) -> Outcome<SignerKey> {
         let Some(file) = &self.log_key else {

@@ -1,6 +1,5 @@
 //! The machines' folders: they are made on this computer, and each is installed on its machine.
 
-use std::net::Ipv6Addr;
 use std::path::Path;
 use std::process::Command;
 
@@ -19,6 +18,7 @@ use super::next::{ELSEWHERE, Next, Stage};
 use super::{Run, Setup};
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
+use crate::cli::operator::node::settings::bracketed;
 use crate::cli::operator::package_settings::Etc;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets};
 
@@ -48,12 +48,6 @@ pub(super) struct Machine<'a> {
 /// Where clients reach the node on a machine.
 pub(super) fn address(host: &str) -> String {
     format!("{}:{PORT}", bracketed(host))
-}
-
-/// A host as it is written before a colon.
-fn bracketed(host: &str) -> String {
-    let parsed = host.parse::<Ipv6Addr>();
-    parsed.map_or_else(|_| host.to_owned(), |address| format!("[{address}]"))
 }
 
 impl Run<'_> {

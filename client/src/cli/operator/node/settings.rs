@@ -1,7 +1,7 @@
 //! The text of `node.toml` for a node that runs as a service: the template `settings.toml`, filled in.
 
 use std::fmt::Write as _;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv6Addr};
 
 use caucus::ElectionId;
 use merkle::Hash;
@@ -48,47 +48,30 @@ pub(super) struct Settings<'s> {
 
 impl Settings<'_> {
     pub(super) fn text(&self) -> String {
-        let Self {
-            id, election, port, ..
-        } = self;
-        let (peers, operations) = (port.saturating_add(1), port.saturating_add(2));
-        let host = match self.host.parse() {
-            Ok(IpAddr::V6(address)) => format!("[{address}]"),
-            Ok(IpAddr::V4(_)) | Err(_) => self.host.to_owned(),
-        };
         let passphrase = if self.has_passphrase {
             "# To keep the passphrase encrypted instead, see the top of tally-node@.service.\n\
              passphrase_file = \"passphrase\"\n"
         } else {
             ""
         };
-        let fingerprint = b64::encode_hash(self.genesis);
         let proxies: Vec<String> = self.proxies.iter().map(|it| format!("\"{it}\"")).collect();
-        let proxies = proxies.join(", ");
-        let witnesses = self
-            .witnesses
-            .iter()
-            .fold(String::new(), |mut text, witness| {
-                let url = toml::Value::from(witness.url.as_str());
-                // Writing to a string cannot fail.
-                let _ = write!(
-                    text,
-                    "\n[[witnesses]]\nid = \"{}\"\nurl = {url}\n",
-                    witness.id
-                );
-                text
-            });
+        let mut witnesses = String::new();
+        for WitnessAddress { id, url } in self.witnesses {
+            let url = toml::Value::from(url.as_str());
+            // Writing to a string cannot fail.
+            let _ = write!(witnesses, "\n[[witnesses]]\nid = \"{id}\"\nurl = {url}\n");
+        }
         format!(
             include_str!("settings.toml"),
-            id = id,
-            election = election,
-            port = port,
-            peers = peers,
-            operations = operations,
-            host = host,
+            id = self.id,
+            election = self.election,
+            port = self.port,
+            peers = self.port.saturating_add(1),
+            operations = self.port.saturating_add(2),
+            host = bracketed(self.host),
             passphrase = passphrase,
-            fingerprint = fingerprint,
-            proxies = proxies,
+            fingerprint = b64::encode_hash(self.genesis),
+            proxies = proxies.join(", "),
             calendar = self.publisher(),
             witnesses = witnesses,
         )
@@ -102,4 +85,10 @@ impl Settings<'_> {
                 .to_owned(),
         }
     }
+}
+
+/// A host as it is written before a colon.
+pub(crate) fn bracketed(host: &str) -> String {
+    let parsed = host.parse::<Ipv6Addr>();
+    parsed.map_or_else(|_| host.to_owned(), |address| format!("[{address}]"))
 }
