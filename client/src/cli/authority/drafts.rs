@@ -15,7 +15,7 @@ use receipt::Fingerprint;
 use super::embargo;
 use super::fixed_files;
 use super::manifest::read_version;
-use super::plan::{self, Grammar};
+use super::plan;
 use crate::cli::shared::{
     Advise, Exit, Facts, Failure, Outcome, Output, Progress, Trust, files, names, trust, wrong_file,
 };
@@ -86,11 +86,7 @@ pub(crate) struct Successors {
 
 /// Writes version 1 from a plan.
 pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
-    let grammar = Grammar {
-        roster: names::roster,
-        rules: names::rules,
-    };
-    let parts = plan::read(output, file, grammar)?;
+    let parts = plan::read(output, file, names::roster, names::rules)?;
     names::warn_of_unprintable(&parts.roster);
     embargo::check_time(&parts.rules, parts.opens)
         .now("correct `first-results` in the rule file")?;
@@ -104,11 +100,8 @@ impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
         let before = opened.election.latest();
-        let grammar = Grammar {
-            roster: Roster::parse,
-            rules: Rules::parse,
-        };
-        let parts = fixed_files::checked_plan(plan::read(output, &self.plan, grammar)?, &opened)?;
+        let parts = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
+        let parts = fixed_files::checked_plan(parts, &opened)?;
         let before = Before {
             manifest: before.manifest(),
             hash: *before.hash(),

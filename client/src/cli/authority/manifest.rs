@@ -53,12 +53,9 @@ pub(super) fn manifest_of(text: &str, file: &Path) -> Outcome<Manifest> {
 
 /// Reads the version in a folder: the signed manifest if there is one, else the unsigned text.
 pub(super) fn read_version(folder: &Path) -> Outcome<(Manifest, Hash)> {
-    let (signed, text) = (folder.join("manifest.note"), folder.join("manifest.txt"));
-    let text = if signed.exists() {
-        read_manifest(&signed)?.text
-    } else {
-        read_manifest(&text)?.text
-    };
+    let signed = Some(folder.join("manifest.note")).filter(|file| file.exists());
+    let file = signed.unwrap_or_else(|| folder.join("manifest.txt"));
+    let text = read_manifest(&file)?.text;
     match Leaf::parse_text(&text) {
         Ok(Leaf::Manifest(manifest)) => Ok((*manifest, merkle::sha256(text.as_bytes()))),
         Ok(_) | Err(_) => Err(Failure::new(

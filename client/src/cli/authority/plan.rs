@@ -132,15 +132,14 @@ impl PlanFile {
     }
 }
 
-/// How roster and rules are parsed. The names in a new election must pass stricter checks.
-#[derive(Clone, Copy)]
-pub(super) struct Grammar {
-    pub(super) roster: fn(&str) -> Result<Roster, LineError>,
-    pub(super) rules: fn(&str) -> Result<Rules, LineError>,
-}
-
-/// Reads a plan and every file that it names.
-pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Parts> {
+/// Reads a plan and every file that it names. The caller gives the parsers, because the names in a new election must
+/// pass stricter checks.
+pub(super) fn read(
+    output: Output,
+    file: &Path,
+    parse_roster: fn(&str) -> Result<Roster, LineError>,
+    parse_rules: fn(&str) -> Result<Rules, LineError>,
+) -> Outcome<Parts> {
     let written: PlanFile = client_core::sheet::read(&files::read_text(file)?)
         .map_err(|error| wrong(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
@@ -148,25 +147,11 @@ pub(super) fn read(output: Output, file: &Path, grammar: Grammar) -> Outcome<Par
         let path = folder.join(name);
         files::read_text(&path).map(|text| (path, text))
     };
-    let in_folder = |name: &Path| folder.join(name);
-    let roster = kept(
-        output,
-        &in_folder(&written.roster),
-        grammar.roster,
-        ExpectedFileKind::Roster,
-    )?;
-    let rules = kept(
-        output,
-        &in_folder(&written.rules),
-        grammar.rules,
-        ExpectedFileKind::Rules,
-    )?;
-    let roll = kept(
-        output,
-        &in_folder(&written.roll),
-        Roll::parse,
-        ExpectedFileKind::Roll,
-    )?;
+    let [roster, rules, roll] =
+        [&written.roster, &written.rules, &written.roll].map(|name| folder.join(name));
+    let roster = kept(output, &roster, parse_roster, ExpectedFileKind::Roster)?;
+    let rules = kept(output, &rules, parse_rules, ExpectedFileKind::Rules)?;
+    let roll = kept(output, &roll, Roll::parse, ExpectedFileKind::Roll)?;
     let (people_file, people) = text(&written.people)?;
     let (machines_file, machines) = text(&written.machines)?;
     let machines = Machines::parse(&machines_file, &machines)?;
