@@ -130,9 +130,7 @@ impl ImportPrecincts {
             .options
             .with_embargo(made.rules, offer, &opening, output)?;
         opening.say_embargo(output, &made.rules);
-        if let Some(advice) = safeguards::advice(&made.rules) {
-            output.say(&advice);
-        }
+        safeguards::advise(&made.rules, |advice| output.say(advice));
         made.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
         made.tell(output, &self.list, contests, &self.out)

@@ -241,9 +241,7 @@ impl NewElection {
         if let Some(file) = &self.rules {
             files::say_how_kept(output, file, &plan.rules.to_string())?;
         }
-        if let Some(advice) = safeguards::advice(&plan.rules) {
-            output.say(&advice);
-        }
+        safeguards::advise(&plan.rules, |advice| output.say(advice));
         let progress = Progress::of_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
         let made = match self.seed {

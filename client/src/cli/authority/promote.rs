@@ -128,9 +128,7 @@ impl PromoteRehearsal {
         output.say(&hours_in_words(opens, closes, &self.opens.zone_or(&zone)));
         let opening = Opening::new(Some(opens), zone);
         let rules = self.safeguards.apply(latest.rules().clone());
-        if let Some(advice) = safeguards::advice(&rules) {
-            output.say(&advice);
-        }
+        safeguards::advise(&rules, |advice| output.say(advice));
         Ok(ceremony::Plan {
             election: self.election.clone(),
             origin: self.origin.clone(),

@@ -34,11 +34,13 @@ pub(crate) fn set(rules: Rules, is_wanted: bool) -> Rules {
     }
 }
 
-/// What to say of unsigned rules without safeguards.
-pub(crate) fn advice(rules: &Rules) -> Option<String> {
-    (!rules.has_safeguards()).then(|| {
-        format!("this election has NO safeguards: {MISSING}; to have them, give --safeguards")
-    })
+/// Says so if unsigned rules have no safeguards.
+pub(crate) fn advise(rules: &Rules, say: impl FnOnce(&str)) {
+    if !rules.has_safeguards() {
+        say(&format!(
+            "this election has NO safeguards: {MISSING}; to have them, give --safeguards"
+        ));
+    }
 }
 
 /// The safeguards of these rules, for proofreading.

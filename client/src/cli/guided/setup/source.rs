@@ -122,9 +122,7 @@ impl Setup {
             folder.write("rules.txt", rules.to_string())?;
         }
         opening.say_embargo(output, &rules);
-        if let Some(advice) = safeguards::advice(&rules) {
-            warn(&advice);
-        }
+        safeguards::advise(&rules, warn);
         Ok(())
     }
 
