@@ -16,18 +16,12 @@ pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
 }
 
 fn english(places: &Places) -> Sheet {
-    let Places {
-        election,
-        report,
-        telephone,
-        ..
-    } = places;
     Sheet {
         title: "How to report the results of your precinct".to_owned(),
         facts: facts([
-            ("Election", election),
-            ("Page", report),
-            ("Headquarters", telephone),
+            ("Election", &places.election),
+            ("Page", &places.report),
+            ("Headquarters", &places.telephone),
         ]),
         sections: vec![
             steps(
@@ -73,18 +67,12 @@ fn english(places: &Places) -> Sheet {
 }
 
 fn spanish(places: &Places) -> Sheet {
-    let Places {
-        election,
-        report,
-        telephone,
-        ..
-    } = places;
     Sheet {
         title: "Cómo reportar los resultados de su precinto".to_owned(),
         facts: facts([
-            ("Elección", election),
-            ("Página", report),
-            ("Sede", telephone),
+            ("Elección", &places.election),
+            ("Página", &places.report),
+            ("Sede", &places.telephone),
         ]),
         sections: vec![
             steps(

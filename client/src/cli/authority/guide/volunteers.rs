@@ -16,20 +16,14 @@ pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
 }
 
 fn english(places: &Places) -> Sheet {
-    let Places {
-        election,
-        results,
-        desk,
-        telephone,
-        ..
-    } = places;
+    let results = &places.results;
     let press = format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
     Sheet {
         title: "How to take reports at headquarters".to_owned(),
         facts: facts([
-            ("Election", election),
-            ("Page", desk),
-            ("Chairs call", telephone),
+            ("Election", &places.election),
+            ("Page", &places.desk),
+            ("Chairs call", &places.telephone),
         ]),
         sections: vec![
             steps(
@@ -72,21 +66,15 @@ fn english(places: &Places) -> Sheet {
 }
 
 fn spanish(places: &Places) -> Sheet {
-    let Places {
-        election,
-        results,
-        desk,
-        telephone,
-        ..
-    } = places;
+    let results = &places.results;
     let press =
         format!("No dé cifras a periodistas. Dígales: «Los resultados están en {results}.»");
     Sheet {
         title: "Cómo recibir reportes en la sede".to_owned(),
         facts: facts([
-            ("Elección", election),
-            ("Página", desk),
-            ("Los presidentes llaman al", telephone),
+            ("Elección", &places.election),
+            ("Página", &places.desk),
+            ("Los presidentes llaman al", &places.telephone),
         ]),
         sections: vec![
             steps(
