@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use pdf_writer::types::{CidFontType, FontFlags, SystemInfo, UnicodeCmap};
-use pdf_writer::{Name, Pdf, Rect, Ref, Str};
+use pdf_writer::{Content, Name, Pdf, Rect, Ref, Str};
 use subsetter::GlyphRemapper;
 use text::windows_1252;
 use ttf_parser::{Face, GlyphId};
@@ -45,14 +45,6 @@ impl Type {
     }
 }
 
-/// A text that is encoded for the page.
-pub(crate) struct EncodedText {
-    /// The font's name on the page.
-    pub(crate) font: Name<'static>,
-    /// The text in the font's encoding.
-    pub(crate) bytes: Vec<u8>,
-}
-
 /// Noto Sans, regular and bold, with the glyphs that were used.
 pub(crate) struct Fonts {
     regular: EmbeddedFont,
@@ -80,17 +72,25 @@ impl Fonts {
         missing
     }
 
-    /// Encodes a text for the page. Characters that no font has are omitted, but such texts were refused before.
-    pub(crate) fn set(&mut self, kind: Type, text: &str) -> EncodedText {
-        if let Some(bytes) = windows_1252(text) {
-            let font = kind.name();
-            return EncodedText { font, bytes };
-        }
-        let embedded = match kind {
-            Type::Plain => &mut self.regular,
-            Type::Bold | Type::Typed => &mut self.heavy,
+    /// Writes a text from this point on. Characters that no font has are omitted, but such texts were refused before.
+    pub(crate) fn show(
+        &mut self,
+        page: &mut Content,
+        kind: Type,
+        size: f32,
+        (x, y): (f32, f32),
+        text: &str,
+    ) {
+        let (font, bytes) = match (windows_1252(text), kind) {
+            (Some(bytes), _) => (kind.name(), bytes),
+            (None, Type::Plain) => (self.regular.name, self.regular.encode(text)),
+            (None, Type::Bold | Type::Typed) => (self.heavy.name, self.heavy.encode(text)),
         };
-        embedded.set(text)
+        page.begin_text()
+            .set_font(font, size)
+            .next_line(x, y)
+            .show(Str(&bytes))
+            .end_text();
     }
 
     /// The width of a text relative to the height of its type, if it needs an embedded font.
@@ -154,7 +154,7 @@ impl EmbeddedFont {
             .map_or(0.0, f32::from)
     }
 
-    fn set(&mut self, text: &str) -> EncodedText {
+    fn encode(&mut self, text: &str) -> Vec<u8> {
         let mut bytes = Vec::with_capacity(text.len().saturating_mul(2));
         for character in text.chars() {
             if let Some(glyph) = self.glyph(character) {
@@ -163,10 +163,7 @@ impl EmbeddedFont {
                 bytes.extend(number.to_be_bytes());
             }
         }
-        EncodedText {
-            font: self.name,
-            bytes,
-        }
+        bytes
     }
 
     /// Writes the font as [`OBJECTS`] objects, starting with `first`. Returns none if the font cannot be reduced

@@ -14,7 +14,7 @@ pub mod statement;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
 
-use self::fonts::{EmbeddedFont, Fonts, OBJECTS, Type};
+use self::fonts::{Fonts, OBJECTS, Type};
 use self::qr::TooLarge;
 
 pub use guide::{Guide, Section};
@@ -194,24 +194,19 @@ pub fn guides(paper: Paper, guides: &[Guide]) -> Result<Vec<u8>, Error> {
 
 fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
     let count = i32::try_from(sheets.len()).map_err(|_| Error::TooMany)?;
-    let page_ids: Vec<i32> = (0..count)
-        .map(|number| number.checked_mul(2)?.checked_add(FIRST_PAGE))
-        .collect::<Option<_>>()
-        .ok_or(Error::TooMany)?;
     let mut fonts = Fonts::new();
     let drawn = draw(paper, sheets, &mut fonts)?;
     // The embedded fonts come after all pages, so that the pages' object numbers do not depend on them.
     let after = count
         .checked_mul(2)
         .and_then(|pages| pages.checked_add(FIRST_PAGE));
-    let embedded: Vec<(i32, &EmbeddedFont)> = (after.ok_or(Error::TooMany)?..)
-        .step_by(OBJECTS)
-        .zip(fonts.used())
-        .collect();
+    let after = after.ok_or(Error::TooMany)?;
+    let page_ids = (FIRST_PAGE..after).step_by(2);
+    let embedded: Vec<_> = (after..).step_by(OBJECTS).zip(fonts.used()).collect();
     let mut pdf = Pdf::new();
     pdf.catalog(Ref::new(CATALOG)).pages(Ref::new(PAGES));
     pdf.pages(Ref::new(PAGES))
-        .kids(page_ids.iter().map(|id| Ref::new(*id)))
+        .kids(page_ids.clone().map(Ref::new))
         .count(count);
     for (id, base) in [
         (PLAIN, "Helvetica"),

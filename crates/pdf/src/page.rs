@@ -1,6 +1,6 @@
 //! One sheet, drawn from the top down.
 
-use pdf_writer::{Content, Str};
+use pdf_writer::Content;
 
 use crate::fonts::{Fonts, Type};
 use crate::qr::{self, TooLarge};
@@ -56,7 +56,7 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
         } else {
             (Type::Plain, 12.0)
         };
-        sheet.paragraph(font, size, &format!("{name}: {value}"));
+        sheet.indented(font, size, 0.0, &format!("{name}: {value}"));
     }
     sheet.y -= 14.0;
     let top = sheet.y;
@@ -98,7 +98,7 @@ fn draw_foot(sheet: &mut Page<'_>, card: &Card) -> Result<(), TooLarge> {
     };
     sheet.y -= 2.0 * gap;
     for paragraph in &card.advice {
-        sheet.paragraph(Type::Plain, size, paragraph);
+        sheet.indented(Type::Plain, size, 0.0, paragraph);
         sheet.y -= gap;
     }
     let Some(second) = &card.second else {
@@ -188,21 +188,11 @@ impl<'f> Page<'f> {
 
     /// Writes text on the same line as the last one.
     pub(crate) fn beside(&mut self, kind: Type, size: f32, x: f32, text: &str) {
-        let set = self.fonts.set(kind, text);
-        self.content
-            .begin_text()
-            .set_font(set.font, size)
-            .next_line(x, self.y)
-            .show(Str(&set.bytes))
-            .end_text();
+        self.fonts
+            .show(&mut self.content, kind, size, (x, self.y), text);
     }
 
-    /// Writes a paragraph, broken between words into as many lines as it needs.
-    fn paragraph(&mut self, kind: Type, size: f32, text: &str) {
-        self.indented(kind, size, 0.0, text);
-    }
-
-    /// Writes a paragraph at the distance `indent` from the margin.
+    /// Writes a paragraph at the distance `indent` from the margin, broken between words into lines.
     pub(crate) fn indented(&mut self, kind: Type, size: f32, indent: f32, text: &str) {
         for line in wrapped(self.fonts, text, (self.width - indent) / size) {
             self.line(kind, size, MARGIN + indent, &line);

@@ -1,7 +1,7 @@
 //! Draws into given rectangles of a sheet. A text never leaves its rectangle: it is wrapped, then made smaller.
 
+use pdf_writer::Content;
 use pdf_writer::types::LineCapStyle;
-use pdf_writer::{Content, Str};
 
 use super::layout::{Area, HEIGHT, WIDTH, count};
 use crate::Paper;
@@ -103,13 +103,8 @@ impl<'f> Canvas<'f> {
     }
 
     fn show(&mut self, kind: Type, size: f32, x: f32, baseline: f32, text: &str) {
-        let set = self.fonts.set(kind, text);
-        self.content
-            .begin_text()
-            .set_font(set.font, size)
-            .next_line(x, -baseline)
-            .show(Str(&set.bytes))
-            .end_text();
+        self.fonts
+            .show(&mut self.content, kind, size, (x, -baseline), text);
     }
 
     fn trace(&mut self, areas: impl IntoIterator<Item = Area>) -> &mut Content {
