@@ -23,33 +23,26 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
 }
 
 fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
-    let mut changed = |what: &str, old: String, new: String| {
+    let in_words = |manifest: &Manifest| {
+        let (all, receipt) = (manifest.nodes.len(), manifest.receipt_quorum());
+        let quorums = format!(
+            "{receipt} of {all} for a receipt, {} of {all} for final level",
+            manifest.final_quorum()
+        );
+        [
+            ("origin", manifest.origin.to_string()),
+            ("kind", manifest.kind.to_string()),
+            ("authority", authority_words(manifest)),
+            ("opens", manifest.opens.to_string()),
+            ("closes", manifest.closes.to_string()),
+            ("quorums", quorums),
+        ]
+    };
+    for ((what, old), (_, new)) in in_words(before).into_iter().zip(in_words(after)) {
         if old != new {
             lines.push(format!("{what}: {old} becomes {new}"));
         }
-    };
-    changed(
-        "origin",
-        before.origin.to_string(),
-        after.origin.to_string(),
-    );
-    changed("kind", before.kind.to_string(), after.kind.to_string());
-    changed("authority", authority_words(before), authority_words(after));
-    changed("opens", before.opens.to_string(), after.opens.to_string());
-    changed(
-        "closes",
-        before.closes.to_string(),
-        after.closes.to_string(),
-    );
-    let quorums = |manifest: &Manifest| {
-        let all = manifest.nodes.len();
-        format!(
-            "{} of {all} for a receipt, {} of {all} for final level",
-            manifest.receipt_quorum(),
-            manifest.final_quorum()
-        )
-    };
-    changed("quorums", quorums(before), quorums(after));
+    }
     for (what, old, new) in [
         ("roll", before.roll, after.roll),
         ("roster", before.roster, after.roster),

@@ -129,48 +129,15 @@ pub(super) fn put_together(
     id: [u8; 16],
     now: UnixSeconds,
 ) -> Draft {
-    let mut content = without_files(parts, before, id, now);
-    let [receipt_policy, final_policy] = name_policies(&mut content);
-    let files = Files {
-        roster: parts.roster.to_string(),
-        rules: parts.rules.to_string(),
-        roll: parts.roll.to_string(),
-        receipt_policy,
-        final_policy,
+    let (roster, rules) = (parts.roster.to_string(), parts.rules.to_string());
+    let roll = parts.roll.to_string();
+    let counted = |lines, file: &str| CountedFile {
+        count: count(lines),
+        hash: hash(file),
     };
-    content.roll = CountedFile {
-        count: count(parts.roll.line_count()),
-        hash: hash(&files.roll),
-    };
-    content.roster = CountedFile {
-        count: count(parts.roster.unit_count()),
-        hash: hash(&files.roster),
-    };
-    content.rules = hash(&files.rules);
-    Draft { content, files }
-}
-
-/// Names the policies that follow from a version's keys, and returns their files: receipt level, final
-/// level.
-pub(super) fn name_policies(content: &mut Manifest) -> [String; 2] {
-    let policies = [
-        Policy::receipt_for(content).to_string(),
-        Policy::final_file(content),
-    ];
-    [content.receipt_policy, content.final_policy] = policies.each_ref().map(|file| hash(file));
-    policies
-}
-
-/// The version without the hashes of its files. They are added later, because the policies are made from
-/// the version's keys.
-fn without_files(
-    parts: &Parts,
-    before: Option<Before<'_>>,
-    id: [u8; 16],
-    now: UnixSeconds,
-) -> Manifest {
+    // The hashes of the policies are added later, because the policies are made from the version's keys.
     let unknown = sha256(b"");
-    Manifest {
+    let mut content = Manifest {
         header: Header {
             election: parts.election.clone(),
             genesis: before.map(|before| genesis(&before)),
@@ -195,16 +162,30 @@ fn without_files(
         closes: parts.closes,
         receipt_policy: unknown,
         final_policy: unknown,
-        roll: CountedFile {
-            count: 0,
-            hash: unknown,
-        },
-        roster: CountedFile {
-            count: 0,
-            hash: unknown,
-        },
-        rules: unknown,
-    }
+        roll: counted(parts.roll.line_count(), &roll),
+        roster: counted(parts.roster.unit_count(), &roster),
+        rules: hash(&rules),
+    };
+    let [receipt_policy, final_policy] = name_policies(&mut content);
+    let files = Files {
+        roster,
+        rules,
+        roll,
+        receipt_policy,
+        final_policy,
+    };
+    Draft { content, files }
+}
+
+/// Names the policies that follow from a version's keys, and returns their files: receipt level, final
+/// level.
+pub(super) fn name_policies(content: &mut Manifest) -> [String; 2] {
+    let policies = [
+        Policy::receipt_for(content).to_string(),
+        Policy::final_file(content),
+    ];
+    [content.receipt_policy, content.final_policy] = policies.each_ref().map(|file| hash(file));
+    policies
 }
 
 /// The genesis hash that everything after this version has.
@@ -241,14 +222,10 @@ fn check_step(before: &Manifest, content: &Manifest) -> Result<(), Error> {
     if before.origin != content.origin {
         return wrong("only a recovery changes the origin");
     }
-    let all = |manifest: &Manifest| -> Vec<NodeLine> {
-        let lines = manifest.nodes.iter().chain(&manifest.spares);
-        lines.cloned().collect()
-    };
-    for old in all(before) {
-        let reused = all(content)
-            .into_iter()
-            .find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
+    for old in before.nodes.iter().chain(&before.spares) {
+        let mut lines = content.nodes.iter().chain(&content.spares);
+        let reused =
+            lines.find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
         if let Some(new) = reused {
             return wrong(&format!(
                 "node {} ({}) was a different node before; ordinals and ids are never used again",
@@ -265,17 +242,13 @@ fn check_roll(parts: &Parts) -> Result<(), Error> {
     let mut seen = BTreeSet::new();
     for (unit, slot, vkey) in parts.roll.keys() {
         let name = format!("{}/{unit}/{slot}", parts.election);
-        let key = VerifierKey::parse(vkey)
-            .map_err(|error| Error::Roll(format!("unit `{unit}`, slot {slot}: {error}")))?;
+        let wrong = |why: &str| Error::Roll(format!("unit `{unit}`, slot {slot}: {why}"));
+        let key = VerifierKey::parse(vkey).map_err(|error| wrong(&error.to_string()))?;
         if key.name().as_str() != name {
-            return Err(Error::Roll(format!(
-                "unit `{unit}`, slot {slot}: the key must be named `{name}`"
-            )));
+            return Err(wrong(&format!("the key must be named `{name}`")));
         }
         if !seen.insert(*key.public_bytes()) {
-            return Err(Error::Roll(format!(
-                "unit `{unit}`, slot {slot}: the key is listed twice"
-            )));
+            return Err(wrong("the key is listed twice"));
         }
     }
     let keys = parts.roll.keys().map(|(unit, ..)| unit);

@@ -201,13 +201,10 @@ fn make_people(
     names: &Names,
     random: &mut impl Random,
 ) -> Result<BTreeMap<Role, Vec<SignerKey>>, Error> {
-    let mut people = BTreeMap::new();
+    let mut people: BTreeMap<Role, Vec<SignerKey>> = BTreeMap::new();
     for number in 1..=AUTHORITY.0 {
-        let name = format!("{}/authority/A{number}", plan.election);
-        people
-            .entry(Role::Authority)
-            .or_insert_with(Vec::new)
-            .push(signer(&name, random)?);
+        let key = signer(&format!("{}/authority/A{number}", plan.election), random)?;
+        people.entry(Role::Authority).or_default().push(key);
     }
     let mut names = names.clone();
     if plan.rules.embargo().is_some() {
@@ -219,11 +216,8 @@ fn make_people(
     }
     for (role, called) in &names {
         for name in called {
-            let name = format!("{}/hq/{name}", plan.election);
-            people
-                .entry(*role)
-                .or_insert_with(Vec::new)
-                .push(signer(&name, random)?);
+            let key = signer(&format!("{}/hq/{name}", plan.election), random)?;
+            people.entry(*role).or_default().push(key);
         }
     }
     Ok(people)

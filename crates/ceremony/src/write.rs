@@ -71,10 +71,7 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
     write_people(made, folder)?;
     write_chairs(&made.units, folder)?;
     let node_configs = write_nodes(made, folder, now)?;
-    put(
-        &folder.join("tally.env"),
-        environment(made, folder).as_bytes(),
-    )?;
+    put(&folder.join("tally.env"), environment(made, folder))?;
     Ok(Written {
         folder: folder.to_owned(),
         node_configs,
@@ -102,7 +99,7 @@ fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
         let mut text = std::fs::read_to_string(config).map_err(disk(config))?;
         // Writing to a string cannot fail.
         let _ = write!(text, "\n[publisher]\n{lines}");
-        put(config, text.as_bytes())?;
+        put(config, text)?;
     }
     Ok(())
 }
@@ -111,10 +108,7 @@ fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
 pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
     make_empty(folder)?;
     write_files(&draft.files, &draft.content.genesis(), folder)?;
-    put(
-        &folder.join("manifest.txt"),
-        draft.content.text().as_bytes(),
-    )
+    put(&folder.join("manifest.txt"), draft.content.text())
 }
 
 fn make_empty(folder: &Path) -> Result<(), WriteError> {
@@ -131,9 +125,9 @@ fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), Write
     let fingerprint = Fingerprint::of(*genesis);
     let pinned = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
     for (name, text) in files.named() {
-        put(&folder.join(name), text.as_bytes())?;
+        put(&folder.join(name), text)?;
     }
-    put(&folder.join("fingerprint.txt"), pinned.as_bytes())
+    put(&folder.join("fingerprint.txt"), pinned)
 }
 
 fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
@@ -169,10 +163,7 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
 
 fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathBuf>, WriteError> {
     let authority = Authority::new(&made.plan.election, now)?;
-    put(
-        &folder.join("ca.crt"),
-        authority.pair().certificate.as_bytes(),
-    )?;
+    put(&folder.join("ca.crt"), &authority.pair().certificate)?;
     put_secret(&folder.join("ca.key"), &authority.pair().key)?;
     let pairs = made.plan.nodes.iter().zip(&made.nodes);
     pairs
@@ -226,21 +217,12 @@ pub fn write_node(
         .api(&name, &[plan.api.ip().to_string()], now)?;
     let peer = desk.authority.peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
-        put(
-            &folder.join(format!("{kind}.crt")),
-            pair.certificate.as_bytes(),
-        )?;
+        put(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         put_secret(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    put(
-        &folder.join("ca.crt"),
-        desk.authority.pair().certificate.as_bytes(),
-    )?;
+    put(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
     let config = folder.join("node.toml");
-    put(
-        &config,
-        node_config(plan, desk.genesis, desk.witnesses).as_bytes(),
-    )?;
+    put(&config, node_config(plan, desk.genesis, desk.witnesses))?;
     Ok(config)
 }
 
@@ -324,7 +306,7 @@ fn make_folder(folder: &Path) -> Result<(), WriteError> {
     std::fs::create_dir_all(folder).map_err(disk(folder))
 }
 
-fn put(path: &Path, bytes: &[u8]) -> Result<(), WriteError> {
+fn put(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), WriteError> {
     std::fs::write(path, bytes).map_err(disk(path))
 }
 
