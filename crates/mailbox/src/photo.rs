@@ -51,19 +51,13 @@ pub enum Unfit {
     NeedsProgram(&'static str, &'static str),
 }
 
+const HEIC: &str = "an HEIC picture of an iPhone, which few programs can read";
+
 /// The first bytes of files that people send instead of photographs.
 const OTHERS: [(usize, &[u8], &str); 8] = [
     (0, b"%PDF", "a PDF"),
-    (
-        4,
-        b"ftyphei",
-        "an HEIC picture of an iPhone, which few programs can read",
-    ),
-    (
-        4,
-        b"ftypmif1",
-        "an HEIC picture of an iPhone, which few programs can read",
-    ),
+    (4, b"ftyphei", HEIC),
+    (4, b"ftypmif1", HEIC),
     (
         4,
         b"ftypavif",

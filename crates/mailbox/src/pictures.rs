@@ -4,6 +4,8 @@
 #[cfg(test)]
 mod tests;
 
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use headquarters::MailedImage;
@@ -123,34 +125,21 @@ impl Pictures {
             std::mem::take(&mut self.found)
                 .into_iter()
                 .partition(FoundPictures::is_small);
-        let (mut candidates, left_out) = if large.is_empty() {
+        let (candidates, left_out) = if large.is_empty() {
             (small, Vec::new())
         } else {
             (large, small)
         };
         self.leave_out(&left_out, "they are small");
-        let mut sizes: Vec<u64> = candidates.iter().map(FoundPictures::pixels).collect();
-        sizes.sort_unstable_by(|one, other| other.cmp(one));
-        if let Some(largest_left_out) = sizes.get(MOST_IMAGES).copied() {
-            let mut room = MOST_IMAGES.saturating_sub(
-                sizes
-                    .iter()
-                    .filter(|pixels| **pixels > largest_left_out)
-                    .count(),
-            );
-            // The largest are shown; of equal ones, the first.
-            let (kept, left_out) = candidates.into_iter().partition(|found| {
-                let is_equal = found.pixels() == largest_left_out;
-                let has_room = is_equal && room > 0;
-                room = room.saturating_sub(usize::from(has_room));
-                found.pixels() > largest_left_out || has_room
-            });
-            candidates = kept;
-            let why = format!("there are more than {MOST_IMAGES} photographs");
-            self.leave_out(&left_out, &why);
-        }
+        // The largest are shown; of equal ones, the first.
+        let mut largest: Vec<_> = candidates.into_iter().enumerate().collect();
+        largest.sort_by_key(|(_, found)| Reverse(found.pixels()));
+        let left_out = largest.split_off(MOST_IMAGES.min(largest.len()));
+        let in_order = |part| BTreeMap::from_iter(part).into_values().collect::<Vec<_>>();
+        let why = format!("there are more than {MOST_IMAGES} photographs");
+        self.leave_out(&in_order(left_out), &why);
         let (mut images, mut pixels) = (Vec::new(), 0_u64);
-        for found in candidates {
+        for found in in_order(largest) {
             pixels = pixels.saturating_add(found.pixels());
             let unpacked = if pixels > MOST_PIXELS {
                 Err(Unfit::TooLarge)
