@@ -56,7 +56,6 @@ pub struct Table {
 struct Sought<'a> {
     /// Names that it must contain exactly once.
     columns: &'a [&'a str],
-    sheet: Option<&'a str>,
     judge: Judge<'a>,
 }
 
@@ -76,14 +75,7 @@ impl Table {
                 .contains(&normal(name).as_str())
                 .then_some(Likeness::Exact)
         };
-        Self::open(
-            path,
-            Sought {
-                columns,
-                sheet: None,
-                judge,
-            },
-        )
+        Self::open(path, columns, None, judge)
     }
 
     /// Reads a file whose columns can have any names. Its header is the row with the most known names. If there is
@@ -94,18 +86,16 @@ impl Table {
         sheet: Option<&str>,
         judge: impl Fn(&str) -> Option<Likeness>,
     ) -> Result<Self, TableError> {
-        let (columns, judge) = (&[][..], &judge);
-        Self::open(
-            path,
-            Sought {
-                columns,
-                sheet,
-                judge,
-            },
-        )
+        Self::open(path, &[], sheet, &judge)
     }
 
-    fn open(path: &Path, sought: Sought<'_>) -> Result<Self, TableError> {
+    fn open(
+        path: &Path,
+        columns: &[&str],
+        sheet: Option<&str>,
+        judge: Judge<'_>,
+    ) -> Result<Self, TableError> {
+        let sought = Sought { columns, judge };
         let file = path.display().to_string();
         let mut bytes = Vec::new();
         File::open(path)
@@ -120,7 +110,7 @@ impl Table {
                 drop(bytes);
                 Self::parse(&file, &text, sought)
             }
-            Err(NotText::Workbook) => match Source::workbook(&bytes, sought.sheet, sought.judge) {
+            Err(NotText::Workbook) => match Source::workbook(&bytes, sheet, judge) {
                 Ok((source, body)) => Self::new(&file, source, body, sought),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
