@@ -9,7 +9,7 @@
 mod counts;
 mod findings;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Basis, Finding, FindingCode, Kind, Results, Roster, Rules, Scale, Severity, Standing, Totals,
@@ -76,58 +76,24 @@ pub enum Population {
 impl Population {
     /// The units that the published analysis counts for a code.
     pub const fn of(code: FindingCode) -> Self {
-        match code {
+        // The analysis is of 2020, so no later code belongs in this list.
+        let is_of_precincts = matches!(
+            code,
             FindingCode::DropOverTenth
-            | FindingCode::ViableLostVotes
-            | FindingCode::ViableToZero
-            | FindingCode::ZeroToViable
-            | FindingCode::NonviableRemainder
-            | FindingCode::MoreGroupsThanDelegates
-            | FindingCode::NoViableGroup
-            | FindingCode::ThresholdRoundedDown
-            | FindingCode::Distribution
-            | FindingCode::GameOfChance => Self::Precincts,
-            FindingCode::Must
-            | FindingCode::Should
-            | FindingCode::AboveRoster
-            | FindingCode::NoVotes
-            | FindingCode::EmptyRow
-            | FindingCode::FirstMissing
-            | FindingCode::FinalMissing
-            | FindingCode::SdeMissing
-            | FindingCode::ColumnSwap
-            | FindingCode::DuplicateRow
-            | FindingCode::DuplicateHalf
-            | FindingCode::FirstAboveAttendance
-            | FindingCode::FinalAboveAttendance
-            | FindingCode::FirstBelowAttendance
-            | FindingCode::FinalAboveFirst
-            | FindingCode::TotalsDiffer
-            | FindingCode::SatelliteAttendance
-            | FindingCode::OverAwarded
-            | FindingCode::UnderAwarded
-            | FindingCode::NonviableAwarded
-            | FindingCode::AwardWithoutVotes
-            | FindingCode::ViableUnrewarded
-            | FindingCode::OrderInversion
-            | FindingCode::Allocation
-            | FindingCode::SatelliteAllocation
-            | FindingCode::SingleDelegateNotTop
-            | FindingCode::SdeNotMultiple
-            | FindingCode::CountyRowDiffers
-            | FindingCode::StalePoolShare
-            | FindingCode::PoolTotalDiffers
-            | FindingCode::ChangedAfterPublication
-            | FindingCode::RivalDiffers
-            | FindingCode::AttestDiffers
-            | FindingCode::KeyDoubted
-            | FindingCode::Asked
-            | FindingCode::HeldByReview
-            | FindingCode::LateReport
-            | FindingCode::ReportedTwice
-            | FindingCode::MissingGroup
-            | FindingCode::WithdrawnGroup
-            | FindingCode::SilentWhileNeighboursReport => Self::Units,
+                | FindingCode::ViableLostVotes
+                | FindingCode::ViableToZero
+                | FindingCode::ZeroToViable
+                | FindingCode::NonviableRemainder
+                | FindingCode::MoreGroupsThanDelegates
+                | FindingCode::NoViableGroup
+                | FindingCode::ThresholdRoundedDown
+                | FindingCode::Distribution
+                | FindingCode::GameOfChance
+        );
+        if is_of_precincts {
+            Self::Precincts
+        } else {
+            Self::Units
         }
     }
 
@@ -213,22 +179,15 @@ impl Audit {
     }
 
     fn with_errors(&self, counts: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
-        let errors = self
-            .findings
-            .iter()
-            .filter(|(code, _)| code.severity() == Severity::Error);
-        let units = errors.flat_map(|(code, tripped)| {
-            let population = Population::of(*code);
-            tripped
-                .iter()
-                .filter(|tripped| counts(population, &tripped.subject))
-                .filter_map(|tripped| tripped.subject.unit())
-                .collect::<Vec<_>>()
-        });
-        let mut units: Vec<&UnitId> = units.collect();
-        units.sort();
-        units.dedup();
-        units
+        let mut units = BTreeSet::new();
+        for (code, tripped) in &self.findings {
+            if code.severity() == Severity::Error {
+                let subjects = tripped.iter().map(|tripped| &tripped.subject);
+                let counted = subjects.filter(|subject| counts(Population::of(*code), subject));
+                units.extend(counted.filter_map(Subject::unit));
+            }
+        }
+        units.into_iter().collect()
     }
 }
 
