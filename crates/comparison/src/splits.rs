@@ -4,7 +4,7 @@
 //! only if its name or its values say so.
 
 use spreadsheet::{Table, is_sum_word};
-use text::words;
+use text::{has_any, words};
 
 use super::no_figure::is_no_figure;
 
@@ -53,16 +53,16 @@ impl Splits {
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
             let mostly = |known: &str| {
-                let saying = values.iter().filter(|value| says(value, known)).count();
+                let saying = values.iter().filter(|value| has_any(value, known)).count();
                 saying > 0 && saying * 2 >= values.len()
             };
-            let has_figures = !has_words && says(&name, WAY_NAMES);
-            if has_figures || says(&name, OF_COPIES) || mostly(VERSIONS) {
+            let has_figures = !has_words && has_any(&name, WAY_NAMES);
+            if has_figures || has_any(&name, OF_COPIES) || mostly(VERSIONS) {
                 continue;
             }
             let can_split = has_words || name == ["mode"] || name == ["party"];
-            let is_party = can_split && says(&name, PARTIES);
-            let is_way = can_split && (says(&name, WAYS) || mostly(WAY_NAMES));
+            let is_party = can_split && has_any(&name, PARTIES);
+            let is_way = can_split && (has_any(&name, WAYS) || mostly(WAY_NAMES));
             if is_party && splits.parties.len() < MOST_SPLITTING {
                 splits.parties.push(index);
             } else if is_way && splits.ways.len() < MOST_SPLITTING {
@@ -83,18 +83,13 @@ impl Splits {
 /// Whether a column's name says only that it splits counts.
 pub(super) fn names_parts(name: &str) -> bool {
     let name = words(name);
-    (says(&name, PARTIES) || says(&name, WAYS)) && !says(&name, "county condado")
+    (has_any(&name, PARTIES) || has_any(&name, WAYS)) && !has_any(&name, "county condado")
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
 pub(super) fn part(value: &str) -> Option<Vec<String>> {
     let name = words(value);
     let is_whole =
-        is_no_figure(value) || name.iter().any(is_sum_word) || says(&name, "all combined");
+        is_no_figure(value) || name.iter().any(is_sum_word) || has_any(&name, "all combined");
     (!is_whole).then_some(name)
-}
-
-fn says(name: &[String], known: &str) -> bool {
-    let mut known = known.split(' ');
-    known.any(|known| name.iter().any(|word| word == known))
 }

@@ -17,4 +17,4 @@ pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
 pub use number::{DecimalMark, whole_digits};
 pub use typography::{name, printable, straightened};
-pub use words::words;
+pub use words::{has_any, words};

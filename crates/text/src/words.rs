@@ -26,6 +26,11 @@ pub fn words(text: &str) -> Vec<String> {
     plain.split_whitespace().map(str::to_owned).collect()
 }
 
+/// Whether one of the words is among those of `known`, which are separated by spaces.
+pub fn has_any(words: &[String], known: &str) -> bool {
+    known.split(' ').any(|it| words.iter().any(|own| own == it))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -42,10 +42,7 @@ impl PartColumns {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
         for (place, name) in table.header().iter().enumerate() {
             let header = header_words(name);
-            let says = |known: &str| {
-                let mut known = known.split(' ');
-                known.any(|word| header.iter().any(|own| own == word))
-            };
+            let says = |known| text::has_any(&header, known);
             let is_candidate = says(CANDIDATE) && table.rows().any(|row| has_word(row.cell(place)));
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.

@@ -84,9 +84,7 @@ impl<'a> Profile<'a> {
 
     /// Whether its name has one of these words.
     pub(super) fn says(&self, words: &str) -> bool {
-        words
-            .split(' ')
-            .any(|word| self.header.iter().any(|own| own == word))
+        text::has_any(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
