@@ -75,34 +75,46 @@ impl<'a> PrecinctFile<'a> {
         join: Option<JoinRows>,
         earlier: Option<&Roster>,
     ) -> Result<(Reading, Roster, Assigned)> {
-        let Self {
-            file,
-            table,
-            columns,
-            choices,
-            ..
-        } = self;
-        let night = self.night;
-        let mut reading = import::read_precincts(table, columns, night, join, names::fault)
+        let (file, columns, night) = (self.file, &self.columns, self.night);
+        let mut reading = import::read_precincts(&self.table, columns, night, join, names::fault)
             .map_err(|problems| wrong_lines(file, &problems))?;
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
             None => Assigned::default(),
         };
         let precincts = &reading.list.precincts;
-        let attempt = Attempt {
-            table,
-            night,
-            choices,
-            join,
-        };
         let roster = import::roster(precincts, night, earlier)
-            .map_err(|problems| no_roster(file, &attempt, columns, precincts, &problems))?;
+            .map_err(|problems| self.no_roster(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string()).map_err(|error| {
             ListError::new("cannot make a roster from this list").why(causes(&error))
         })?;
         Ok((reading, roster, sheets))
+    }
+
+    /// The error for precincts that give no roster, with the options that help if names repeat.
+    fn no_roster(
+        &self,
+        join: Option<JoinRows>,
+        precincts: &[Precinct],
+        problems: &[Problem],
+    ) -> ListError {
+        let (table, columns) = (&self.table, &self.columns);
+        let failure = if problems.len() > NAMED && columns.repeats_too_often(table) {
+            wrong_key(table, columns, problems)
+        } else {
+            wrong_lines(self.file, problems)
+        };
+        let attempt = Attempt {
+            table,
+            night: self.night,
+            choices: &self.choices,
+            join,
+        };
+        match attempt.advice(columns, precincts) {
+            Some(advice) => failure.now(advice),
+            None => failure,
+        }
     }
 
     /// Whether a column has telephone numbers. They are private, so they are in no roster.
@@ -162,25 +174,6 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
             "{what}: {all} precincts, such as {}",
             named.join(", ")
         )),
-    }
-}
-
-/// The error for precincts that give no roster, with the options that help if names repeat.
-fn no_roster(
-    file: &Path,
-    attempt: &Attempt<'_>,
-    columns: &Columns,
-    precincts: &[Precinct],
-    problems: &[Problem],
-) -> ListError {
-    let failure = if problems.len() > NAMED && columns.repeats_too_often(attempt.table) {
-        wrong_key(attempt.table, columns, problems)
-    } else {
-        wrong_lines(file, problems)
-    };
-    match attempt.advice(columns, precincts) {
-        Some(advice) => failure.now(advice),
-        None => failure,
     }
 }
 

@@ -21,6 +21,8 @@ pub enum RowSubject {
 }
 
 /// Finds the units of a table's rows.
+#[derive(derive_more::Debug)]
+#[debug("UnitFinder {{ .. }}")]
 pub struct UnitFinder<'a> {
     roster: &'a Roster,
     places: Places<'a>,
@@ -81,12 +83,6 @@ impl<'a> UnitFinder<'a> {
             code: format!("{}-{}", county.id, precinct.code.replace([' ', '/'], "-")),
             ..precinct.clone()
         })
-    }
-}
-
-impl std::fmt::Debug for UnitFinder<'_> {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.debug_struct("UnitFinder").finish_non_exhaustive()
     }
 }
 
