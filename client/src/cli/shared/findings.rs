@@ -27,9 +27,7 @@ pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
                 rows.push(wording.row(row));
             }
         }
-        // The node's text is part of released answers, so it keeps the plural for one delegate.
-        let figures = figures.replace(", 1 delegates", ", 1 delegate");
-        let parts = [rows.join(", "), wording.with_names(&figures)];
+        let parts = [rows.join(", "), wording.with_names(figures)];
         let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
         parts.join(": ")
     };
