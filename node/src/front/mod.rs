@@ -9,7 +9,7 @@
 //!                     ├─► access       which figures the caller may read under an embargo
 //!                     ├─► permits      how many calls of that kind are in progress, in total and for each source
 //!                     ├─► reputation   which callers lately sent invalid signatures, and which authentic notes
-//!                     └─► held         keeps the permit until the last byte of the response
+//!                     └─► response_body keeps the permit until the last byte of the response
 //! ```
 //! Code behind this module counts no calls. It only reports whether a note was authentic.
 

@@ -1,5 +1,5 @@
 //! The admission rules for each kind of call, and the table of gRPC methods. A test fails if a method has no row. The
-//! rules for HTTP routes are next to their handlers (`http/mod.rs`).
+//! rules for HTTP routes are next to their handlers (`http/routes.rs`).
 
 use std::collections::BTreeMap;
 use std::time::Duration;
