@@ -17,7 +17,9 @@ if (diagramBlocks.length > 0) {
   // mdBook opens the dialog for printing when the page has loaded, which is before the diagrams are drawn.
   const print = window.print.bind(window);
   const script = document.createElement("script");
-  const drawn = new Promise((resolve) => script.addEventListener("load", resolve)).then(() => drawDiagrams(diagramBlocks));
+  const drawn = new Promise((resolve) => script.addEventListener("load", resolve)).then(() =>
+    drawDiagrams(diagramBlocks),
+  );
   window.print = () => void drawn.finally(print);
   script.src = new URL("mermaid.js", document.currentScript.src).href;
   document.head.append(script);

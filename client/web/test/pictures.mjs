@@ -17,7 +17,9 @@ const LAPTOP = { width: 1366, height: 768 };
 /** Longer than every animation. */
 const SETTLED_MS = 1_500;
 
-const { kept } = JSON.parse(execFileSync(join(programs, "demo"), ["--keep", "--json"], { encoding: "utf8", maxBuffer: 1 << 26 }));
+const { kept } = JSON.parse(
+  execFileSync(join(programs, "demo"), ["--keep", "--json"], { encoding: "utf8", maxBuffer: 1 << 26 }),
+);
 process.env.TALLY_KEPT = JSON.stringify(kept);
 // These modules read the nodes' addresses when they are loaded.
 const { launch, open } = await import("./browser.mjs");
@@ -29,8 +31,10 @@ const browser = await launch();
 
 /** Gives a picture a palette of 256 colours. Without Pillow it stays as it is. */
 function shrink(name) {
-  const script = "import sys; from PIL import Image; file = sys.argv[1]; Image.open(file).convert('RGB').quantize(256, Image.Quantize.FASTOCTREE).save(file, optimize=True)";
-  if (spawnSync("python3", ["-c", script, picture(name)]).status !== 0) console.warn(`${name}.png keeps its size: Pillow could not shrink it`);
+  const script =
+    "import sys; from PIL import Image; file = sys.argv[1]; Image.open(file).convert('RGB').quantize(256, Image.Quantize.FASTOCTREE).save(file, optimize=True)";
+  if (spawnSync("python3", ["-c", script, picture(name)]).status !== 0)
+    console.warn(`${name}.png keeps its size: Pillow could not shrink it`);
 }
 
 async function take(page, name) {
@@ -51,7 +55,10 @@ function print(name, command) {
 
 async function results() {
   const page = await open(browser, kept.board, { size: LAPTOP });
-  await page.getByText(/ leads .* by /).first().waitFor();
+  await page
+    .getByText(/ leads .* by /)
+    .first()
+    .waitFor();
   await page.locator(".map").waitFor();
   await take(page, "results");
 }
@@ -62,7 +69,10 @@ async function chair() {
   await beginning(page).click();
   await fill(page, { look: (title) => (title === "first" ? take(page, "chair-count") : undefined) });
   // The demo's precinct has reported, so its differences stand above the comparison.
-  await page.locator("main table").first().evaluate((table) => table.scrollIntoView());
+  await page
+    .locator("main table")
+    .first()
+    .evaluate((table) => table.scrollIntoView());
   await take(page, "chair-compare");
   await page.getByRole("button", { name: en.report.send }).click();
   await page.locator(".panel .code").waitFor({ timeout: 40_000 });
@@ -77,7 +87,9 @@ async function desk() {
   await gridIsReady(page);
   await page.getByRole("img").waitFor();
   await page.locator(".grid input").first().click();
-  const figures = [...(await figuresOf(await unitOf(page)))].filter(([name]) => !name.endsWith(say.delegates) && !name.endsWith(say.final));
+  const figures = [...(await figuresOf(await unitOf(page)))].filter(
+    ([name]) => !name.endsWith(say.delegates) && !name.endsWith(say.final),
+  );
   for (const [, figure] of figures.slice(0, 9)) await page.keyboard.type(`${figure}\n`);
   await take(page, "desk");
 }
@@ -91,7 +103,10 @@ async function review() {
 
 async function room() {
   const page = await signIn(browser, kept.headquarters.supervisor, "desk 5", { size: LAPTOP });
-  await page.getByText(/precincts have reported/).first().waitFor();
+  await page
+    .getByText(/precincts have reported/)
+    .first()
+    .waitFor();
   await take(page, "room");
 }
 
@@ -134,8 +149,33 @@ function statement() {
 function card() {
   const folder = mkdtempSync(join(tmpdir(), "tally-card-"));
   const run = (program, ...words) => execFileSync(program, words, { cwd: folder, stdio: "ignore" });
-  run(join(programs, "tally"), "election", "new", "--development", "night", "--units", "1", "--seed", "1", "--opens", "1832954400");
-  run(join(programs, "tally"), "key", "cards", "night/chairs", "--bundle", "night/bundle", "--pages", "https://report.example", "--second-pages", "https://report2.example", "--out", "cards.pdf");
+  run(
+    join(programs, "tally"),
+    "election",
+    "new",
+    "--development",
+    "night",
+    "--units",
+    "1",
+    "--seed",
+    "1",
+    "--opens",
+    "1832954400",
+  );
+  run(
+    join(programs, "tally"),
+    "key",
+    "cards",
+    "night/chairs",
+    "--bundle",
+    "night/bundle",
+    "--pages",
+    "https://report.example",
+    "--second-pages",
+    "https://report2.example",
+    "--out",
+    "cards.pdf",
+  );
   run("pdftoppm", "-png", "-r", "60", "-singlefile", "-f", "1", "cards.pdf", picture("card").replace(/\.png$/, ""));
   rmSync(folder, { recursive: true });
 }
@@ -151,7 +191,8 @@ async function health() {
 
 try {
   const named = process.argv.slice(2);
-  for (const one of [results, check, chair, desk, review, room, sheet, card, preview, statement, health]) if (named.length === 0 || named.includes(one.name)) await one();
+  for (const one of [results, check, chair, desk, review, room, sheet, card, preview, statement, health])
+    if (named.length === 0 || named.includes(one.name)) await one();
 } finally {
   await browser.close();
   spawnSync("sh", ["-c", kept.stop]);
