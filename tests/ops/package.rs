@@ -96,7 +96,7 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     assert!(!is_system || !(node.exists() || kept.exists()));
 }
 
-/// The checks of `docs/releases.md`: first the downloaded files, then the installed programs.
+/// The checks of `docs/package.md`: first the downloaded files, then the installed programs.
 fn checksums_match(package: &Path, root: &Path) {
     let check = |folder: &Path, sums: &Path| {
         let (folder, sums) = (folder.to_str().unwrap(), sums.to_str().unwrap());
