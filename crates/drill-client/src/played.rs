@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use caucus::UnitId;
-use client_core::disk::replace_secret;
+use client_core::disk::{read_input, replace_secret};
 
 use crate::error::{FolderError, unwritable};
 
@@ -14,8 +14,8 @@ pub const PLAYED: &str = "played-by-drills.txt";
 
 /// The units in the list of the folder `chairs`. There are none if it cannot be read.
 pub(crate) fn read(chairs: &Path) -> BTreeSet<UnitId> {
-    let bytes = std::fs::read(chairs.join(PLAYED)).unwrap_or_default();
-    let text = text::decode(&bytes).unwrap_or_default();
+    let bytes = read_input(&chairs.join(PLAYED)).ok().flatten();
+    let text = text::decode(&bytes.unwrap_or_default()).unwrap_or_default();
     text.lines().flat_map(UnitId::parse).collect()
 }
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use caucus::UnitId;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
-use client_core::disk::{Directory, replace_secret};
+use client_core::disk::{Directory, LARGEST_INPUT, read_input, replace_secret};
 use client_core::outbox::{Entry, Outbox};
 use client_core::shell;
 use drill::{Event, Journal, JournalEntry, Photograph, Plan, Random, StepResult};
@@ -194,7 +194,9 @@ impl Drill {
         if !path.exists() {
             return Ok(Vec::new());
         }
-        let mut bytes = std::fs::read(&path).map_err(unreadable(&path))?;
+        let bytes = read_input(&path).map_err(unreadable(&path))?;
+        let too_large = || format!("it is larger than {} MiB", LARGEST_INPUT >> 20);
+        let mut bytes = bytes.ok_or_else(too_large).map_err(unreadable(&path))?;
         let last = bytes.iter().rposition(|byte| *byte == b'\n');
         bytes.truncate(last.map_or(0, |end| end + 1));
         Ok(bytes)
