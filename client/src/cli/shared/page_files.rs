@@ -14,7 +14,7 @@ const POLICY: &str = include_str!("../../../web/pages/policy.txt");
 const SECRET: &str = include_str!("../../../web/pages/secret.js");
 
 /// The endings of compressed copies. They are not written, because web servers compress files themselves.
-pub(crate) const PACKED: [&str; 2] = [".br", ".gz"];
+const PACKED: [&str; 2] = [".br", ".gz"];
 
 /// The policy for pages that may send requests to these nodes.
 pub(crate) fn policy(nodes: &[String]) -> String {

@@ -21,7 +21,7 @@ use merkle::LeafIndex;
 use receipt::Fingerprint;
 use serde::Serialize;
 
-use crate::cli::shared::page_files::{PACKED, PageFiles, policy};
+use crate::cli::shared::page_files::{PageFiles, policy, unpacked};
 
 const DOCUMENTS: &str = "results";
 
@@ -53,11 +53,8 @@ pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
         let as_of = cosigned_at(&verified);
         write_documents(folder, &View::new(state), as_of).map(|()| as_of)
     })??;
-    for name in PageFiles::iter().filter(|name| name.starts_with("assets/")) {
-        let is_packed = PACKED.iter().any(|end| name.ends_with(end));
-        if let Some(file) = PageFiles::get(&name).filter(|_| !is_packed) {
-            folder.write(&name, &file.data)?;
-        }
+    for (name, file) in unpacked().filter(|(name, _)| name.starts_with("assets/")) {
+        folder.write(&name, &file)?;
     }
     let html = page(&String::from_utf8_lossy(&html.data), as_of);
     Ok(folder.write("index.html", html.as_bytes())?)
