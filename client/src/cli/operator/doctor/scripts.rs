@@ -28,6 +28,9 @@ enum Difference {
 
 /// Compares every machine behind these addresses. `None` without addresses.
 pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) -> Option<Check> {
+    if pages.is_empty() {
+        return None;
+    }
     let own: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
     let paths: Vec<String> = own.keys().map(|name| path_of(name)).collect();
     let mut found = Vec::new();
@@ -48,7 +51,7 @@ pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) 
     // One node cannot turn a failure into a warning by naming another version.
     let mut versions = view.seen().map(|node| node.says.version.as_str());
     let is_in_use = versions.any(|version| version == client_core::VERSION);
-    (!pages.is_empty()).then(|| judge(&found, is_in_use))
+    Some(judge(&found, is_in_use))
 }
 
 fn path_of(name: &str) -> String {
@@ -83,7 +86,7 @@ fn compare(own: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<Differ
 fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
     let version = client_core::VERSION;
     let mut says = Vec::new();
-    let (mut verdict, mut mend) = (Verdict::Warning, Some(NOT_COMPARED));
+    let (mut verdict, mut remedy) = (Verdict::Warning, Some(NOT_COMPARED));
     for (server, difference) in found {
         says.push(match difference {
             Difference::Unknown(cause) => {
@@ -93,7 +96,7 @@ fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
                 "{server} serves other scripts than version {version}, which no node that responds runs"
             ),
             Difference::Files(paths) => {
-                (verdict, mend) = (Verdict::Failed, Some(CHANGED));
+                (verdict, remedy) = (Verdict::Failed, Some(CHANGED));
                 let first = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),
@@ -104,14 +107,14 @@ fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
         });
     }
     if found.is_empty() {
-        (verdict, mend) = (Verdict::Passed, None);
+        (verdict, remedy) = (Verdict::Passed, None);
         says.push(format!("pages and scripts are those of version {version}"));
     }
     Check {
         check: SCRIPTS,
         verdict,
         says: says.join("; "),
-        mend,
+        mend: remedy,
     }
 }
 
