@@ -4,7 +4,7 @@
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{what}")]
 pub struct ListError {
-    /// What is wrong, in one line.
+    /// The fault of the file, in one line.
     pub what: String,
     /// The causes, one in each line.
     pub why: Vec<String>,

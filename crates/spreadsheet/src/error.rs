@@ -1,4 +1,4 @@
-//! Errors in tables: where they are, what is wrong, and how to fix it.
+//! Errors in tables: the place, the fault and its remedy.
 
 use std::fmt;
 use std::io;

@@ -69,7 +69,7 @@ impl Program {
 
     /// Gives the program a short text on its standard input.
     pub fn input(mut self, text: &str) -> Self {
-        // Nobody reads yet, so the text must fit into the smallest pipe that Linux makes.
+        // The program has not started, so the text must fit into the smallest pipe that Linux makes.
         assert!(text.len() <= 4096, "the input is too long for a pipe");
         let (reader, mut writer) = io::pipe().expect("a pipe");
         writer.write_all(text.as_bytes()).expect("room in the pipe");
