@@ -2,14 +2,13 @@
 //! request, so that changes are visible immediately.
 
 use std::path::Path;
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 
 use axum::extract::State;
 use axum::http::uri::Authority;
 use axum::http::{Extensions, HeaderMap, HeaderValue, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use note::b64;
 use pages::{PageFile, PageFiles};
 
 use crate::Core;
@@ -20,9 +19,6 @@ use crate::front::networks;
 const NOT_BUILT: &str = "<!doctype html>\n<html lang=\"en\">\n<meta charset=\"utf-8\">\n<title>Tally</title>\n\
     <p>This node works, and its pages were not built. Run <code>./ops/pages</code> in the checkout, \
     then build the node again.</p>\n</html>\n";
-
-/// The content security policy for all pages, wherever they are served.
-const POLICY: &str = include_str!("../../../client/web/pages/policy.txt");
 
 /// The script for an open page of another version, instead of its own script.
 const OTHER_VERSION: &str = include_str!("../../../client/web/pages/other-version.js");
@@ -159,25 +155,12 @@ fn media_type(path: &str) -> &'static str {
     }
 }
 
-/// The script that is part of every page. It removes a card's secret from the address before anything else is loaded.
-const SECRET: &str = include_str!("../../../client/web/pages/secret.js");
-
-/// The hash by which the policy allows this script.
-static SECRET_HASH: LazyLock<String> =
-    LazyLock::new(|| b64::encode_hash(&merkle::sha256(SECRET.as_bytes())));
-
-/// The policy of a page: it may run its own scripts and connect to the nodes.
+/// The policy of a page that may connect to the nodes and to the origins in `plain`.
 fn content_policy(nodes: &[String], plain: &[String]) -> String {
-    let nodes: Vec<String> = nodes
-        .iter()
-        .map(|node| format!(" https://{node}"))
-        .chain(plain.iter().map(|origin| format!(" {origin}")))
-        .collect();
-    let nodes = nodes.concat();
-    let policy = POLICY.trim().replace("{{nodes}}", &nodes);
-    let policy = policy.replace("{{secret}}", &SECRET_HASH);
+    let nodes = nodes.iter().map(|node| format!("https://{node}"));
+    let origins: Vec<String> = nodes.chain(plain.iter().cloned()).collect();
     // This directive works only in a header. Pages from other servers have the rest in their text.
-    format!("{policy}; frame-ancestors 'none'")
+    format!("{}; frame-ancestors 'none'", pages::policy(&origins))
 }
 
 #[cfg(test)]
@@ -236,6 +219,7 @@ mod tests {
         };
         let page = String::from_utf8(page.data.into_owned()).unwrap();
         let (_, after) = page.split_once("<script>").unwrap();
-        assert!(after.starts_with(&format!("{SECRET}</script>")), "{page}");
+        let script = format!("{}</script>", pages::FIRST_SCRIPT);
+        assert!(after.starts_with(&script), "{page}");
     }
 }

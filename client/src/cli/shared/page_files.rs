@@ -1,28 +1,13 @@
-//! The pages that this program contains, their content security policy, and their form on another web server.
+//! The pages that this program contains, and their form on another web server.
 
 use std::path::Path;
 
-use note::b64;
-pub(crate) use pages::PageFiles;
+use pages::{PageFiles, policy};
 
 use super::warn;
 
-/// The content security policy of the pages. Nodes that serve pages send the same one.
-const POLICY: &str = include_str!("../../../web/pages/policy.txt");
-
-/// The inline script of every page. The policy has its hash.
-const SECRET: &str = include_str!("../../../web/pages/secret.js");
-
 /// The endings of compressed copies. They are not written, because web servers compress files themselves.
 const PACKED: [&str; 2] = [".br", ".gz"];
-
-/// The policy for pages that may send requests to these nodes.
-pub(crate) fn policy(nodes: &[String]) -> String {
-    let nodes: String = nodes.iter().flat_map(|node| [" ", node.as_str()]).collect();
-    let secret = b64::encode_hash(&merkle::sha256(SECRET.as_bytes()));
-    let policy = POLICY.trim().replace("{{nodes}}", &nodes);
-    policy.replace("{{secret}}", &secret)
-}
 
 /// Every file by its name, without the compressed copies.
 pub(crate) fn unpacked() -> impl Iterator<Item = (String, Vec<u8>)> {

@@ -18,10 +18,11 @@ use export::page::{
 use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
 use ledger::{Fault, Tables, View};
 use merkle::LeafIndex;
+use pages::{PageFiles, policy};
 use receipt::Fingerprint;
 use serde::Serialize;
 
-use crate::cli::shared::page_files::{PageFiles, policy, unpacked};
+use crate::cli::shared::page_files::unpacked;
 
 const DOCUMENTS: &str = "results";
 
