@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Finding, RawWorksheet, Severity, Unit, UnitId, Worksheet};
+use caucus::{Finding, RawWorksheet, Severity, Slot, Unit, UnitId, Worksheet};
 use clap::Args;
 use client_core::answer::Head;
 use client_core::outbox::State;
@@ -23,6 +23,8 @@ use crate::cli::shared::{
     Exit, Failure, Outcome, Output, Signers, SigningSession, current_report, describe, evidence,
     remarks, signers, warn,
 };
+
+const SECRETARYS_COMMAND: &str = "use `tally attest` for the secretary's own record of the sheet";
 
 /// The flags for signing and sending a report; `submit` and `correct` share them.
 #[derive(Debug, Args)]
@@ -347,7 +349,7 @@ fn check_channel(
         None | Some(Channel::Paper | Channel::Phone | Channel::Photo) => None,
         Some(Channel::Room) => Some((
             "a report cannot have the channel `room`",
-            "use `tally attest` for the secretary's own record of the sheet",
+            SECRETARYS_COMMAND,
         )),
     };
     match problem {
@@ -362,7 +364,12 @@ async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
         [key] => {
             let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
             match slot {
-                Some((id, _)) => session
+                Some((id, Slot::S)) => Err(Failure::new(
+                    Exit::Usage,
+                    format!("this is the key of the secretary of {id}; only the chair reports"),
+                )
+                .now(SECRETARYS_COMMAND)),
+                Some((id, Slot::A | Slot::B)) => session
                     .unit(&id)
                     .await
                     .ok_or_else(|| of_no_unit(key.verifier())),
