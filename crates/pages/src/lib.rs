@@ -14,12 +14,15 @@ use rust_embed::RustEmbed;
 /// The script that is part of every page. It removes a card's secret from the address before anything else is loaded.
 pub const FIRST_SCRIPT: &str = include_str!("../../../client/web/pages/secret.js");
 
+/// The hash by which the policy allows this script.
+static FIRST_SCRIPT_HASH: LazyLock<String> =
+    LazyLock::new(|| b64::encode_hash(&merkle::sha256(FIRST_SCRIPT.as_bytes())));
+
 /// The content security policy of a page, wherever it is served: it may run its own scripts and connect to `origins`.
 pub fn policy(origins: &[String]) -> String {
     let origins: String = origins.iter().flat_map(|it| [" ", it.as_str()]).collect();
-    let script = b64::encode_hash(&merkle::sha256(FIRST_SCRIPT.as_bytes()));
     let policy = include_str!("../../../client/web/pages/policy.txt").trim();
-    let policy = policy.replace("{{secret}}", &script);
+    let policy = policy.replace("{{secret}}", &FIRST_SCRIPT_HASH);
     policy.replace("{{nodes}}", &origins)
 }
 
