@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { after, afterEach, before } from "node:test";
 import { WORKER, launch, open } from "./browser.mjs";
 import { kept, test } from "./fixture.mjs";
-import { MockNode, reach } from "./mock-node.mjs";
+import { MockNode, refusal } from "./mock-node.mjs";
 import { beginning, check, en, fill } from "./sheet.mjs";
-import { until } from "./wait.mjs";
+import { hurry } from "./wait.mjs";
 
 const say = en.report;
 let browser, node;
@@ -25,6 +25,14 @@ const isRenewed = (page, old) => page.waitForFunction((before) => ![before, unde
 
 /** Tells the page that a person has returned to it. */
 const comeBack = (page) => page.evaluate(() => document.dispatchEvent(new Event("visibilitychange")));
+
+/** Upgrades the node and waits until the page has the new worker. A load before that still gives the old page. */
+async function upgrade(page, prompt) {
+  await page.evaluate(() => navigator.serviceWorker.addEventListener("controllerchange", () => { window.hasNewWorker = true; }));
+  node.isOlder = false;
+  await prompt(page);
+  await page.waitForFunction(() => window.hasNewWorker);
+}
 
 test("a report that was typed before an upgrade is received, also without a service worker", async () => {
   node.isOlder = true;
@@ -47,16 +55,26 @@ test("the next load after an upgrade gives the new page, and an open form stays"
   await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
   const old = await script(page);
   await page.getByLabel(say.peopleHere).fill("77");
-  node.isOlder = false;
-  await comeBack(page);
-  // The new worker has stored everything, and the form is unchanged.
-  await until("the new worker has its cache", () => page.evaluate(async () => (await caches.keys()).length === 2));
+  await upgrade(page, comeBack);
   assert.equal(await page.getByLabel(say.peopleHere).inputValue(), "77");
   assert.equal(await script(page), old);
   await page.goto(`${node.address}/report`);
-  await isRenewed(page, old);
+  assert.notEqual(await script(page), old);
   await page.context().setOffline(true);
   await page.reload();
+  await beginning(page).waitFor();
+  await page.context().close();
+});
+
+test("a page that was still starting when the new worker took over loads the new version", async () => {
+  node.isOlder = true;
+  node.says(/\/sheet$/, refusal(503, "unavailable"));
+  const page = await open(browser, chair(), { ...WORKER, clock: new Date() });
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  const old = await script(page);
+  await upgrade(page, () => page.evaluate(async () => void (await navigator.serviceWorker.ready).update()));
+  node.honest();
+  await hurry(page, isRenewed(page, old));
   await beginning(page).waitFor();
   await page.context().close();
 });

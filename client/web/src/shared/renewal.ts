@@ -41,10 +41,13 @@ export function useRenewal(mayLeave: () => boolean): void {
       const isFree = document.visibilityState === "hidden" || performance.now() - touched >= UNTOUCHED_MS;
       if (isOlder && isFree && asked.current() && !wasRenewed()) renew();
     };
-    const look = async (): Promise<void> => {
-      void navigator.serviceWorker?.getRegistration().then((registration) => registration?.update()).catch(() => undefined);
+    const compare = async (): Promise<void> => {
       const script = await served();
       isOlder ||= script !== null && script !== own;
+    };
+    const look = async (): Promise<void> => {
+      void navigator.serviceWorker?.getRegistration().then((registration) => registration?.update()).catch(() => undefined);
+      await compare();
       leave();
     };
     const looks = (): void => void look().catch(() => undefined);
@@ -55,6 +58,9 @@ export function useRenewal(mayLeave: () => boolean): void {
     for (const kind of TOUCHES) addEventListener(kind, touch, { passive: true });
     document.addEventListener("visibilitychange", seen);
     navigator.serviceWorker?.addEventListener("controllerchange", looks);
+    // A new worker may have taken over while the page started. The reload waits for the timer, because a card that was
+    // just typed may not be stored yet.
+    if (navigator.serviceWorker?.controller) void compare().catch(() => undefined);
     document.addEventListener("securitypolicyviolation", forbidden);
     return () => {
       for (const timer of repeated) clearInterval(timer);
