@@ -44,7 +44,7 @@ fn recount_confirms_the_caucuses_of_2020() {
 }
 
 #[test]
-#[ignore = "needs the shared data"]
+#[ignore = "needs the shared data; runs with ./ops/test --nightly"]
 fn recount_confirms_the_21_contests_of_2018() {
     let confirmed = json!({ "result": "confirmed", "files": 21 });
     assert_eq!(recount_of("ia-2018-dem"), confirmed);
