@@ -15,7 +15,7 @@ use super::release::read_json;
 const REFUSED: i32 = 4;
 
 /// The stored answers with figures are those of a reader to these commands, one for each contest.
-const READERS_RESULTS: &str = "results --unreleased ";
+pub(super) const READERS_RESULTS: &str = "results --unreleased ";
 
 /// Does nothing unless the release said that the night is under embargo. Otherwise the embargo has ended afterwards.
 pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
@@ -53,9 +53,18 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
 }
 
 /// Two publishers of a rehearsal publish every precinct.
-pub(super) fn publish_all(mut tally: Command) -> anyhow::Result<()> {
+pub(super) fn publish_all(tally: Command) -> anyhow::Result<()> {
+    as_publishers(
+        tally,
+        &["publish", "--all", "--reason", "polls have closed"],
+    )
+}
+
+/// Two publishers of a rehearsal sign the command with these words.
+pub(super) fn as_publishers(mut tally: Command, words: &[&str]) -> anyhow::Result<()> {
     tally
-        .args(["publish", "--all", "--yes", "--reason", "polls have closed"])
+        .args(words)
+        .arg("--yes")
         .args(["--key", "election/keys/publisher/publisher-1.key"])
         .args(["--key", "election/keys/publisher/publisher-2.key"]);
     json_of(&mut tally).map(drop)
@@ -90,7 +99,7 @@ fn public_votes(cluster: &StoredCluster, words: &str) -> anyhow::Result<Vec<u64>
 }
 
 /// The statewide votes of each candidate.
-fn votes(results: &Value) -> Vec<u64> {
+pub(super) fn votes(results: &Value) -> Vec<u64> {
     let rows = results["statewide"].as_array().into_iter().flatten();
     rows.filter_map(|row| row["numbers"]["votes"].as_u64())
         .collect()

@@ -21,6 +21,8 @@
 #[cfg(test)]
 mod cards;
 #[cfg(test)]
+mod certification;
+#[cfg(test)]
 mod cluster;
 #[cfg(test)]
 mod embargo;

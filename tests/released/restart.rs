@@ -1,5 +1,5 @@
 //! The nodes of every release's nights restart with this build. They show the same figures, serve the same routes and
-//! metrics, keep an embargo, accept the stored cards and take new reports.
+//! metrics, keep an embargo and a certification, accept the stored cards and take new reports.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -10,6 +10,7 @@ use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
 use super::cards::Cards;
+use super::certification;
 use super::cluster::StoredCluster;
 use super::embargo;
 use super::night::{StoredNight, json_of, output_of};
@@ -154,14 +155,19 @@ async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Re
 }
 
 /// A chair signs a correction with the printed card, and the secretary confirms it with a key file. `tally` verifies
-/// both receipts.
+/// both receipts. In a certified night the correction must wait for reviewers instead.
 fn check_new_reports(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<()> {
     let (night, unit) = (&cluster.night, &cards.chair.unit);
     let (sheet, typed) = (night.source.join("sheet.toml"), night.path("typed.txt"));
     fs::write(&typed, &cards.chair.groups)?;
     let mut correct = cluster.tally()?;
     correct.args(["correct", "--yes", "--card", unit]);
-    let corrected = json_of(correct.arg(&sheet).stdin(File::open(typed)?))?;
+    correct.arg(&sheet).stdin(File::open(typed)?);
+    let answers: Value = read_json(&night.source.join("answers.json"))?;
+    if certification::is_certified(&answers["results"]) {
+        return certification::check_correction_waits(cluster, correct, &answers);
+    }
+    let corrected = json_of(&mut correct)?;
     let key = night.path(&format!("election/chairs/{unit}.s.key"));
     let mut attest = cluster.tally()?;
     json_of(attest.args(["attest", "--yes", "--key"]).args([key, sheet]))?;

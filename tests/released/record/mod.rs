@@ -34,5 +34,6 @@ async fn record_release(folder: &Path) -> anyhow::Result<()> {
     fs::create_dir(folder).with_context(|| format!("create `{}`", folder.display()))?;
     demo::record(folder).await?;
     rehearsal::record(&folder.join("contests"), Publication::AtOnce)?;
-    rehearsal::record(&folder.join("embargo"), Publication::UnderEmbargo)
+    rehearsal::record(&folder.join("embargo"), Publication::UnderEmbargo)?;
+    rehearsal::record(&folder.join("certified"), Publication::Certified)
 }

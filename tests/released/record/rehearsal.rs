@@ -1,5 +1,5 @@
-//! Records a night of `tally rehearse`: three contests on two kinds of sheets, an amendment, and an added precinct with
-//! telephone codes.
+//! Records a night of `tally rehearse`: safeguards, four contests on two kinds of sheets, two seats, a threshold, an
+//! amendment, and an added precinct with telephone codes.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -15,23 +15,27 @@ use tests::ports;
 
 use super::files::{self, write_json};
 use crate::cards::Cards;
-use crate::embargo::publish_all;
+use crate::certification;
+use crate::embargo::{as_publishers, publish_all};
 use crate::night::{json_of, tally_in};
 
 const CONTESTS: &str = "\
-contest,name,candidate
-governor,Governor,Ana Pena
-governor,Governor,Jo Park
-house,House district 12,Bo Best
-house,House district 12,Li Wu
-levy,Renew the library levy?,Yes/No
+contest,name,candidate,seats,needs
+governor,Governor,Ana Pena,,
+governor,Governor,Jo Park,,
+house,House district 12,Bo Best,,
+house,House district 12,Li Wu,,
+board,Party board,Di Ash,2,
+board,Party board,Cy Yew,,
+board,Party board,Ed Oak,,
+levy,Renew the library levy?,Yes/No,,two thirds
 ";
 
 const PRECINCTS: &str = "\
 county,precinct,contests
-Alder,Library,governor house levy
-Alder,Mill,governor levy
-Birch,School,governor house levy
+Alder,Library,governor house board levy
+Alder,Mill,governor board levy
+Birch,School,governor house board levy
 ";
 
 /// The unit whose chair's card and correction are stored.
@@ -41,10 +45,11 @@ const UNIT: &str = "alder-library";
 const MILL: &str = "alder-mill";
 
 /// The commands whose answers are stored.
-const QUESTIONS: [&str; 7] = [
+const QUESTIONS: [&str; 8] = [
     "results",
     "results --unreleased --contest governor",
     "results --unreleased --contest house",
+    "results --unreleased --contest board",
     "results --unreleased --contest levy",
     "outlook --contest house",
     "trace alder-library",
@@ -57,6 +62,8 @@ pub(super) enum Publication {
     AtOnce,
     /// The night is stored before the embargo ends.
     UnderEmbargo,
+    /// The embargo has ended, and the publishers have closed and certified the night.
+    Certified,
 }
 
 pub(super) fn record(night: &Path, publication: Publication) -> anyhow::Result<()> {
@@ -64,6 +71,7 @@ pub(super) fn record(night: &Path, publication: Publication) -> anyhow::Result<(
     let folder = tempfile::tempdir()?;
     let folder = folder.path();
     let rehearsal = Rehearsal::start(folder, publication)?;
+    check_rules(folder)?;
     if publication == Publication::AtOnce {
         publish_all(tally_in(folder)?)?;
     }
@@ -72,6 +80,15 @@ pub(super) fn record(night: &Path, publication: Publication) -> anyhow::Result<(
         fs::write(folder.join("sheet.toml"), sheet(unit, votes))?;
         let words = format!("submit sheet.toml --yes --key election/chairs/{unit}.key");
         json_of(tally_in(folder)?.args(words.split(' ')))?;
+        if publication == Publication::Certified {
+            let words = format!("attest sheet.toml --yes --key election/chairs/{unit}.s.key");
+            json_of(tally_in(folder)?.args(words.split(' ')))?;
+        }
+    }
+    if publication == Publication::Certified {
+        publish_all(tally_in(folder)?)?;
+        as_publishers(tally_in(folder)?, &["close", "--reason", "all is counted"])?;
+        as_publishers(tally_in(folder)?, &["certify"])?;
     }
     let answers = files::write_answers(folder, &QUESTIONS, night)?;
     check_answers(&answers, publication)?;
@@ -100,7 +117,7 @@ impl Rehearsal {
             .args(["rehearse", "precincts.csv", "--contests", "contests.csv"])
             .args(["--out", "election", "--yes", "--json", "--base-port"])
             .arg(ports::row()?.to_string());
-        if publication == Publication::UnderEmbargo {
+        if publication != Publication::AtOnce {
             tally.args(["--embargo", "--first-results", "2099-01-31 9:00 PM -06:00"]);
         }
         let mut rehearsal = Self(tally.current_dir(folder).stdout(Stdio::piped()).spawn()?);
@@ -144,7 +161,17 @@ fn change_election(folder: &Path) -> anyhow::Result<()> {
     json_of(&mut add).map(drop)
 }
 
-/// One candidate of each contest gets `votes`, and the other rows share 40 ballots.
+/// The rehearsal must have written each kind of rule that the night is stored for.
+fn check_rules(folder: &Path) -> anyhow::Result<()> {
+    let rules = fs::read_to_string(folder.join("election/bundle/rules.txt"))?;
+    for start in ["safeguards", "seats 2", "needs at-least 2/3"] {
+        let is_present = rules.lines().any(|line| line.starts_with(start));
+        ensure!(is_present, "the rules have no line `{start}`:\n{rules}");
+    }
+    Ok(())
+}
+
+/// One candidate of each contest gets `votes`, and the other rows share 40 ballots. The board has two marks.
 fn sheet(unit: &str, votes: u64) -> String {
     let house = format!(
         "[groups.house]
@@ -163,7 +190,13 @@ ballots = {ballots}
 03-elm = {{ votes = 9 }}
 write-ins = {{ votes = 2 }}
 rejected = 4
-{house}[groups.levy]
+{house}[groups.board]
+01-ash = {{ votes = {votes} }}
+02-yew = {{ votes = 34 }}
+03-oak = {{ votes = 20 }}
+write-ins = {{ votes = 1 }}
+rejected = 6
+[groups.levy]
 01-yes = {{ votes = 35 }}
 02-no = {{ votes = {votes} }}
 rejected = 5
@@ -179,6 +212,7 @@ fn check_answers(answers: &BTreeMap<&str, Value>, publication: Publication) -> a
         ("governor", 0, "Ana Peña", 226),
         ("governor", 2, "Al Elm", 27),
         ("house", 1, "Li Wu", 174),
+        ("board", 1, "Cy Yew", 102),
         ("levy", 0, "Yes", 105),
     ] {
         let words = format!("results --unreleased --contest {contest}");
@@ -192,6 +226,12 @@ fn check_answers(answers: &BTreeMap<&str, Value>, publication: Publication) -> a
     ensure!(
         is_embargoed == (publication == Publication::UnderEmbargo),
         "the results of a night {publication:?} have `embargoed` {is_embargoed}"
+    );
+    let is_certified = certification::is_certified(&answers["results"]);
+    ensure!(
+        is_certified == (publication == Publication::Certified),
+        "a night {publication:?} has the results {}",
+        answers["results"]
     );
     Ok(())
 }

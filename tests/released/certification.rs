@@ -1,0 +1,40 @@
+//! The safeguards of a stored night still protect its certification with this build.
+
+use std::process::Command;
+
+use anyhow::{Context, ensure};
+use serde_json::Value;
+
+use super::cluster::StoredCluster;
+use super::embargo::{READERS_RESULTS, votes};
+
+/// Whether an answer of `tally results --json` says that the results are certified and unchanged.
+pub(super) fn is_certified(results: &Value) -> bool {
+    results["certification"]["corrected"] == false
+}
+
+/// Runs a chair's `tally correct`. She must get a receipt, and each contest must keep its stored votes and status.
+pub(super) fn check_correction_waits(
+    cluster: &StoredCluster,
+    mut correct: Command,
+    answers: &Value,
+) -> anyhow::Result<()> {
+    let output = correct.arg("--json").output()?;
+    let sent: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    ensure!(
+        sent["state"] == "receipted" && sent["effect"] == "rival",
+        "the correction does not wait for reviewers: {output:?}"
+    );
+    let answers = answers.as_object().context("read the stored answers")?;
+    let is_contest = |(words, _): &(&String, &Value)| words.starts_with(READERS_RESULTS);
+    let contests: Vec<_> = answers.iter().filter(is_contest).collect();
+    ensure!(!contests.is_empty(), "the night has no stored figures");
+    for (words, stored) in contests {
+        let current = serde_json::from_str(&cluster.read(&format!("{words} --json"))?)?;
+        ensure!(
+            is_certified(&current) && votes(&current) == votes(stored),
+            "one key changed the certified answer of `tally {words}` to {current}"
+        );
+    }
+    Ok(())
+}
