@@ -158,12 +158,12 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
     assert_eq!(hours_ahead(stage, leader).await, 1);
 }
 
-/// Node 3 runs the last release. It starts after the others have elected a leader, and forwards a report.
+/// Node 3 runs 1.0.0. It starts after the others have elected a leader, and forwards a report.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops; needs the tools that ./ops/test installs"]
 async fn log_time_ignores_the_fast_clock_of_an_earlier_release() {
     let mut stage = Stage::prepare_patient(2).unwrap();
-    stage.cluster.run_program(released_node::newest());
+    stage.cluster.run_program(released_node::before_majority_time());
     let stage = stage.run().await.unwrap();
     let library = faketime();
     let fast = [

@@ -17,6 +17,11 @@ pub(crate) fn newest() -> PathBuf {
     of_commit(RELEASES.lines().next_back().unwrap())
 }
 
+/// The `tally-node` of 1.0.0, the last release in which one node's clock could move the log's time.
+pub(crate) fn before_majority_time() -> PathBuf {
+    of_commit("2055c55a")
+}
+
 /// Does not build the node, because that takes longer than a test may run.
 fn of_commit(commit: &str) -> PathBuf {
     let script = Program::new(xtask::root().join("ops/dev/released.sh"));
