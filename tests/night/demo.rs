@@ -58,3 +58,21 @@ fn demo_without_node_says_that_it_skipped_the_recount() {
     let skipped = "recount was skipped: Node.js is not installed";
     assert!(printed.contains(skipped), "{printed}");
 }
+
+/// A stand-in for Node.js copies what the demo has printed when the recount first calls it.
+#[test]
+fn demo_prints_the_result_before_the_recount_begins() {
+    let folder = tempfile::tempdir().unwrap();
+    let script = r#"
+        printf '#!/bin/sh\ncp printed printed-before\nexit 1\n' >node && chmod +x node
+        PATH=$PWD:$PATH "$0" --recount --feed "$1" >printed"#;
+    let demo = env!("CARGO_BIN_EXE_demo");
+    let shell = Program::new("sh").folder(folder.path());
+    let shell = shell.words(["-c", script, demo, testkit::Night::STRAW_POLLS]);
+    shell.run().exits(0);
+    let printed = std::fs::read_to_string(folder.path().join("printed-before")).unwrap();
+    assert!(
+        printed.contains("Pine leads Yew by 260 votes."),
+        "{printed}"
+    );
+}

@@ -18,7 +18,7 @@ async fn main() -> ExitCode {
             if options.json {
                 anstream::println!("{}", summary.to_json());
             } else {
-                anstream::println!("{summary}");
+                anstream::println!("{}", summary.ending());
             }
             if summary.holds() {
                 ExitCode::SUCCESS

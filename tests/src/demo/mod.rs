@@ -32,7 +32,8 @@ pub use summary::Summary;
 /// Headquarters' telephone number in generated nights. Numbers with 555-01 are reserved for fiction.
 const TELEPHONE: &str = "515-555-0100";
 
-/// Runs the night and checks it. All processes and files are removed afterwards, except with `--keep`.
+/// Runs the night and checks it. Without `--json`, it prints the result as soon as that is known. All processes and
+/// files are removed afterwards, except with `--keep`.
 pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let clock = SystemClock::start();
     let mut night = make_night(options)?;
@@ -43,19 +44,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         night.reports.len(),
         options.nodes
     ));
-    let spec = Spec {
-        log_keys: LogKeys::Shared,
-        network: None,
-        witnesses: Vec::new(),
-        nodes: options.nodes,
-        roster: night.roster.clone(),
-        rules: night.rules.clone(),
-        seed: options.seed,
-        folder: place.path.join("election"),
-        binary: beside_this_program("tally-node")?,
-    };
-    let cluster = Cluster::prepare(spec)?;
-    cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
+    let cluster = prepare_cluster(options, &night, &place)?;
     let pages = cluster.show_pages()?;
     let mut cluster = cluster.begin().await?;
     let watching = if options.observe {
@@ -71,8 +60,11 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         .as_ref()
         .map(|_| feed::Fed::of(&night, &checked));
     let mut summary = Summary::new(options, &night, &course, checked, fed.transpose()?);
+    if !options.json {
+        anstream::print!("{}", summary.night());
+    }
     if options.recount {
-        options.say("recounting with the second verifier");
+        options.say("\nrecounting with the second verifier");
         summary.recount = Some(recount::run(&cluster, &place.path.join("recount")).await?);
     }
     if let Some(watching) = &watching {
@@ -93,6 +85,23 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         }
     }
     Ok(summary)
+}
+
+fn prepare_cluster(options: &DemoOptions, night: &Night, place: &Place) -> anyhow::Result<Cluster> {
+    let spec = Spec {
+        log_keys: LogKeys::Shared,
+        network: None,
+        witnesses: Vec::new(),
+        nodes: options.nodes,
+        roster: night.roster.clone(),
+        rules: night.rules.clone(),
+        seed: options.seed,
+        folder: place.path.join("election"),
+        binary: beside_this_program("tally-node")?,
+    };
+    let cluster = Cluster::prepare(spec)?;
+    cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
+    Ok(cluster)
 }
 
 fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {

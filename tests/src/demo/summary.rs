@@ -252,29 +252,37 @@ impl Latency {
     }
 }
 
-impl fmt::Display for Summary {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.write_night(f)?;
-        self.write_checks(f)?;
-        self.write_results(f)?;
-        if let Some(feed) = &self.feed {
-            write!(f, "{feed}")?;
-        }
-        if let Some(observed) = &self.observed {
-            write!(f, "{observed}")?;
-        }
-        self.write_kept(f)?;
-        let verdict = if self.holds() {
-            "All checks passed"
-        } else {
-            "SOME CHECKS FAILED"
-        };
-        let seconds = Duration::from_millis(self.elapsed_ms).as_secs_f64();
-        write!(f, "\n{verdict}, in {seconds:.1} s.")
-    }
-}
-
 impl Summary {
+    /// The course of the night, its checks and its result. They are known before the recount.
+    pub(super) fn night(&self) -> impl fmt::Display {
+        fmt::from_fn(|f| {
+            self.write_night(f)?;
+            self.write_checks(f)?;
+            self.write_results(f)?;
+            self.feed.iter().try_for_each(|feed| write!(f, "{feed}"))
+        })
+    }
+
+    /// The recount and everything else that follows the night's result, with the verdict on all checks.
+    pub fn ending(&self) -> impl fmt::Display {
+        fmt::from_fn(|f| {
+            if let Some(recount) = &self.recount {
+                writeln!(f, "  {recount}")?;
+            }
+            if let Some(observed) = &self.observed {
+                write!(f, "{observed}")?;
+            }
+            self.write_kept(f)?;
+            let verdict = if self.holds() {
+                "All checks passed"
+            } else {
+                "SOME CHECKS FAILED"
+            };
+            let seconds = Duration::from_millis(self.elapsed_ms).as_secs_f64();
+            write!(f, "\n{verdict}, in {seconds:.1} s.")
+        })
+    }
+
     fn write_night(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             units,
@@ -349,9 +357,6 @@ impl Summary {
             f,
             "  {exports} its files ({formats}) match the leaves, cell by cell"
         )?;
-        if let Some(recount) = &self.recount {
-            writeln!(f, "  {recount}")?;
-        }
         let held = self.units_held;
         writeln!(
             f,
