@@ -277,7 +277,11 @@ fn start_prometheus(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodePro
             ops().join("prometheus/assets").display()
         ))
         .arg("--log.level=warn");
-    let started = NodeProcess::spawn(command, &folder.join("prometheus.log"));
+    // Prometheus reads the addresses again after each change in their folder, and then logs. With its log in the same
+    // folder, it would never rest.
+    let logs = folder.join("logs");
+    fs::create_dir_all(&logs)?;
+    let started = NodeProcess::spawn(command, &logs.join("prometheus.log"));
     started.context("Prometheus is missing: run ops/dev/install.sh watch")
 }
 
