@@ -5,7 +5,8 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::Path;
 use std::time::Duration;
 
-use rustix::process::Signal;
+use rustix::process::{Signal, getegid, geteuid};
+use testkit::Program;
 use tests::ports;
 use tests::process::NodeProcess;
 use tokio::process::Command;
@@ -21,39 +22,21 @@ pub(crate) struct Dovecot {
 impl Dovecot {
     /// Serves these mails from a folder, with the password `secret`.
     pub(crate) async fn serve(folder: &Path, mails: impl Iterator<Item = String>) -> Self {
-        let root = rustix::process::geteuid().is_root();
+        let root = geteuid().is_root();
         put_mails(folder, mails, root);
         let port = ports::free(1).unwrap()[0].port();
-        let place = folder.display();
-        let user = if root {
-            NOBODY
-        } else {
-            rustix::process::geteuid().as_raw()
-        };
-        let internal = if root {
-            String::new()
-        } else {
-            "default_internal_user = $ENV:USER\ndefault_login_user = $ENV:USER\n\
-             service anvil {\n  chroot =\n}\n"
-                .to_owned()
-        };
-        let configuration = format!(
-            "protocols = imap\nbase_dir = {place}/run\nlog_path = {place}/log\nssl = no\n\
-             disable_plaintext_auth = no\nlisten = 127.0.0.1\nmail_location = maildir:{place}/mail\n\
-             first_valid_uid = 1\nmail_max_userip_connections = 50\n{internal}\
-             passdb {{\n  driver = static\n  args = password=secret\n}}\n\
-             userdb {{\n  driver = static\n  args = uid={user} gid={user} home={place}\n}}\n\
-             service imap-login {{\n  chroot =\n  inet_listener imap {{\n    port = {port}\n  }}\n}}\n"
-        );
+        let configuration = configuration(folder, port, root);
         let file = folder.join("dovecot.conf");
         std::fs::write(&file, configuration).unwrap();
         let mut command = Command::new("dovecot");
         command.arg("-F").arg("-c").arg(&file);
-        let process = NodeProcess::spawn(command, &folder.join("printed")).unwrap();
+        let mut process = NodeProcess::spawn(command, &folder.join("printed")).unwrap();
         while tokio::net::TcpStream::connect(("127.0.0.1", port))
             .await
             .is_err()
         {
+            let has_ended = process.has_ended().unwrap().is_some();
+            assert!(!has_ended, "{}", process.printed().unwrap());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         Self { process, port }
@@ -62,6 +45,44 @@ impl Dovecot {
     pub(crate) fn stop(&self) {
         self.process.signal(Signal::TERM).unwrap();
     }
+}
+
+/// The settings for the installed version. Dovecot 2.4 refuses many settings of 2.3.
+fn configuration(folder: &Path, port: u16, root: bool) -> String {
+    let place = folder.display();
+    let first_line = |program, option| {
+        let printed = Program::new(program).word(option).run().exits(0).stdout;
+        printed.trim_end().to_owned()
+    };
+    let (uid, gid, accounts) = if root {
+        (NOBODY, NOBODY, String::new())
+    } else {
+        let (user, group) = (first_line("id", "-un"), first_line("id", "-gn"));
+        let accounts = format!(
+            "default_internal_user = {user}\ndefault_internal_group = {group}\ndefault_login_user = {user}\n\
+             service anvil {{\n  chroot =\n}}\n"
+        );
+        (geteuid().as_raw(), getegid().as_raw(), accounts)
+    };
+    let of_version = if first_line("dovecot", "--version").starts_with("2.3") {
+        format!(
+            "disable_plaintext_auth = no\nmail_location = maildir:{place}/mail\n\
+             passdb {{\n  driver = static\n  args = password=secret\n}}\n"
+        )
+    } else {
+        format!(
+            "dovecot_config_version = 2.4.0\ndovecot_storage_version = 2.4.0\n\
+             auth_allow_cleartext = yes\nmail_driver = maildir\nmail_path = {place}/mail\n\
+             passdb static {{\n  password = secret\n}}\n"
+        )
+    };
+    format!(
+        "{of_version}{accounts}protocols = imap\nlisten = 127.0.0.1\nssl = no\n\
+         base_dir = {place}/run\nstate_dir = {place}/state\nlog_path = {place}/log\n\
+         mail_uid = {uid}\nmail_gid = {gid}\nmail_home = {place}\n\
+         first_valid_uid = 1\nmail_max_userip_connections = 50\n\
+         service imap-login {{\n  chroot =\n  inet_listener imap {{\n    port = {port}\n  }}\n}}\n"
+    )
 }
 
 /// Stores the mails as a receiving server would.
