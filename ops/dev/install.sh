@@ -1,118 +1,145 @@
 #!/usr/bin/env bash
 # Installs the missing programs for building and testing Tally.
 #
-#   ops/dev/install.sh build   a C++ compiler and libclang (for RocksDB's bindings)
-#   ops/dev/install.sh pages   Node with npm, for the pages
-#   ops/dev/install.sh watch   Prometheus and Alertmanager
-#   ops/dev/install.sh paper   Poppler, for the demo's photographs of sheets
-#   ops/dev/install.sh package tools for building the Debian package
-#   ops/dev/install.sh test    all of these, Chromium, HAProxy, nginx, Dovecot, libheif, systemd-analyze, ip
-#                              (network namespaces), faketime, systemd-nspawn and mmdebstrap (Debian machines)
-#   ops/dev/install.sh ops     all of these, and tools for building the container image
-#   ops/dev/install.sh lint    Node with npm, Python with venv, git and ShellCheck, for the linters
-#   ops/dev/install.sh bench   the packages of `build`, etcd for comparison, and Valgrind for counting instructions
-#   ops/dev/install.sh cache   the packages of `build`, nginx and wrk
-#   ops/dev/install.sh download curl, unzip and zstd, for prebuilt programs
-#   ops/dev/install.sh firefox the packages of `build`, and Firefox
+#   ops/dev/install.sh GROUP...     installs the tools of these groups
+#   ops/dev/install.sh --has TOOL   ends with 0 if the tool is installed, and installs nothing
+#
+#   build      a C++ compiler, and libclang for RocksDB's bindings
+#   pages      Node with npm
+#   python     Python and git, which choose the checks of ./ops/test --quick
+#   paper      Poppler, which reads PDF files
+#   watch      Prometheus and Alertmanager
+#   browser    the tools of the browser tests
+#   test       the tools of the normal run of ./ops/test
+#   ops        those, and the tools for the package, the container image and booted machines
+#   package    the tools that build the Debian package
+#   lint       the tools of ./ops/lint
+#   download   curl, unzip and zstd, for prebuilt programs
+#   bench, cache, firefox   the group `build`, with etcd and Valgrind, with nginx and wrk, or with Firefox
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
-# toolchain.
+# toolchain. If it cannot install an optional tool, it goes on, and the tests that need this tool are skipped.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
-
-want=${1:-build}
-image=
-if [ "$want" = ops ]; then
-    want=test
-    image=yes
-fi
-rust_needed=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+# Debian keeps servers there, and only root has these folders on the PATH.
+PATH=$PATH:/usr/sbin:/sbin
 
 say() { printf '%s\n' "$*" >&2; }
 
-if ! command -v cargo >/dev/null; then
-    say "cargo is missing: install Rust $rust_needed or newer (https://rustup.rs), then run this again"
-    exit 69
-fi
-rust_found=$(rustc --version | awk '{print $2}')
-if [ "$(printf '%s\n' "$rust_needed" "$rust_found" | sort -V | head -n 1)" != "$rust_needed" ]; then
-    say "rustc $rust_found is too old: Tally needs $rust_needed or newer (\`rustup update stable\`)"
-    exit 69
-fi
+# The tools of each group. An optional one ends with a question mark.
+declare -A groups=(
+    [build]="c++ libclang"
+    [pages]="node npm"
+    [python]="git python3"
+    [paper]="Poppler"
+    [watch]="Prometheus"
+    [download]="curl unzip zstd"
+    [package]="dpkg-shlibdeps help2man python3"
+    [browser]="Poppler Chromium? chromium-headless-shell? nginx?"
+    [lint]="node npm curl unzip zstd git shellcheck venv"
+    [bench]="c++ libclang etcd valgrind"
+    [cache]="c++ libclang nginx wrk"
+    [firefox]="c++ libclang Firefox"
+)
+groups[test]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[browser]} git venv xz ip? Dovecot? faketime?
+    HAProxy? libheif? Prometheus? systemd?"
+groups[ops]="${groups[test]} ${groups[package]} buildah mmdebstrap systemd-nspawn"
 
-missing=()
-command -v c++ >/dev/null || missing+=(build-essential)
-if ! ls /usr/lib/llvm-*/lib/libclang.so* /usr/lib/*/libclang-*.so* >/dev/null 2>&1 &&
-    [ -z "${LIBCLANG_PATH:-}" ]; then
-    missing+=(libclang-dev)
-fi
-if [ "$want" = pages ] || [ "$want" = lint ] || [ "$want" = download ]; then missing=(); fi
-if [ "$want" = test ] || [ "$want" = lint ] || [ "$want" = download ]; then
-    for program in curl unzip zstd; do command -v "$program" >/dev/null || missing+=("$program"); done
-fi
-if [ "$want" = test ] || [ "$want" = pages ] || [ "$want" = lint ]; then
-    command -v node >/dev/null || missing+=(nodejs)
-    command -v npm >/dev/null || missing+=(npm)
-fi
-if [ "$want" = test ] || [ "$want" = watch ]; then
-    command -v promtool >/dev/null || missing+=(prometheus)
-    command -v amtool >/dev/null || missing+=(prometheus-alertmanager)
-fi
-if [ "$want" = test ] || [ "$want" = package ]; then
-    command -v dpkg-shlibdeps >/dev/null || missing+=(dpkg-dev)
-    command -v help2man >/dev/null || missing+=(help2man)
-    command -v python3 >/dev/null || missing+=(python3)
-fi
-if [ "$want" = test ] || [ "$want" = paper ]; then
-    command -v pdftoppm >/dev/null || missing+=(poppler-utils)
-fi
-if [ "$want" = test ]; then
-    command -v systemd-analyze >/dev/null || missing+=(systemd)
-    command -v systemd-nspawn >/dev/null || missing+=(systemd-container)
-    command -v mmdebstrap >/dev/null || missing+=(mmdebstrap debian-archive-keyring)
-    command -v chromium >/dev/null || missing+=(chromium)
-    command -v chromium-headless-shell >/dev/null || missing+=(chromium-headless-shell)
-    command -v xz >/dev/null || missing+=(xz-utils)
-    command -v haproxy >/dev/null || missing+=(haproxy)
-    command -v dovecot >/dev/null || missing+=(dovecot-imapd)
-    command -v heif-convert >/dev/null || missing+=(libheif-examples)
-    command -v ip >/dev/null || missing+=(iproute2)
-    ls /usr/lib/*/faketime/libfaketimeMT.so.1 >/dev/null 2>&1 || missing+=(faketime)
-fi
-if [ -n "$image" ]; then
-    command -v buildah >/dev/null || missing+=(buildah)
-    python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
-fi
-if [ "$want" = lint ]; then
-    command -v git >/dev/null || missing+=(git)
-    command -v shellcheck >/dev/null || missing+=(shellcheck)
-    python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
-fi
-if [ "$want" = bench ]; then
-    command -v etcd >/dev/null || missing+=(etcd-server)
-    command -v valgrind >/dev/null || missing+=(valgrind)
-fi
-if [ "$want" = test ] || [ "$want" = cache ]; then
-    PATH=$PATH:/usr/sbin command -v nginx >/dev/null || missing+=(nginx-light)
-fi
-if [ "$want" = cache ]; then command -v wrk >/dev/null || missing+=(wrk); fi
-if [ "$want" = firefox ]; then command -v firefox-esr firefox >/dev/null || missing+=(firefox-esr); fi
-[ ${#missing[@]} -gt 0 ] || exit 0
+# Debian's packages of each tool whose name differs.
+declare -A packages=(
+    [c++]=build-essential [Chromium]=chromium [Dovecot]=dovecot-imapd [dpkg-shlibdeps]=dpkg-dev [etcd]=etcd-server
+    [Firefox]=firefox-esr [HAProxy]=haproxy [ip]=iproute2 [libclang]=libclang-dev [nginx]=nginx-light [node]=nodejs
+    [Poppler]=poppler-utils [systemd-nspawn]=systemd-container [venv]=python3-venv [xz]=xz-utils
+    [libheif]="libheif-examples libheif-plugin-libde265 libheif-plugin-x265"
+    [mmdebstrap]="mmdebstrap debian-archive-keyring"
+    [Prometheus]="prometheus prometheus-alertmanager"
+)
 
-if ! command -v apt-get >/dev/null; then
-    say "missing: ${missing[*]} (Debian's names). Install their equivalents and run this again:"
-    say "  build-essential = a C++20 compiler; libclang-dev = libclang 14 or newer; prometheus = promtool 2.42 or newer; prometheus-alertmanager = amtool 0.25 or newer; nodejs = Node 18 or newer, for browser tests 20"
-    exit 69
-fi
-as_root=()
-if [ "$(id -u)" -ne 0 ]; then
-    if ! command -v sudo >/dev/null; then
-        say "run as root: apt-get install ${missing[*]}"
+has() {
+    case $1 in
+        Chromium) command -v "${CHROMIUM:-chromium}" ;;
+        faketime) compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' ;;
+        Firefox) command -v firefox-esr || command -v firefox ;;
+        libclang) [ -n "${LIBCLANG_PATH:-}" ] || compgen -G '/usr/lib/llvm-*/lib/libclang.so*' ||
+            compgen -G '/usr/lib/*/libclang-*.so*' || compgen -G '/usr/lib*/libclang.so*' ;;
+        # The tests also write photographs. Since 1.16 that needs a plugin.
+        libheif) heif-enc --list-encoders | grep x265 ;;
+        mdBook) ops/dev/prebuilt.sh mdbook ;;
+        Poppler) command -v pdftoppm ;;
+        Prometheus) command -v promtool && command -v amtool ;;
+        systemd) command -v systemd-analyze ;;
+        venv) python3 -c 'import ensurepip' ;;
+        *) command -v "${1,,}" ;;
+    esac >/dev/null 2>&1
+}
+
+require_rust() {
+    local needed found
+    needed=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
+    if ! command -v cargo >/dev/null; then
+        say "cargo is missing: install Rust $needed or newer (https://rustup.rs), then run this again"
         exit 69
     fi
-    as_root=(sudo)
+    found=$(rustc --version | awk '{print $2}')
+    if ! printf '%s\n' "$needed" "$found" | sort --version-sort --check=quiet; then
+        say "rustc $found is too old: Tally needs $needed or newer (\`rustup update stable\`)"
+        exit 69
+    fi
+}
+
+apt_get() {
+    local sudo=()
+    if [ "$(id -u)" -ne 0 ]; then sudo=(sudo); fi
+    "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qq "$@" >&2
+}
+
+# Prints the packages among the arguments that this system offers and has not installed.
+installable() {
+    LC_ALL=C apt-cache policy "$@" 2>/dev/null | awk '/^[^ ]/ { name = substr($1, 1, length($1) - 1) }
+        $1 == "Installed:" { is_absent = $2 == "(none)" }
+        $1 == "Candidate:" && $2 != "(none)" && is_absent { print name }'
+}
+
+if [ "${1:-}" = --has ]; then has "${2:?name a tool}" && exit 0 || exit 1; fi
+require_rust
+required=()
+optional=()
+for group in "${@:-build}"; do
+    if [ -z "${groups[$group]:-}" ]; then
+        sed -n '2,/^set -euo/s/^# \{0,1\}//p' ops/dev/install.sh >&2
+        exit 64
+    fi
+    read -r -d '' -a tools <<<"${groups[$group]}" || true
+    for word in "${tools[@]}"; do
+        tool=${word%'?'}
+        if has "$tool"; then continue; fi
+        read -r -a names <<<"${packages[$tool]:-$tool}"
+        if [ "$tool" = "$word" ]; then required+=("${names[@]}"); else optional+=("${names[@]}"); fi
+    done
+done
+if ((${#required[@]} + ${#optional[@]} == 0)); then exit 0; fi
+
+if ! command -v apt-get >/dev/null || { [ "$(id -u)" -ne 0 ] && ! command -v sudo >/dev/null; }; then
+    if ((${#optional[@]} > 0)); then say "some tests are skipped without these packages of Debian: ${optional[*]}"; fi
+    if ((${#required[@]} == 0)); then exit 0; fi
+    say "as root, install these packages of Debian or their equivalents, and run this again: ${required[*]}"
+    say "Tally needs a C++20 compiler, libclang 14, Node 18 and promtool 2.42, or newer versions"
+    exit 69
 fi
-say "installing ${missing[*]}"
-"${as_root[@]}" apt-get update -qq >&2
-"${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
-    apt-get install -y -qq --no-install-recommends "${missing[@]}" >&2
+# If the system is known to lack the missing tools, no run asks for a password again.
+if ((${#required[@]} == 0)) && compgen -G '/var/lib/apt/lists/*_Packages*' >/dev/null &&
+    [ -z "$(installable "${optional[@]}")" ]; then
+    exit 0
+fi
+# One unreachable source of other software must not stop the installation.
+apt_get update || say "the lists of packages may be out of date"
+if ((${#required[@]} > 0)); then
+    say "installing ${required[*]}"
+    apt_get install -y --no-install-recommends "${required[@]}"
+fi
+if ((${#optional[@]} > 0)); then mapfile -t optional < <(installable "${optional[@]}"); fi
+if ((${#optional[@]} > 0)); then
+    say "installing ${optional[*]}"
+    apt_get install -y --no-install-recommends "${optional[@]}" ||
+        say "the installation failed; the tests that need a missing tool are skipped"
+fi

@@ -25,7 +25,7 @@ mkdir -p "$cache"
 exec 9>"$root.lock"
 flock 9
 if [ ! -d "$root" ]; then
-    command -v mmdebstrap >/dev/null || { say "mmdebstrap is missing: run ops/dev/install.sh test"; exit 69; }
+    command -v mmdebstrap >/dev/null || { say "mmdebstrap is missing: run ops/dev/install.sh ops"; exit 69; }
     say "Making the machines' root file system, once: 1 to 3 minutes."
     rm -rf "$root.made"
     # `apt-get update` gives up at once and keeps its lists, and only packages that were downloaded are installed.

@@ -1,29 +1,39 @@
 #!/usr/bin/env bash
 # Prints the path of a program that conda-forge has built, so that no one has to compile it.
 #
-#   ops/dev/prebuilt.sh mdbook | lychee | actionlint
+#   ops/dev/prebuilt.sh mdbook | lychee | actionlint | cargo-nextest | node
 #
 # The program is downloaded once on each machine, checked against its hash, and unpacked into
 #   ${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-~/.cache}/tally}/PACKAGE/
-# These builds are for Linux on x86-64. On other machines, install the same version yourself.
+# These builds are for Linux on x86-64. On other machines the script prints the path of the installed program. If there
+# is none, it ends with 77, and the caller skips the checks that need the program.
 set -euo pipefail
 
+# Each package is followed by its hash. The program's own package comes first, and then those of its libraries.
 name=${1:-}
 case $name in
-    mdbook) package=mdbook-0.5.2-hb17b654_0 hash=2657d098213214b835a905e8fadb4e07420e74743462e3fa8951c5b7cc6e1947 ;;
-    lychee) package=lychee-0.23.0-he64ecbb_0 hash=0b1bc4b4a8fde5bf474f5b63c64fe356b3f47034f1d485fedd630b2d17de8fb5 ;;
-    actionlint) package=actionlint-1.7.12-h8bc977c_0 hash=1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209 ;;
+    mdbook) set -- mdbook-0.5.2-hb17b654_0 2657d098213214b835a905e8fadb4e07420e74743462e3fa8951c5b7cc6e1947 ;;
+    lychee) set -- lychee-0.23.0-he64ecbb_0 0b1bc4b4a8fde5bf474f5b63c64fe356b3f47034f1d485fedd630b2d17de8fb5 ;;
+    actionlint) set -- actionlint-1.7.12-h8bc977c_0 1fff5ee0d83045ef90104ca83f52b4c44feb4ab2036fc7903fe9733f50721209 ;;
+    cargo-nextest) set -- cargo-nextest-0.9.132-hb17b654_0 a77214b86490ccf69d3f3fe90cdd25fb537d9b55a717b9ba86cc1b7ade0e45a1 ;;
+    node)
+        set -- nodejs-20.20.2-h44b80ee_0 9a4af21d212e0b4aa8ed2b8c14786560a2923554d7ae1a8cd77ba9952e81b3af \
+            icu-78.3-py310h44b86e0_2 9f07834f0c546ab14d885ce0366285f61f44e326c0edd1fc63b8294e113ae432 \
+            libstdcxx-16.2.0-h934c35e_7 fa7018298629fc429971fffd6ecba3d27a7b02e4e890d6a93ea01ffebe8cb745 \
+            libuv-1.52.1-h280c20c_1 67761d0206f84140047a367eaf9befe03a7e157a29ee25aee0047b40801cc6b6 \
+            openssl-3.6.5-h781a0a9_0 9c1533f1cf784f0e250919c0c9762d0b0e6bc727a79290ffb7cea1ceca1d038c
+        ;;
     *) sed -n '2,/^set -euo/s/^# \{0,1\}//p' "$0" >&2 && exit 64 ;;
 esac
 
 if [ "$(uname -sm)" != "Linux x86_64" ]; then
     if command -v "$name"; then exit 0; fi
-    printf '%s is missing: install %s, then run this again\n' "$name" "${package%-*}" >&2
-    exit 69
+    printf '%s is missing, and no build for this machine is known: install %s yourself\n' "$name" "${1%-*}" >&2
+    exit 77
 fi
 
 cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
-folder=$cache/$package
+folder=$cache/$1
 mkdir -p "$cache"
 # Only one process downloads it. Others wait and then use the result.
 exec 9>"$folder.lock"
@@ -32,11 +42,14 @@ if [ ! -d "$folder" ]; then
     "$(dirname "$0")/install.sh" download 9>&-
     work=$(mktemp -d "$folder.XXXXXX")
     trap 'rm -rf "$work"' EXIT
-    curl --fail --silent --show-error --location --retry 3 --output "$work/package" \
-        "https://conda.anaconda.org/conda-forge/linux-64/$package.conda"
-    sha256sum --check --quiet <<<"$hash  $work/package" >&2
     mkdir "$work/files"
-    for part in pkg info; do unzip -p "$work/package" "$part-*" | tar --zstd -x -C "$work/files"; done
+    while (($# > 0)); do
+        curl --fail --silent --show-error --location --retry 3 --output "$work/package" \
+            "https://conda.anaconda.org/conda-forge/linux-64/$1.conda"
+        sha256sum --check --quiet <<<"$2  $work/package" >&2
+        for part in pkg info; do unzip -p "$work/package" "$part-*" | tar --zstd -x -C "$work/files"; done
+        shift 2
+    done
     mv "$work/files" "$folder"
 fi
 printf '%s\n' "$folder/bin/$name"
