@@ -5,11 +5,12 @@
 #[test]
 fn the_program_says_what_the_conversations_say() {
     // The environment may have variables for another cluster, which would change the output. The
-    // program does not read the two variables that only control tests.
+    // program does not read the variables that only control tests.
+    let of_tests = "BIN CACHE_DIR INCREMENTAL NIGHTLY RUSTDOC_JSON SHARED STRICT";
+    let is_of_tests = |name: &str| of_tests.split(' ').any(|it| name == format!("TALLY_{it}"));
     let own: Vec<String> = std::env::vars()
         .map(|(name, _)| name)
-        .filter(|name| name.starts_with("TALLY_"))
-        .filter(|name| !["TALLY_NIGHTLY", "TALLY_SHARED"].contains(&name.as_str()))
+        .filter(|name| name.starts_with("TALLY_") && !is_of_tests(name))
         .collect();
     assert!(own.is_empty(), "unset {} for this test", own.join(", "));
     trycmd::TestCases::new()

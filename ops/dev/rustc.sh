@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
-# Runs rustc for ./ops/test, and compiles test programs without optimisation. The libraries that they link keep the
-# level of Cargo.toml. Cargo has one level for a whole package, and optimising the tests takes longer than running them.
+# Runs rustc for ./ops/test. Cargo does not see the options that are added here, so it keeps all that it has compiled.
 set -euo pipefail
 
-for argument in "$@"; do
-    if [ "$argument" = --test ]; then exec "$@" -C opt-level=0; fi
-done
-exec "$@"
+added=()
+# Optimising the tests takes longer than running them. The libraries that they link keep the level of Cargo.toml.
+if [[ " $* " == *" --test "* ]]; then added+=(-C opt-level=0); fi
+# ./ops/test --quick names a folder. In small units, a changed line compiles little again.
+if [ -n "${TALLY_INCREMENTAL:-}" ] && [[ ${CARGO_MANIFEST_DIR:-} == "${0%/ops/dev/*}"/* ]]; then
+    added+=(-C "incremental=$TALLY_INCREMENTAL" -C codegen-units=256)
+fi
+exec "$@" "${added[@]}"

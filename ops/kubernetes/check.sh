@@ -15,7 +15,7 @@ needed=(kubectl kube-apiserver kube-controller-manager etcd docker-compose)
 if [ "$(command -v "${needed[@]}" | wc -l)" -lt ${#needed[@]} ]; then
     if ! command -v micromamba >/dev/null; then
         say "skipped: Kubernetes and compose # needs ${needed[*]}; install them, or micromamba"
-        if [ "${CI:-}" = true ]; then exit 69; else exit 77; fi
+        if [ -n "${TALLY_STRICT:-}" ]; then exit 69; else exit 77; fi
     fi
     say "installing Kubernetes' programs in $tools"
     micromamba create --yes --quiet --prefix "$tools" --channel conda-forge \

@@ -78,20 +78,20 @@ async fn clock_of_day(scenario: &'static str, shift: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs faketime"]
 async fn an_hour_ahead_costs_nothing_but_its_own_cosignatures() {
     clock_of_day("clock_hour_ahead", "+1h").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs faketime"]
 async fn an_hour_behind_costs_nothing() {
     clock_of_day("clock_hour_behind", "-1h").await;
 }
 
 /// A clock that runs 5 % fast or slow, including its timers, does not affect elections and confirmed reads.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs faketime"]
 async fn timers_that_drift_change_no_leader() {
     let library = faketime();
     let rates = [

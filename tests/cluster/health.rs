@@ -129,7 +129,7 @@ async fn open_with_wrong_clock(shift: &str) -> Stage {
 
 /// The clock of one node is an hour ahead, and the node does not cosign; then an hour behind. Both are reported.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs faketime"]
 async fn a_wrong_clock_is_named() {
     for (shift, side, line) in [
         ("+1h", "ahead of", "[-]cosigning failed: "),
@@ -160,7 +160,7 @@ async fn a_wrong_clock_is_named() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs faketime"]
 async fn node_that_hears_only_a_wrong_clock_does_not_blame_its_own() {
     let stage = open_with_wrong_clock("+1h").await;
     stage.cluster.stop(3).await.unwrap();

@@ -160,10 +160,12 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
 
 /// Node 3 runs 1.0.0. It starts after the others have elected a leader, and forwards a report.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "runs with ./ops/test --only ops; needs the tools that ./ops/test installs"]
+#[ignore = "runs with ./ops/test --only ops; needs faketime"]
 async fn log_time_ignores_the_fast_clock_of_an_earlier_release() {
     let mut stage = Stage::prepare_patient(2).unwrap();
-    stage.cluster.run_program(released_node::before_majority_time());
+    stage
+        .cluster
+        .run_program(released_node::before_majority_time());
     let stage = stage.run().await.unwrap();
     let library = faketime();
     let fast = [

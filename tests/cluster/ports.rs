@@ -40,7 +40,7 @@ pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<(u16,
 
 /// The operations port reports a live and ready node, and promtool accepts its metrics.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 async fn operations_see_the_truth() {
     let stage = Stage::open(6).await.unwrap();
     for n in 0..3 {

@@ -52,7 +52,7 @@ pub(crate) fn mail(unit: &str, number: u32) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Dovecot"]
 async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     let mails = mails();
     let stage = Stage::open(20).await.unwrap();

@@ -34,7 +34,7 @@ RENEWED_LINEAGE=live /usr/share/tally/certbot-hook
 ";
 
 #[test]
-#[ignore = "needs root to run containers"]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     let started = Instant::now();
     let host = Host::open();

@@ -11,7 +11,7 @@ use tests::stage::Stage;
 use tests::watching::{Notification, Watching};
 
 #[test]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
     let check = Program::new(xtask::root().join("ops/prometheus/check.sh"));
     check.run().exits(0);
@@ -155,7 +155,7 @@ async fn watch_nothing() -> (Stage, Watching) {
 
 /// If the monitoring cannot reach the cluster, the alert must say so instead of reporting a missing leader.
 #[tokio::test]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 async fn an_unreachable_cluster_is_called_unreachable() {
     let (_stage, watching) = watch_nothing().await;
     let woken = watching.hears("a page", Duration::from_mins(1), |heard| {

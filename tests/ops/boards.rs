@@ -29,7 +29,7 @@ fn the_files_are_what_the_code_says() {
 
 /// Every panel must have data, so that broken ones are found before the night.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
     let _canary = night.run_canary("--every 5");

@@ -55,7 +55,7 @@ impl Drop for Installed {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "runs with ./ops/test --only ops; needs mdBook"]
 async fn the_package_installs_holds_a_night_and_leaves() {
     let folder = tempfile::tempdir().unwrap();
     let package = tests::package::build().unwrap();
@@ -172,7 +172,7 @@ fn is_newer_than_earlier_commits(package: &Path) {
 
 /// The sandboxes of the units must limit the damage if a service is compromised.
 #[test]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs systemd"]
 fn the_units_give_nothing_away() {
     for unit in [
         "tally-node@.service",

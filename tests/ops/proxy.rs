@@ -30,7 +30,7 @@ const OF_EACH: usize = 15;
 /// A machine that loses power does not close its connections. Without the proxy's timeout, a browser would wait for
 /// half an hour.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs HAProxy"]
 async fn event_streams_end_when_their_node_freezes() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
@@ -64,7 +64,7 @@ async fn event_streams_end_when_their_node_freezes() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs HAProxy"]
 async fn a_node_tells_the_callers_of_a_proxy_apart() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
@@ -100,7 +100,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
 
 /// The third node's name does not resolve, so HAProxy must start without it.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs HAProxy"]
 async fn survivor_without_a_majority_serves_both_pages() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);

@@ -15,7 +15,7 @@ use tests::watching::Watching;
 const MOST: usize = 300;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
     let mut counted = Vec::new();
     for units in [3, 300] {
@@ -53,7 +53,7 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
 /// Metrics may cross a shared network. With a token file they cannot be read without the token, and Prometheus can read
 /// them with the shipped configuration.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Prometheus"]
 async fn protected_metrics_are_read_with_the_token_alone() {
     let stage = Stage::prepare(3, 3).unwrap();
     let token = "correct horse battery staple";

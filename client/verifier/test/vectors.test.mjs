@@ -1,5 +1,5 @@
 // Test vectors of other projects. They are in the folder `TALLY_SHARED`, or in `shared` next to the checkout. If the
-// folder is missing, each test is reported as skipped. If `CI` is `true`, each test fails instead.
+// folder is missing, each test is reported as skipped. If `TALLY_STRICT` is set, each test fails instead.
 import assert from "node:assert/strict";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import * as tally from "../dist/index.js";
 
 const HERE = fileURLToPath(new URL(".", import.meta.url));
 const SHARED = process.env.TALLY_SHARED || join(HERE, "../../../../shared");
-const skip = existsSync(join(SHARED, "data/vectors")) || process.env.CI === "true" ? false : "needs the shared data";
+const skip = existsSync(join(SHARED, "data/vectors")) || process.env.TALLY_STRICT ? false : "needs the shared data";
 const json = (name) => JSON.parse(readFileSync(join(SHARED, "data/vectors", name), "utf8"));
 const fromHex = (text) => Uint8Array.from(text.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 

@@ -9,6 +9,7 @@ import { DESK, hold, launch, open, picture } from "./browser.mjs";
 import { startCache } from "./cache.mjs";
 import { ROSTER, RULES } from "./contests.mjs";
 import { NewElection } from "./new-election.mjs";
+import { needs } from "./tools.mjs";
 
 const LEVY = "Shall the <b>library</b> levy be renewed?";
 const TYPES = { ".html": "text/html", ".js": "text/javascript", ".css": "text/css" };
@@ -131,7 +132,7 @@ test("the results page has an overview, and a page for each contest", async (t) 
   await heading(page, "Elm leads Ash by 19 votes");
   await page.goto(`${night.pages}/?contest=mayor`);
   await heading(page, "This address names no results of this election");
-  await cacheKeepsContestsApart(t);
+  await t.test("the cache keeps the contests apart", needs("nginx"), cacheKeepsContestsApart);
   await archiveHasEveryContest(t, page);
   assert.deepEqual(page.faults, []);
 });

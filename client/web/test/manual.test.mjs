@@ -7,13 +7,16 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { DESK, launch, track } from "./browser.mjs";
+import { needs } from "./tools.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "tally-manual-"));
+const MDBOOK = needs("mdBook");
 const faults = [];
 let [browser, page] = [];
 
 before(async () => {
+  if (MDBOOK.skip) return;
   execFileSync(join(root, "ops/manual"), [folder]);
   browser = await launch();
   page = await track(await browser.newContext({ viewport: DESK })).newPage();
@@ -27,7 +30,7 @@ after(async () => {
 
 const open = (name) => page.goto(pathToFileURL(join(folder, name)).href);
 
-test("the sidebar has every page, and the search finds a finding's code", async () => {
+test("the sidebar has every page, and the search finds a finding's code", MDBOOK, async () => {
   await open("index.html");
   const links = await page.locator("mdbook-sidebar-scrollbox a[href]").evaluateAll((all) => all.map((it) => it.href));
   const pages = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md") && name !== "SUMMARY.md");
@@ -40,7 +43,7 @@ test("the sidebar has every page, and the search finds a finding's code", async 
   assert.deepEqual(faults, []);
 });
 
-test("printing waits until every diagram is drawn", async () => {
+test("printing waits until every diagram is drawn", MDBOOK, async () => {
   await page.addInitScript(() => {
     const count = (selector) => document.querySelectorAll(selector).length;
     window.print = () => {

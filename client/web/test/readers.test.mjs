@@ -11,8 +11,10 @@ import { DESK, hold, launch, open } from "./browser.mjs";
 import { startCache } from "./cache.mjs";
 import { cluster, isolatedTest, kept, test, unit } from "./fixture.mjs";
 import { electionFolder } from "./night.mjs";
+import { needs } from "./tools.mjs";
 import { hurry, until } from "./wait.mjs";
 
+const NGINX = needs("nginx");
 const election = electionFolder(kept);
 const folder = mkdtempSync(join(tmpdir(), "tally-readers-"));
 const [program] = kept.commands[1].split(" ");
@@ -75,7 +77,7 @@ test("only published answers may be kept by a shared cache", async () => {
   for (const path of ["/report", "/desk", "/check"]) assert.equal(await keptFor(path), "private, no-cache", path);
 });
 
-test("the cache passes on no invented query, no header and no page that handles keys", async (t) => {
+test("the cache passes on no invented query, no header and no page that handles keys", NGINX, async (t) => {
   const cache = await startCache(t, election, folder);
   const begun = performance.now();
   for (let number = 0; number < 60; number++) {
@@ -104,7 +106,7 @@ test("the cache passes on no invented query, no header and no page that handles 
   assert.ok(cache.passedOn().length <= 1 + (performance.now() - begun) / 1_000, `${cache.passedOn().length} requests`);
 });
 
-isolatedTest("a hold removes figures and scans from the cache, and the page outlives the nodes", async (t) => {
+isolatedTest("a hold removes figures and scans from the cache, and the page outlives the nodes", NGINX, async (t) => {
   const page = await open(browser, "about:blank", { size: DESK, clock: new Date(), ignoreHTTPSErrors: true });
   for (const [name, cover] of [
     ["photo.png", "white"],
@@ -214,30 +216,36 @@ isolatedTest("a precinct's copy from before a certification is not called certif
   await hold(page, "board-old-copy");
 });
 
-isolatedTest("the feeds page behind the cache offers what it serves, and says which files are old", async (t) => {
-  await cluster.settle();
-  const cache = await startCache(t, election, folder);
-  const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true, clock: new Date() });
-  await page.waitForLoadState("networkidle");
-  const paths = await page.locator('a[href^="/v1/"]').evaluateAll((all) => all.map((one) => one.getAttribute("href")));
-  assert.ok(paths.includes("/v1/results"));
-  for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
-  const numberOfFile = async () => {
-    const { headers } = await fetch(new URL("/v1/exports/press", kept.board));
-    return Number(/-(\d+)\.press/.exec(headers.get("content-disposition"))[1]);
-  };
-  const first = await numberOfFile();
-  await page.getByText(`below ${first},`).waitFor();
-  tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
-  await until("there is a newer file", async () => (await numberOfFile()) > first);
-  await until("the cache has the hold", async () =>
-    (await cache.ask("/v1/page/totals")).text.includes("counted again"),
-  );
-  await hurry(page, page.getByText(`below ${await numberOfFile()},`).waitFor());
-  await page.route("**/v1/page/totals", (route) => route.abort());
-  await hurry(page, page.getByText(/No update has come since/).waitFor());
-  await hold(page, "feeds-cache");
-});
+isolatedTest(
+  "the feeds page behind the cache offers what it serves, and says which files are old",
+  NGINX,
+  async (t) => {
+    await cluster.settle();
+    const cache = await startCache(t, election, folder);
+    const page = await open(browser, `${cache.address}/feeds`, { ignoreHTTPSErrors: true, clock: new Date() });
+    await page.waitForLoadState("networkidle");
+    const paths = await page
+      .locator('a[href^="/v1/"]')
+      .evaluateAll((all) => all.map((one) => one.getAttribute("href")));
+    assert.ok(paths.includes("/v1/results"));
+    for (const path of paths) assert.equal((await cache.ask(path)).status, 200, path);
+    const numberOfFile = async () => {
+      const { headers } = await fetch(new URL("/v1/exports/press", kept.board));
+      return Number(/-(\d+)\.press/.exec(headers.get("content-disposition"))[1]);
+    };
+    const first = await numberOfFile();
+    await page.getByText(`below ${first},`).waitFor();
+    tally("hold", "--unit", unit, "--reason", "it is counted again", ...publishers);
+    await until("there is a newer file", async () => (await numberOfFile()) > first);
+    await until("the cache has the hold", async () =>
+      (await cache.ask("/v1/page/totals")).text.includes("counted again"),
+    );
+    await hurry(page, page.getByText(`below ${await numberOfFile()},`).waitFor());
+    await page.route("**/v1/page/totals", (route) => route.abort());
+    await hurry(page, page.getByText(/No update has come since/).waitFor());
+    await hold(page, "feeds-cache");
+  },
+);
 
 isolatedTest("an archive has the same documents as a node, with certification, corrections and notes", async () => {
   for (const act of ["hold", "publish"]) tally(act, "--unit", unit, "--reason", "it is checked", ...publishers);

@@ -11,6 +11,7 @@ import { availableParallelism } from "node:os";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { Night } from "./night.mjs";
+import { needs } from "./tools.mjs";
 
 /** The files that need another kind of night than Iowa's. A night costs about as much as five tests. */
 const KINDS = {
@@ -18,8 +19,8 @@ const KINDS = {
   ...(process.env.TALLY_NIGHTLY && { "desk-failover.test.mjs": "nevada-2020" }),
 };
 
-/** A test waits part of its time, so one more job than cores keeps the cores busy. Each job costs one more night. */
-const DEFAULT_JOBS = Math.min(availableParallelism() + 1, 6);
+/** A job keeps one core busy. More jobs would only wait longer, while their nodes and pages go on working. */
+const DEFAULT_JOBS = Math.min(availableParallelism(), 6);
 
 const pathOf = (name) => fileURLToPath(new URL(name, import.meta.url));
 
@@ -27,8 +28,6 @@ function exitWithUsage(message) {
   console.error(message);
   process.exit(64);
 }
-
-if (Number.parseInt(process.versions.node, 10) < 20) exitWithUsage("Playwright needs Node 20 or newer");
 
 const words = process.argv.slice(2);
 const named = words.filter((word) => !word.startsWith("-")).map((word) => basename(word));
@@ -48,11 +47,16 @@ const queue = all.filter((name) => named.length === 0 || named.includes(name));
 queue.sort((one, other) => statSync(pathOf(other)).size - statSync(pathOf(one)).size);
 if (isReversed) queue.reverse();
 
+const isNodeOld = Number.parseInt(process.versions.node, 10) < 20;
+if (isNodeOld && process.env.TALLY_STRICT) exitWithUsage("Playwright needs Node 20 or newer");
+const reasonToSkip = isNodeOld ? "needs Node 20" : needs("Chromium").skip;
+if (reasonToSkip) for (const name of queue.splice(0)) console.log(`skipped: ${name} # ${reasonToSkip}`);
+
 const running = new Set();
 const failed = [];
 
 /** Runs one file. Its output is printed at its end, so that the lines of several files do not mix. */
-async function runFile(name, { kept }) {
+async function runFile(name, kept) {
   const env = { ...process.env, TALLY_KEPT: JSON.stringify(kept), ...(isReversed && { TALLY_REVERSE: "1" }) };
   const child = spawn(process.execPath, [...nodeOptions, pathOf(name)], { env, stdio: ["ignore", "pipe", "pipe"] });
   const output = [];
@@ -71,8 +75,9 @@ async function runJob() {
     const name = queue.shift();
     const kind = KINDS[name] ?? "iowa-2020";
     try {
-      if (!nights.has(kind)) nights.set(kind, await Night.run(kind));
-      if (process.exitCode === undefined) await runFile(name, nights.get(kind));
+      const usesNight = readFileSync(pathOf(name), "utf8").includes("./fixture.mjs");
+      if (usesNight && !nights.has(kind)) nights.set(kind, await Night.run(kind));
+      if (process.exitCode === undefined) await runFile(name, usesNight ? nights.get(kind).kept : {});
     } catch (error) {
       console.error(`${name} did not start: ${error.message}`);
       failed.push(name);

@@ -8,7 +8,6 @@ pub mod manual;
 mod metadata;
 pub mod openapi;
 mod panels;
-pub mod testing;
 pub mod tidy;
 
 use std::path::{Path, PathBuf};

@@ -4,9 +4,9 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, bail};
 
-use xtask::{dashboards, testing, tidy};
+use xtask::{dashboards, tidy};
 
 const USAGE: &str = "\
 usage: cargo xtask <task>
@@ -14,9 +14,7 @@ usage: cargo xtask <task>
   tidy               check dependencies, source files and documents against the project's rules
   codegen            write proto/src/gen from the .proto files
   dashboards         write the dashboards into ops/grafana/dashboards
-  dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse
-  test [SELECTOR]... run the Rust tests whose prerequisites are met, for ./ops/test
-  summary FILE       count the results in the output of ./ops/test";
+  dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse";
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
@@ -50,18 +48,6 @@ fn run(arguments: &[String]) -> anyhow::Result<()> {
         ["dashboards"] => dashboards::write(&xtask::root()),
         ["dashboard-rules", folder] => {
             dashboards::write_rules(&xtask::root(), &PathBuf::from(folder))
-        }
-        ["test", words @ ..] => {
-            ensure!(testing::run(&xtask::root(), words)?, "tests failed");
-            Ok(())
-        }
-        ["summary", file] => {
-            let output = std::fs::read(file).with_context(|| format!("read `{file}`"))?;
-            anstream::println!(
-                "{}",
-                testing::Summary::of(&String::from_utf8_lossy(&output))
-            );
-            Ok(())
         }
         _ => bail!("{USAGE}"),
     }

@@ -20,7 +20,7 @@ impl Drop for Nginx {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs nginx"]
 async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
     let stage = &prepare().run().await.unwrap();
     let (_, marks) = marked_night(stage).await;

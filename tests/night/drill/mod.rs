@@ -74,7 +74,7 @@ fn verdicts(score: &Value) -> [&Value; 2] {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs Poppler"]
 async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes() {
     let stage = &Stage::prepare_patient(20).unwrap().run().await.unwrap();
     let laptop = &Laptop {

@@ -74,7 +74,7 @@ fn shown(attachments: &[(&str, &[u8])]) -> (usize, String) {
 }
 
 #[test]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs libheif; needs Poppler"]
 fn photographs_of_iphones_pages_of_pdfs_and_attachments_of_outlook_are_shown() {
     let (one, other) = (sheet(800, 600, 200), sheet(800, 600, 220));
     let outlook = winmail(&[("IMG_1.HEIC", &heic(&one)), ("sheet.png", &other)]);
@@ -92,7 +92,7 @@ fn photographs_of_iphones_pages_of_pdfs_and_attachments_of_outlook_are_shown() {
 }
 
 #[test]
-#[ignore = "needs the tools that ./ops/test installs"]
+#[ignore = "needs libheif; needs Poppler"]
 fn damaged_picture_is_named_and_requested_again() {
     let whole = heic(&sheet(800, 600, 200));
     let damaged = &whole[..whole.len() / 2];

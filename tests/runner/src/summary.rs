@@ -4,14 +4,14 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use super::requirement::remedy;
+use crate::requirement::remedy;
 
 /// The start of the line `skipped: NAME # REASON`.
-pub(super) const SKIPPED: &str = "skipped: ";
+pub(crate) const SKIPPED: &str = "skipped: ";
 
 /// The last lines of a test run.
 #[derive(Debug, Default)]
-pub struct Summary {
+pub(crate) struct Summary {
     passed: u64,
     failed: u64,
     /// The number of skipped tests for each reason.
@@ -20,11 +20,11 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Reads the output of a run.
-    pub fn of(output: &str) -> Self {
+    /// Reads the output of a run, without its colours.
+    pub(crate) fn of(output: &str) -> Self {
         let mut summary = Self::default();
         for line in output.lines() {
-            summary.read(&anstream::adapter::strip_str(line).to_string());
+            summary.read(line);
         }
         summary
     }
@@ -122,7 +122,7 @@ mod tests {
             "skipped: merkle::tree::vectors # needs the shared data
         PASS [   0.004s] (1/5) ledger apply
     test result: ok. 1 passed; 0 failed; 0 ignored; 0 measured; 9 filtered out
-\u{1b}[32m     Summary\u{1b}[0m [   9.1s] 5 tests run: 3 passed (1 slow), 1 failed, 1 timed out, 1 skipped
+     Summary [   9.1s] 5 tests run: 3 passed (1 slow), 1 failed, 1 timed out, 1 skipped
 step failed: Rust tests
 test result: ok. 10 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out
 ok 3 - vectors # SKIP needs the shared data

@@ -8,14 +8,28 @@ use std::process::{Command, Stdio};
 
 use anyhow::{bail, ensure};
 
-use super::catalog::Test;
+use crate::catalog::Test;
 
 /// The test takes long, or needs programs that only this mode builds.
-pub(super) const OPS: &str = "runs with ./ops/test --only ops";
+pub(crate) const OPS: &str = "runs with ./ops/test --only ops";
 /// The test is the long form of another one.
 const NIGHTLY: &str = "runs with ./ops/test --nightly";
 
-/// Something outside the checkout that a test needs.
+/// The tools that `ops/dev/install.sh` looks for. A test that uses one has the reason `needs TOOL`.
+const TOOLS: [&str; 10] = [
+    "Chromium",
+    "Dovecot",
+    "faketime",
+    "HAProxy",
+    "libheif",
+    "mdBook",
+    "nginx",
+    "Poppler",
+    "Prometheus",
+    "systemd",
+];
+
+/// Something else outside the checkout that a test needs.
 struct Prerequisite {
     reason: &'static str,
     /// What a contributor does to run the skipped tests.
@@ -24,12 +38,7 @@ struct Prerequisite {
     is_met: fn(&Path) -> bool,
 }
 
-const PREREQUISITES: [Prerequisite; 6] = [
-    Prerequisite {
-        reason: "needs the tools that ./ops/test installs",
-        remedy: "run ./ops/test",
-        is_met: |_| true,
-    },
+static PREREQUISITES: [Prerequisite; 5] = [
     Prerequisite {
         reason: "needs the shared data",
         remedy: "put it in ../shared, or set TALLY_SHARED to its folder",
@@ -63,27 +72,32 @@ const PREREQUISITES: [Prerequisite; 6] = [
 
 /// The mode of this run, and what its machine lacks.
 #[derive(Debug, Default)]
-pub(super) struct Environment {
-    pub(super) is_ops: bool,
-    pub(super) is_nightly: bool,
-    is_ci: bool,
+pub(crate) struct Environment {
+    pub(crate) is_ops: bool,
+    pub(crate) is_nightly: bool,
+    /// A missing prerequisite is an error. `.ci/run` asks for that if it has the shared data.
+    is_strict: bool,
     /// The reasons of the prerequisites that are not met.
-    unmet: BTreeSet<&'static str>,
+    unmet: BTreeSet<String>,
 }
 
 impl Environment {
-    pub(super) fn probe(root: &Path, is_ops: bool) -> Self {
-        let unmet = PREREQUISITES.iter().filter(|one| !(one.is_met)(root));
+    /// Looks only for the prerequisites of these tests.
+    pub(crate) fn probe(root: &Path, is_ops: bool, tests: &[&Test]) -> Self {
+        let reasons: BTreeSet<&str> = tests.iter().flat_map(|test| test.reasons()).collect();
+        let unmet = reasons
+            .into_iter()
+            .filter(|reason| is_missing(root, reason));
         Self {
             is_ops,
             is_nightly: env::var_os("TALLY_NIGHTLY").is_some(),
-            is_ci: env::var("CI").is_ok_and(|ci| ci == "true"),
-            unmet: unmet.map(|one| one.reason).collect(),
+            is_strict: env::var_os("TALLY_STRICT").is_some(),
+            unmet: unmet.map(str::to_owned).collect(),
         }
     }
 
-    /// Why this run skips a test, or `None` if it runs the test. In CI a missing prerequisite is an error.
-    pub(super) fn reason_to_skip<'t>(&self, test: &'t Test) -> anyhow::Result<Option<&'t str>> {
+    /// Why this run skips a test, or `None` if it runs the test.
+    pub(crate) fn reason_to_skip<'t>(&self, test: &'t Test) -> anyhow::Result<Option<&'t str>> {
         let id = &test.id;
         for reason in test.reasons() {
             ensure!(
@@ -98,10 +112,10 @@ impl Environment {
         if let Some(mode) = test.reasons().find(is_other_mode) {
             return Ok(Some(mode));
         }
-        match test.reasons().find(|reason| self.unmet.contains(reason)) {
-            Some(reason) if self.is_ci => {
+        match test.reasons().find(|reason| self.unmet.contains(*reason)) {
+            Some(reason) if self.is_strict => {
                 let remedy = remedy(reason).unwrap_or_default();
-                bail!("{id} {reason}, and CI skips no such test: {remedy}")
+                bail!("{id} {reason}, and a strict run skips no such test: {remedy}")
             }
             reason => Ok(reason),
         }
@@ -109,9 +123,29 @@ impl Environment {
 }
 
 /// How to meet the prerequisite that a reason names.
-pub(super) fn remedy(reason: &str) -> Option<&'static str> {
-    let prerequisite = PREREQUISITES.iter().find(|one| one.reason == reason);
-    prerequisite.map(|one| one.remedy)
+pub(crate) fn remedy(reason: &str) -> Option<&'static str> {
+    match prerequisite(reason) {
+        Some(prerequisite) => Some(prerequisite.remedy),
+        None => tool(reason).map(|_| "./ops/test installs it if the system has a package of it"),
+    }
+}
+
+fn is_missing(root: &Path, reason: &str) -> bool {
+    let mut install = Command::new(root.join("ops/dev/install.sh"));
+    match prerequisite(reason) {
+        Some(prerequisite) => !(prerequisite.is_met)(root),
+        None => tool(reason).is_some_and(|tool| !succeeds(install.args(["--has", tool]))),
+    }
+}
+
+fn prerequisite(reason: &str) -> Option<&'static Prerequisite> {
+    PREREQUISITES.iter().find(|one| one.reason == reason)
+}
+
+fn tool(reason: &str) -> Option<&str> {
+    reason
+        .strip_prefix("needs ")
+        .filter(|it| TOOLS.contains(it))
 }
 
 /// Whether this process may create a namespace. That needs root, and some containers forbid it even then.
@@ -135,10 +169,10 @@ mod tests {
         Ok(environment.reason_to_skip(&test)?.map(str::to_owned))
     }
 
-    fn without_shared_data(is_ci: bool) -> Environment {
+    fn without_shared_data(is_strict: bool) -> Environment {
         Environment {
-            is_ci,
-            unmet: BTreeSet::from([SHARED]),
+            is_strict,
+            unmet: BTreeSet::from([SHARED.to_owned()]),
             ..Environment::default()
         }
     }
@@ -151,18 +185,18 @@ mod tests {
     }
 
     #[test]
-    fn reason_to_skip_fails_in_ci_only_for_tests_of_this_mode() {
-        let mut ci = without_shared_data(true);
+    fn reason_to_skip_fails_in_a_strict_run_only_for_tests_of_this_mode() {
+        let mut strict = without_shared_data(true);
         let both = format!("{OPS}; {SHARED}");
-        assert!(reason(&ci, SHARED).is_err());
-        assert_eq!(reason(&ci, &both).unwrap().as_deref(), Some(OPS));
-        ci.is_ops = true;
-        assert!(reason(&ci, &both).is_err());
+        assert!(reason(&strict, SHARED).is_err());
+        assert_eq!(reason(&strict, &both).unwrap().as_deref(), Some(OPS));
+        strict.is_ops = true;
+        assert!(reason(&strict, &both).is_err());
     }
 
     #[test]
     fn reason_to_skip_rejects_a_test_that_no_mode_runs() {
-        for ignore in ["", "flaky", &format!("{NIGHTLY}; flaky")] {
+        for ignore in ["", "flaky", "needs luck", &format!("{NIGHTLY}; flaky")] {
             assert!(reason(&Environment::default(), ignore).is_err(), "{ignore}");
         }
     }

@@ -9,17 +9,17 @@ use serde_json::Value;
 
 /// A test function.
 #[derive(Debug)]
-pub(super) struct Test {
+pub(crate) struct Test {
     /// `PACKAGE::PROGRAM::NAME`.
-    pub(super) id: String,
+    pub(crate) id: String,
     /// The name within its program.
-    pub(super) name: String,
+    pub(crate) name: String,
     /// The text of `#[ignore]`. It is empty if the attribute has no text.
     ignore: Option<String>,
 }
 
 impl Test {
-    pub(super) fn new(program: &str, name: &str, ignore: Option<&str>) -> Self {
+    pub(crate) fn new(program: &str, name: &str, ignore: Option<&str>) -> Self {
         Self {
             id: format!("{program}::{name}"),
             name: name.to_owned(),
@@ -28,15 +28,17 @@ impl Test {
     }
 
     /// The reasons of `#[ignore]`, which are separated by `; `.
-    pub(super) fn reasons(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn reasons(&self) -> impl Iterator<Item = &str> {
         self.ignore.iter().flat_map(|text| text.split("; "))
     }
 }
 
-/// Builds the test programs if necessary, and asks each for its tests.
-pub(super) fn read(root: &Path) -> anyhow::Result<Vec<Test>> {
+/// Builds the test programs that these options of Cargo select if necessary, and asks each for its tests.
+pub(crate) fn read(root: &Path, targets: &[String]) -> anyhow::Result<Vec<Test>> {
     let mut build = Command::new("cargo");
-    build.args(["test", "--locked", "--workspace", "--no-run", "--quiet"]);
+    build
+        .args(["test", "--locked", "--no-run", "--quiet"])
+        .args(targets);
     build.args(["--message-format", "json-render-diagnostics"]);
     let mut tests = Vec::new();
     for message in output(build.current_dir(root))?.lines() {
