@@ -58,12 +58,7 @@ memory_gb() {
 
 # bindgen needs libclang to read RocksDB's header, in every build that links the library.
 require_libclang() {
-    [ -z "${LIBCLANG_PATH:-}" ] || return 0
-    if compgen -G '/usr/lib/llvm-*/lib/libclang*.so*' >/dev/null ||
-        compgen -G '/usr/lib/*/libclang*.so*' >/dev/null ||
-        compgen -G '/usr/lib*/libclang*.so*' >/dev/null; then
-        return 0
-    fi
+    ops/dev/install.sh --has libclang && return 0
     fail "no libclang: run ops/dev/install.sh build, or set LIBCLANG_PATH to the folder that has libclang.so"
 }
 
