@@ -18,7 +18,7 @@
 #   bench, cache, firefox   the group `build`, with etcd and Valgrind, with nginx and wrk, or with Firefox
 #
 # On Debian and Ubuntu it installs packages. On other systems it prints their names. It never installs the Rust
-# toolchain. If it cannot install an optional tool, it goes on, and the tests that need this tool are skipped.
+# toolchain. If an optional tool cannot be installed, this script succeeds, and ./ops/test skips that tool's tests.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # Debian keeps servers there, and only root has these folders on the PATH.
