@@ -10,33 +10,25 @@ use crate::requirement;
 /// The tests that a run asks for.
 ///
 /// A selector is the start of a test's full name, `PACKAGE::PROGRAM::NAME`, where `PROGRAM` is `lib` for unit tests.
-/// After a `!` it excludes these tests.
 #[derive(Debug)]
 pub(crate) struct Selection<'s> {
-    included: Vec<&'s str>,
-    excluded: Vec<&'s str>,
+    selectors: &'s [&'s str],
     /// Adds the tests that run only with `./ops/test --only ops`.
     is_ops: bool,
 }
 
 impl<'s> Selection<'s> {
-    pub(crate) fn new(selectors: &[&'s str], is_ops: bool) -> Self {
-        let included = selectors.iter().filter(|it| !it.starts_with('!'));
-        let excluded = selectors.iter().filter_map(|it| it.strip_prefix('!'));
-        Self {
-            included: included.copied().collect(),
-            excluded: excluded.collect(),
-            is_ops,
-        }
+    pub(crate) fn new(selectors: &'s [&'s str], is_ops: bool) -> Self {
+        Self { selectors, is_ops }
     }
 
     /// Cargo's options for the programs that have the selected tests. `tests/features` says why that package is added.
     pub(crate) fn cargo_options(&self) -> Vec<String> {
-        if self.included.is_empty() || self.is_ops {
+        if self.selectors.is_empty() || self.is_ops {
             return vec!["--workspace".to_owned(), "--tests".to_owned()];
         }
         let mut options = BTreeSet::from(["--package=features".to_owned()]);
-        for selector in &self.included {
+        for selector in self.selectors {
             let (package, rest) = selector.split_once("::").unwrap_or((selector, ""));
             options.insert(format!("--package={package}"));
             options.insert(match rest.split_once("::") {
@@ -50,7 +42,7 @@ impl<'s> Selection<'s> {
 
     /// Fails if a selector matches no test, because it is then misspelt. A whole package may have no tests.
     pub(crate) fn apply<'t>(&self, tests: &'t [Test]) -> anyhow::Result<Vec<&'t Test>> {
-        for selector in self.included.iter().chain(&self.excluded) {
+        for selector in self.selectors {
             let is_package = matches!(selector.split_once("::"), Some((_, "")));
             let is_used = tests.iter().any(|test| test.id.starts_with(selector));
             ensure!(
@@ -62,9 +54,9 @@ impl<'s> Selection<'s> {
     }
 
     fn contains(&self, test: &Test) -> bool {
-        let is_in = |selectors: &[&str]| selectors.iter().any(|it| test.id.starts_with(it));
+        let is_named = self.selectors.iter().any(|it| test.id.starts_with(it));
         let is_added = self.is_ops && test.reasons().any(|reason| reason == requirement::OPS);
-        (self.included.is_empty() || is_in(&self.included) || is_added) && !is_in(&self.excluded)
+        self.selectors.is_empty() || is_named || is_added
     }
 }
 
@@ -87,7 +79,7 @@ mod tests {
     #[test]
     fn apply_takes_tests_by_the_start_of_their_full_name() {
         assert_eq!(selected(&[], false).unwrap().len(), 3);
-        assert_eq!(selected(&["!tests::"], false).unwrap(), ["apply"]);
+        assert_eq!(selected(&["ledger::"], false).unwrap(), ["apply"]);
         assert_eq!(
             selected(&["tests::cluster::kills"], false).unwrap(),
             ["kills::leader"]
@@ -107,7 +99,7 @@ mod tests {
     #[test]
     fn cargo_options_name_only_the_selected_programs() {
         let options = |selectors| Selection::new(selectors, false).cargo_options().join(" ");
-        assert_eq!(options(&["!tests::"]), "--workspace --tests");
+        assert_eq!(options(&[]), "--workspace --tests");
         assert_eq!(
             options(&["ledger::"]),
             "--package=features --package=ledger --tests"
