@@ -2,11 +2,11 @@
 
 use std::process::Command;
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use serde_json::Value;
 
 use super::cluster::StoredCluster;
-use super::embargo::{READERS_RESULTS, votes};
+use super::night::votes;
 
 /// Whether an answer of `tally results --json` says that the results are certified and unchanged.
 pub(super) fn is_certified(results: &Value) -> bool {
@@ -17,7 +17,6 @@ pub(super) fn is_certified(results: &Value) -> bool {
 pub(super) fn check_correction_waits(
     cluster: &StoredCluster,
     mut correct: Command,
-    answers: &Value,
 ) -> anyhow::Result<()> {
     let output = correct.arg("--json").output()?;
     let sent: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
@@ -25,14 +24,11 @@ pub(super) fn check_correction_waits(
         sent["state"] == "receipted" && sent["effect"] == "rival",
         "the correction does not wait for reviewers: {output:?}"
     );
-    let answers = answers.as_object().context("read the stored answers")?;
-    let is_contest = |(words, _): &(&String, &Value)| words.starts_with(READERS_RESULTS);
-    let contests: Vec<_> = answers.iter().filter(is_contest).collect();
-    ensure!(!contests.is_empty(), "the night has no stored figures");
-    for (words, stored) in contests {
+    for (options, stored) in cluster.night.stored_votes()? {
+        let words = format!("results --unreleased {options}");
         let current = serde_json::from_str(&cluster.read(&format!("{words} --json"))?)?;
         ensure!(
-            is_certified(&current) && votes(&current) == votes(stored),
+            is_certified(&current) && votes(&current) == stored,
             "one key changed the certified answer of `tally {words}` to {current}"
         );
     }

@@ -1,6 +1,5 @@
 //! The embargo of a stored night still holds with this build, until the stored keys of two publishers end it.
 
-use std::collections::BTreeMap;
 use std::process::Command;
 
 use anyhow::{Context, ensure};
@@ -8,27 +7,18 @@ use reqwest::StatusCode;
 use serde_json::Value;
 
 use super::cluster::StoredCluster;
-use super::night::json_of;
-use super::release::read_json;
+use super::night::{json_of, votes};
 
 /// The exit code of `tally` if the nodes refuse.
 const REFUSED: i32 = 4;
 
-/// The stored answers with figures are those of a reader to these commands, one for each contest.
-pub(super) const READERS_RESULTS: &str = "results --unreleased ";
-
 /// Does nothing unless the release said that the night is under embargo. Otherwise the embargo has ended afterwards.
 pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
-    let answers: BTreeMap<String, Value> = read_json(&cluster.night.source.join("answers.json"))?;
+    let answers = cluster.night.answers()?;
     if answers["results"]["embargoed"] != true {
         return Ok(());
     }
-    let contests = answers.iter().filter_map(|(words, answer)| {
-        let option = words.strip_prefix(READERS_RESULTS)?;
-        Some((format!("results {option}"), votes(answer)))
-    });
-    let contests: Vec<_> = contests.collect();
-    ensure!(!contests.is_empty(), "the night has no stored figures");
+    let contests = cluster.night.stored_votes()?;
     for node in cluster.stored_api_addresses() {
         for words in ["results --unreleased", &format!("trace {unit}")] {
             check_refused(cluster, &format!("{words} --nodes {node}"))?;
@@ -36,17 +26,20 @@ pub(super) async fn check_and_end(cluster: &StoredCluster, unit: &str) -> anyhow
     }
     check_refused(cluster, "export --format csv")?;
     check_log_is_closed(cluster, &answers["results"]["first_results"]).await?;
-    for (words, _) in &contests {
-        let shown = public_votes(cluster, words)?;
+    for (options, _) in &contests {
+        let shown = public_votes(cluster, options)?;
         let is_blank = !shown.is_empty() && shown.iter().all(|votes| *votes == 0);
-        ensure!(is_blank, "`tally {words}` shows {shown:?} under embargo");
+        ensure!(
+            is_blank,
+            "`tally results {options}` shows {shown:?} under embargo"
+        );
     }
     publish_all(cluster.tally()?)?;
-    for (words, stored) in &contests {
-        let shown = public_votes(cluster, words)?;
+    for (options, stored) in &contests {
+        let shown = public_votes(cluster, options)?;
         ensure!(
             shown == *stored,
-            "after the embargo, `tally {words}` shows {shown:?} instead of {stored:?}"
+            "after the embargo, `tally results {options}` shows {shown:?} instead of {stored:?}"
         );
     }
     Ok(())
@@ -92,15 +85,8 @@ async fn check_log_is_closed(cluster: &StoredCluster, planned: &Value) -> anyhow
     Ok(())
 }
 
-fn public_votes(cluster: &StoredCluster, words: &str) -> anyhow::Result<Vec<u64>> {
-    let output = cluster.read_without_key(&format!("{words} --json"))?;
+fn public_votes(cluster: &StoredCluster, options: &str) -> anyhow::Result<Vec<u64>> {
+    let output = cluster.read_without_key(&format!("results {options} --json"))?;
     let answer = serde_json::from_slice(&output.stdout).context("read the results")?;
     Ok(votes(&answer))
-}
-
-/// The statewide votes of each candidate.
-pub(super) fn votes(results: &Value) -> Vec<u64> {
-    let rows = results["statewide"].as_array().into_iter().flatten();
-    rows.filter_map(|row| row["numbers"]["votes"].as_u64())
-        .collect()
 }

@@ -1,15 +1,17 @@
 //! A stored night, unpacked into a temporary folder.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
 use anyhow::{Context, ensure};
 use receipt::{Election, Fingerprint};
+use serde_json::Value;
 use tempfile::TempDir;
 use tests::program::tally;
 
-use super::release::files_below;
+use super::release::{files_below, read_json};
 
 /// A rehearsal with an embargo has this key.
 const READER_KEY: &str = "election/keys/reader/reader-1.key";
@@ -46,6 +48,22 @@ impl StoredNight {
 
     pub(super) fn election(&self) -> anyhow::Result<Election> {
         election_in(self.copy.path())
+    }
+
+    /// What `tally --json` of the release printed, by the words of the command.
+    pub(super) fn answers(&self) -> anyhow::Result<BTreeMap<String, Value>> {
+        read_json(&self.source.join("answers.json"))
+    }
+
+    /// For each contest, the options that select it and the votes that a reader saw.
+    pub(super) fn stored_votes(&self) -> anyhow::Result<Vec<(String, Vec<u64>)>> {
+        let contests = self.answers()?.into_iter().filter_map(|(words, answer)| {
+            let options = words.strip_prefix("results --unreleased ")?;
+            Some((options.to_owned(), votes(&answer)))
+        });
+        let contests: Vec<_> = contests.collect();
+        ensure!(!contests.is_empty(), "the night has no stored figures");
+        Ok(contests)
     }
 
     /// The receipts in the outboxes of chairs and publishers.
@@ -116,6 +134,13 @@ pub(super) fn printed_by(name: &str, output: Output) -> anyhow::Result<String> {
 }
 
 /// Runs `tally` with `--json` and returns its answer. Fails unless the exit code is 0.
-pub(super) fn json_of(tally: &mut Command) -> anyhow::Result<serde_json::Value> {
+pub(super) fn json_of(tally: &mut Command) -> anyhow::Result<Value> {
     Ok(serde_json::from_str(&output_of(tally.arg("--json"))?)?)
+}
+
+/// The statewide votes of each candidate.
+pub(super) fn votes(results: &Value) -> Vec<u64> {
+    let rows = results["statewide"].as_array().into_iter().flatten();
+    rows.filter_map(|row| row["numbers"]["votes"].as_u64())
+        .collect()
 }

@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use anyhow::{Context, ensure};
-use serde_json::Value;
 
 use super::library::check_released_program;
 use super::night::{StoredNight, json_of};
-use super::release::{Release, read_json};
+use super::release::Release;
 
 #[test]
 fn receipts_and_backups_of_every_release_verify() -> anyhow::Result<()> {
@@ -42,7 +41,7 @@ fn check_receipts(night: &StoredNight) -> anyhow::Result<()> {
 fn check_backup(night: &StoredNight) -> anyhow::Result<()> {
     let backup = night.source.join("backup.tar");
     let answer = json_of(night.tally()?.args(["backup", "verify"]).arg(backup))?;
-    let answers: Value = read_json(&night.source.join("answers.json"))?;
+    let answers = night.answers()?;
     let root = &answers["results"]["root"];
     ensure!(
         answer["root"] == *root,

@@ -49,7 +49,12 @@ async fn check_night(release: &Release, source: &Path) -> anyhow::Result<()> {
     check_routes(release, &cluster).await?;
     cards.check_headquarters(&cluster).await?;
     check_metrics(release, &cluster).await?;
-    check_new_reports(&cluster, &cards)?;
+    let correct = correction_by_card(&cluster, &cards)?;
+    if certification::is_certified(&cluster.night.answers()?["results"]) {
+        certification::check_correction_waits(&cluster, correct)?;
+    } else {
+        check_new_reports(&cluster, correct, &cards.chair.unit)?;
+    }
     cluster.wait_until_healthy().await
 }
 
@@ -120,8 +125,7 @@ fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
 
 /// The routes of the first release, which had no `openapi.json`.
 async fn check_first_routes(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
-    let answers: Value = read_json(&cluster.night.source.join("answers.json"))?;
-    let size = answers["results"]["tree_size"].as_u64();
+    let size = cluster.night.answers()?["results"]["tree_size"].as_u64();
     let size = size.context("read the tree size")?.min(DEMO_LEAVES);
     for route in [
         "/checkpoint",
@@ -154,19 +158,24 @@ async fn check_metrics(release: &Release, cluster: &StoredCluster) -> anyhow::Re
     check_kept(release, &released, &metric_names(&page))
 }
 
-/// A chair signs a correction with the printed card, and the secretary confirms it with a key file. `tally` verifies
-/// both receipts. In a certified night the correction must wait for reviewers instead.
-fn check_new_reports(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<()> {
+/// The command with which a chair signs a correction with the printed card.
+fn correction_by_card(cluster: &StoredCluster, cards: &Cards) -> anyhow::Result<Command> {
     let (night, unit) = (&cluster.night, &cards.chair.unit);
     let (sheet, typed) = (night.source.join("sheet.toml"), night.path("typed.txt"));
     fs::write(&typed, &cards.chair.groups)?;
     let mut correct = cluster.tally()?;
     correct.args(["correct", "--yes", "--card", unit]);
     correct.arg(&sheet).stdin(File::open(typed)?);
-    let answers: Value = read_json(&night.source.join("answers.json"))?;
-    if certification::is_certified(&answers["results"]) {
-        return certification::check_correction_waits(cluster, correct, &answers);
-    }
+    Ok(correct)
+}
+
+/// The chair's correction counts, and the secretary confirms it with a key file. `tally` verifies both receipts.
+fn check_new_reports(
+    cluster: &StoredCluster,
+    mut correct: Command,
+    unit: &str,
+) -> anyhow::Result<()> {
+    let (night, sheet) = (&cluster.night, cluster.night.source.join("sheet.toml"));
     let corrected = json_of(&mut correct)?;
     let key = night.path(&format!("election/chairs/{unit}.s.key"));
     let mut attest = cluster.tally()?;
