@@ -5,7 +5,7 @@ set -euo pipefail
 added=()
 # Optimising the tests takes longer than running them. The libraries that they link keep the level of Cargo.toml.
 if [[ " $* " == *" --test "* ]]; then added+=(-C opt-level=0); fi
-# ./ops/test --quick names a folder. In small units, a changed line compiles little again.
+# ./ops/test names a folder, except in CI. In small units, a changed line compiles little again.
 if [ -n "${TALLY_INCREMENTAL:-}" ] && [[ ${CARGO_MANIFEST_DIR:-} == "${0%/ops/dev/*}"/* ]]; then
     added+=(-C "incremental=$TALLY_INCREMENTAL" -C codegen-units=256)
 fi
