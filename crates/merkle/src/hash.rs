@@ -169,6 +169,16 @@ mod tests {
         assert_eq!(Hash::from_hex(""), None);
     }
 
+    /// The published vectors are part of the shared data, which a clone lacks. Python's `hashlib` gave this root.
+    #[test]
+    fn root_of_two_leaves_uses_the_prefixes_of_rfc_6962() {
+        let (left, right) = (leaf_hash(b"left"), leaf_hash(b"right"));
+        assert_eq!(
+            node_hash(left.as_hash(), right.as_hash()).to_hex(),
+            "1874cd299c46a25f29b011c268dc6d4c73a9d70e601d68d3e1eee359a50ae6dc"
+        );
+    }
+
     #[test]
     fn a_leaf_is_not_a_node_of_the_same_bytes() {
         let (left, right) = (sha256(b"left"), sha256(b"right"));
