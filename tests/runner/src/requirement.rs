@@ -41,7 +41,7 @@ struct Prerequisite {
 static PREREQUISITES: [Prerequisite; 5] = [
     Prerequisite {
         reason: "needs the shared data",
-        remedy: "put it in ../shared, or set TALLY_SHARED to its folder",
+        remedy: "docs/testing.md says what it is; put it in ../shared, or set TALLY_SHARED",
         is_met: |root| {
             let shared = env::var_os("TALLY_SHARED");
             let shared = shared.map_or_else(|| root.join("../shared"), PathBuf::from);

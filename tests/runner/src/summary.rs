@@ -134,7 +134,7 @@ ok 3 - vectors # SKIP needs the shared data
 check passed: Kubernetes",
         );
         let expected = "failed: Rust tests
-2 skipped: needs the shared data; put it in ../shared, or set TALLY_SHARED to its folder
+2 skipped: needs the shared data; docs/testing.md says what it is; put it in ../shared, or set TALLY_SHARED
 1 skipped: runs with ./ops/test --nightly
 1114 passed, 3 failed, 3 skipped";
         assert_eq!(summary.to_string(), expected);
