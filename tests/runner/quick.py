@@ -19,6 +19,7 @@ import re
 import subprocess
 import sys
 from collections.abc import Iterable
+from functools import cache
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -64,6 +65,8 @@ LINTS_BY_SUFFIX = {
     ".ts": ["biome"],
     ".tsx": ["biome"],
 }
+# The languages of ops/dev/lint_files.py, by their first linter.
+LANGUAGES = {"biome": "javascript", "ruff": "python", "shellcheck": "shell"}
 
 
 def main(words: list[str]) -> None:
@@ -108,7 +111,7 @@ def checks_of_files(paths: Iterable[str]) -> set[Check]:
 
 def checks_of_file(path: str) -> set[Check]:
     suffix = ".sh" if read(path).startswith("#!/usr/bin/env bash") else Path(path).suffix
-    checks = {("lint", name) for name in LINTS_BY_SUFFIX.get(suffix, [])}
+    checks = lints_of_file(path, LINTS_BY_SUFFIX.get(suffix, []))
     if path.startswith(".github/"):
         return {("lint", "workflow")}
     if path.startswith("client/verifier/"):
@@ -120,9 +123,27 @@ def checks_of_file(path: str) -> set[Check]:
     if path.startswith("tests/runner/") and suffix == ".py":
         return checks | {("step", "quick")}
     folder = next((str(folder) for folder in Path(path).parents if str(folder) in crates()), None)
-    if folder is None or suffix in (".md", ".sh"):
+    if suffix == ".md":
+        return checks | {("step", "tidy")}
+    if folder is None or suffix == ".sh":
         return checks
     return checks | checks_of_crate(crates()[folder], selectors_of(path))
+
+
+def lints_of_file(path: str, lints: list[str]) -> set[Check]:
+    language = LANGUAGES.get(lints[0]) if lints else None
+    if language and Path(path).is_file() and path not in linted_files(language):
+        return {("exempt", path)}
+    return {("lint", name) for name in lints}
+
+
+@cache
+def linted_files(language: str) -> list[str]:
+    command = [sys.executable, "-B", "ops/dev/lint_files.py", language]
+    listed = subprocess.run(command, stdout=subprocess.PIPE, text=True, check=False)
+    if listed.returncode != 0:
+        sys.exit(listed.returncode)
+    return listed.stdout.splitlines()
 
 
 def checks_of_page(path: str) -> set[Check]:

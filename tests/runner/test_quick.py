@@ -32,8 +32,16 @@ class Quick(unittest.TestCase):
 
     def test_page_gets_no_check_of_rust(self):
         expected = ["browser chair-contests.test.mjs", "lint biome", "lint page-types", "step rules"]
-        for name in ["report", "client/web/src/report/main.tsx"]:
-            self.assertEqual(checks(name), expected)
+        self.assertEqual(checks("report"), expected)
+
+    def test_exempt_file_is_named_instead_of_linted(self):
+        old, new = "client/web/src/check/en.ts", "client/web/test/tools.mjs"
+        self.assertIn(f"exempt {old}", checks(old))
+        self.assertNotIn("lint biome", checks(old))
+        self.assertIn("lint biome", checks(new))
+
+    def test_document_gets_the_checks_of_links_and_paths(self):
+        self.assertEqual(checks("docs/architecture.md"), ["lint links", "step tidy"])
 
     def test_command_gets_the_tests_of_its_folder(self):
         chosen = checks("client/src/cli/chair/submit.rs")
@@ -43,7 +51,7 @@ class Quick(unittest.TestCase):
     def test_changed_test_runs_itself_and_changed_helper_runs_its_program(self):
         self.assertEqual(checks("tests/cluster/kills.rs"), ["crate tests", "rust tests::cluster::kills::"])
         self.assertEqual(checks("tests/cluster/http_client.rs"), ["crate tests", "rust tests::cluster::"])
-        self.assertEqual(checks("desk-review.test.mjs"), ["browser desk-review.test.mjs", "lint biome"])
+        self.assertEqual(checks("seats.test.mjs"), ["browser seats.test.mjs", "lint biome"])
 
     def test_file_without_a_check_is_named(self):
         self.assertEqual(checks("ops/nginx/nginx.conf"), ["unchecked ops/nginx/nginx.conf"])
