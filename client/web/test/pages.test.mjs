@@ -275,9 +275,12 @@ test("without a network the page opens, keeps what is typed, and sends it later"
   await fill(page, { first: "41" });
   await page.reload();
   await page.getByRole("heading", { name: "Compare with the paper sheet" }).waitFor();
+  // After a reload, Chromium's emulation blocks all requests but may tell the page that it is online.
+  await page.evaluate(() => { Object.defineProperty(navigator, "onLine", { value: false, configurable: true }); });
   await page.getByRole("button", { name: "Sign and send" }).click();
   await page.getByRole("heading", { name: en.report.states.waiting[0] }).waitFor();
   await hold(page, "report-waiting");
+  await page.evaluate(() => { delete navigator.onLine; });
   await page.context().setOffline(false);
   await page.getByText(/^Received/).waitFor();
   await page.context().close();
