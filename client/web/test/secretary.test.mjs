@@ -101,6 +101,16 @@ test("chair and secretary share a phone without a network, and her correction ar
   assert.deepEqual(page.faults, []);
 });
 
+test("a tap in the moment that the page appears opens the first question", async () => {
+  const page = await open(browser, "about:blank");
+  await page.addInitScript(() => {
+    const tap = () => document.querySelector("a.begin")?.click();
+    new MutationObserver(tap).observe(document, { childList: true, subtree: true });
+  });
+  await page.goto(linkOf("s"));
+  await page.getByRole("textbox", { name: say.peopleHere }).waitFor();
+});
+
 test("a typed card works in Spanish, the chair's correction verifies, and a revoked card is refused", async () => {
   await voidReport();
   const chair = await scan("a");

@@ -33,7 +33,7 @@ export function go(address: string): void {
 export function useAddress(moved: () => void = () => undefined): string {
   const [address, setAddress] = useState(location.hash);
   useEffect(() => {
-    let last = location.hash;
+    let last = address;
     const change = (): void => {
       if (location.hash === last) return;
       last = location.hash;
@@ -42,6 +42,8 @@ export function useAddress(moved: () => void = () => undefined): string {
       setAddress(last);
     };
     for (const event of ["hashchange", MOVED]) addEventListener(event, change);
+    // A tap can come after the page is drawn and before this effect runs.
+    change();
     return () => { for (const event of ["hashchange", MOVED]) removeEventListener(event, change); };
   }, []);
   return address;

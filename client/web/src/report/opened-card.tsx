@@ -47,6 +47,7 @@ export function useReadiness({ held, unit }: OpenedCard): Readiness {
   useEffect(() => {
     const wired = (): void => setOnline(navigator.onLine);
     for (const event of ["online", "offline"]) addEventListener(event, wired);
+    wired();
     void navigator.storage?.persist?.();
     return () => {
       for (const event of ["online", "offline"]) removeEventListener(event, wired);
