@@ -153,7 +153,8 @@ fn can_unshare(kind: &str) -> bool {
     succeeds(Command::new("unshare").args([kind, "true"]))
 }
 
-fn succeeds(command: &mut Command) -> bool {
+/// Runs a command without showing its output.
+pub(crate) fn succeeds(command: &mut Command) -> bool {
     let status = command.stdout(Stdio::null()).stderr(Stdio::null()).status();
     status.is_ok_and(|status| status.success())
 }

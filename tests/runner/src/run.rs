@@ -1,11 +1,11 @@
 //! Runs the selected Rust tests with nextest, or with `cargo test` if nextest is missing.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use anyhow::{Context, ensure};
 
-use crate::requirement::Environment;
+use crate::requirement::{Environment, succeeds};
 use crate::selection::Selection;
 use crate::{catalog, summary};
 
@@ -46,13 +46,10 @@ pub(crate) fn run(root: &Path, words: &[&str]) -> anyhow::Result<bool> {
 /// The command that runs the tests whose names follow. nextest gives each test a process and a time limit, and runs
 /// tests of different programs at once. `cargo test` runs the same tests more slowly.
 fn runner(targets: &[String], is_nightly: bool, shows_output: bool) -> Command {
-    let mut version = Command::new("cargo");
-    version.args(["nextest", "--version"]);
-    let version = version.stdout(Stdio::null()).stderr(Stdio::null()).status();
     // Figures are comparable only if no other cluster ran at the same time.
     let is_alone = is_nightly || shows_output;
     let mut command = Command::new("cargo");
-    if version.is_ok_and(|status| status.success()) {
+    if succeeds(Command::new("cargo").args(["nextest", "--version"])) {
         command.args(["nextest", "run", "--locked"]).args(targets);
         command.args(["--profile", if is_alone { "alone" } else { "default" }]);
         command.args([
