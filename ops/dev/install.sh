@@ -60,8 +60,9 @@ has() {
         Chromium) command -v "${CHROMIUM:-chromium}" ;;
         faketime) compgen -G '/usr/lib/*/faketime/libfaketimeMT.so.1' ;;
         Firefox) command -v firefox-esr || command -v firefox ;;
+        # libclang-cpp is another library, which bindgen cannot use.
         libclang) [ -n "${LIBCLANG_PATH:-}" ] || compgen -G '/usr/lib/llvm-*/lib/libclang.so*' ||
-            compgen -G '/usr/lib/*/libclang-*.so*' || compgen -G '/usr/lib*/libclang.so*' ;;
+            compgen -G '/usr/lib/*/libclang-[0-9]*.so*' || compgen -G '/usr/lib*/libclang.so*' ;;
         # The tests also write photographs. Since 1.16 that needs a plugin.
         libheif) heif-enc --list-encoders | grep x265 ;;
         mdBook) ops/dev/prebuilt.sh mdbook ;;
