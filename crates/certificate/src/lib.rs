@@ -184,13 +184,14 @@ fn date(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
     (i32::from(date.year()), part(date.month()), part(date.day()))
 }
 
-/// The last second for which the first certificate of a PEM file is valid.
+/// The last second for which all certificates of a PEM file are valid.
 pub fn ends(pem: &str) -> Result<UnixSeconds, Error> {
-    let (_, block) =
-        x509_parser::pem::parse_x509_pem(pem.as_bytes()).map_err(|_| Error::NotACertificate)?;
-    let (_, certificate) =
-        X509Certificate::from_der(&block.contents).map_err(|_| Error::NotACertificate)?;
-    let seconds = certificate.validity().not_after.timestamp();
+    let blocks = x509_parser::pem::Pem::iter_from_buffer(pem.as_bytes()).map_while(Result::ok);
+    let ends = blocks.filter_map(|block| {
+        let (_, certificate) = X509Certificate::from_der(&block.contents).ok()?;
+        Some(certificate.validity().not_after.timestamp())
+    });
+    let seconds = ends.min().ok_or(Error::NotACertificate)?;
     Ok(UnixSeconds::new(u64::try_from(seconds).unwrap_or(0)))
 }
 
@@ -205,7 +206,7 @@ pub struct Description {
     pub names: Vec<String>,
     /// The first second of its validity, RFC 3339.
     pub not_before: String,
-    /// The last second of its validity, RFC 3339.
+    /// The last second in which it and the rest of its chain are valid, RFC 3339.
     pub not_after: String,
     /// Whether it may sign other certificates.
     pub authority: bool,
@@ -241,7 +242,7 @@ pub fn describe(pem: &str) -> Result<Description, Error> {
         issuer: certificate.issuer().to_string(),
         names,
         not_before: time(certificate.validity().not_before.timestamp()),
-        not_after: time(certificate.validity().not_after.timestamp()),
+        not_after: time(i64::try_from(ends(pem)?.get()).unwrap_or(i64::MAX)),
         authority: certificate.is_ca(),
         sha256: merkle::sha256(&block.contents).to_hex(),
     })
@@ -282,6 +283,20 @@ mod tests {
             id: "n2",
             ordinal: 2,
         }
+    }
+
+    #[test]
+    fn ends_is_the_earliest_date_of_a_chain() {
+        let election = ElectionId::parse("caucus-2028").unwrap();
+        let now = UnixSeconds::new(1_700_000_000);
+        let old = Authority::new(&election, UnixSeconds::new(1_000_000_000)).unwrap();
+        let own = old.peer(&node(&election), now).unwrap().certificate;
+        let issuer = &old.pair().certificate;
+        assert!(ends(issuer).unwrap() < ends(&own).unwrap());
+        let chain = format!("{own}{issuer}");
+        assert_eq!(ends(&chain).unwrap(), ends(issuer).unwrap());
+        let date = |pem| describe(pem).unwrap().not_after;
+        assert_eq!(date(&chain), date(issuer));
     }
 
     #[test]

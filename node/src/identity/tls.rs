@@ -217,11 +217,15 @@ fn chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>
     Ok(chain)
 }
 
+/// The earliest expiry in a chain. Callers refuse the whole chain from then on.
 fn expiry(chain: &[CertificateDer<'_>], file: &Path) -> Result<u64, StartError> {
-    chain
-        .first()
-        .and_then(|leaf| X509Certificate::from_der(leaf).ok())
-        .and_then(|(_, parsed)| u64::try_from(parsed.validity().not_after.timestamp()).ok())
+    let ends = chain.iter().map(|certificate| {
+        let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
+        u64::try_from(parsed.validity().not_after.timestamp()).ok()
+    });
+    // A certificate that cannot be read gives `None`, which is the minimum.
+    let earliest = ends.min().flatten();
+    earliest
         .ok_or_else(|| StartError::credential("certificate", file, "is not an X.509 certificate"))
 }
 
