@@ -13,6 +13,7 @@ use node::start::service_manager;
 use node::{Node, Parts, StartError};
 use printable::journal::{self, Priority};
 use telemetry::logging::{self, Levels};
+use telemetry::output::QueuedOutput;
 use telemetry::traces::Traces;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
@@ -130,15 +131,19 @@ fn run_allowed_build(own: &str, allowed: &[String]) {
     );
 }
 
-/// Writes one line to standard error, which may be the journal.
+/// Writes one line to standard error, which may be the journal. The process must end even if that is not read.
 fn say(priority: Priority, text: &str) {
-    let mut stderr = std::io::stderr();
+    let stderr = std::io::stderr();
     let prefix = if journal::is_journal(&stderr) {
         priority.prefix()
     } else {
         ""
     };
-    let _ = writeln!(stderr, "{prefix}tally-node: {text}");
+    let line = format!("{prefix}tally-node: {text}\n");
+    let _ = match QueuedOutput::start(stderr) {
+        Ok(mut queued) => queued.write_all(line.as_bytes()).map(|()| queued.finish()),
+        Err(_no_thread) => std::io::stderr().write_all(line.as_bytes()),
+    };
 }
 
 /// `EX_USAGE` of `sysexits.h`.
@@ -160,7 +165,10 @@ fn run(options: &Options) -> Result<(), StartError> {
         .build()
         .map_err(|error| failed("start the runtime", error))?;
     let traces = runtime.block_on(async { traces(&config) })?;
-    let levels = logging::init(config.log.format.into(), &filter(&config), traces.as_ref())
+    let stdout = QueuedOutput::start(std::io::stdout());
+    let stdout = stdout.map_err(|error| failed("start logging", error))?;
+    let format = config.log.format.into();
+    let levels = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
         .map_err(|error| failed("start logging", std::io::Error::other(error)))?;
     let reload = || set_level(&levels, &options.config);
     let ended = runtime.block_on(live(config, reload));
@@ -168,6 +176,7 @@ fn run(options: &Options) -> Result<(), StartError> {
         traces.end();
     }
     runtime.shutdown_timeout(LAST_WORK);
+    stdout.finish();
     ended
 }
 

@@ -61,6 +61,10 @@ impl Counter {
         self.0.inc();
     }
 
+    pub(crate) fn add(&self, count: u64) {
+        self.0.inc_by(count);
+    }
+
     /// The current value.
     pub fn value(&self) -> u64 {
         self.0.get()

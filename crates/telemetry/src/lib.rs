@@ -10,6 +10,7 @@ mod kinds;
 mod labels;
 pub mod logging;
 mod metrics;
+pub mod output;
 pub mod traces;
 
 pub use error::MetricsError;

@@ -17,6 +17,7 @@ use tracing_subscriber::layer::SubscriberExt as _;
 use tracing_subscriber::util::SubscriberInitExt;
 use tracing_subscriber::{EnvFilter, Layer, Registry, reload};
 
+use crate::output::QueuedOutput;
 use crate::traces::Traces;
 
 /// The format of log lines.
@@ -69,7 +70,12 @@ impl Levels {
 
 /// Starts logging for the whole process. `filter` is a level, or `target=level` directives. Spans
 /// go to `traces`, if there is a collector.
-pub fn init(format: Format, filter: &str, traces: Option<&Traces>) -> Result<Levels, LoggingError> {
+pub fn init(
+    format: Format,
+    filter: &str,
+    traces: Option<&Traces>,
+    stdout: QueuedOutput,
+) -> Result<Levels, LoggingError> {
     let filter = parse(filter)?;
     let text = match format {
         Format::Text => true,
@@ -77,7 +83,7 @@ pub fn init(format: Format, filter: &str, traces: Option<&Traces>) -> Result<Lev
         Format::Auto => io::stdout().is_terminal(),
     };
     let stream = Stream {
-        open: io::stdout,
+        open: move || stdout.clone(),
         journal: journal::is_journal(&io::stdout()),
         json: !text,
     };

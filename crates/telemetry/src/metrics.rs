@@ -12,6 +12,7 @@ use crate::labels::{
     CertificateUse, CosignResult, DeskAccess, ExportFormat, ForwardResult, ImageRefusal, Label,
     Lane, Level, NodeCheck, RejectReason, Standing, SubmissionOutcome, WorkQueue,
 };
+use crate::output;
 
 /// Names that become label values, known when a node starts.
 #[derive(Debug, Clone, Copy)]
@@ -168,6 +169,8 @@ metrics! { |names|
         "When the certificate of a listener expires.";
     certificate_reload_failed: GaugeBy<CertificateUse> = gauge_by("tally_certificate_reload_failed", "use"),
         "1 while the files of a certificate cannot be used and the older one stays in use.";
+    log_lines_dropped: Counter = counter("tally_log_lines_dropped_total"),
+        "Lines of the node's output that were dropped, because its reader did not keep up.";
     api_connections: Gauge = gauge("tally_api_connections"),
         "Connections open on the API's port.";
     build_info: NamedGauge = named_gauge("tally_build_info", "version", &[names.version]),
@@ -179,6 +182,7 @@ metrics! { |names|
 impl Metrics {
     /// Everything in the Prometheus text format, version 0.0.4.
     pub fn encode(&self) -> Result<String, MetricsError> {
+        self.log_lines_dropped.add(output::take_dropped());
         Ok(TextEncoder::new().encode_to_string(&self.registry.gather())?)
     }
 
