@@ -58,6 +58,7 @@ use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
 use crate::operations::last_minute::LastMinute;
 use crate::operations::observations::Observations;
+use crate::operations::path_test::PathTests;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::blocking;
 use crate::process::clock::Clock;
@@ -133,6 +134,7 @@ pub(crate) struct Core {
     /// Callers that wait for a receipt.
     pub(crate) awaited: AwaitedReceipts,
     pub(crate) last_minute: LastMinute,
+    pub(crate) path_tests: PathTests,
     /// Limits how often bundles are examined.
     pub(crate) bundles: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
@@ -225,6 +227,7 @@ impl Core {
             next_batch: NextBatch::default(),
             awaited: AwaitedReceipts::default(),
             last_minute: LastMinute::default(),
+            path_tests: PathTests::default(),
             bundles: Throttle::new(),
             draining: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),
@@ -259,6 +262,15 @@ impl Core {
             return StartError::Disk(error.to_string());
         }
         StartError::Replica(error.to_string())
+    }
+
+    /// Returns once consensus, the state machine and the database have each answered.
+    pub(crate) async fn answer(self: &Arc<Self>) -> Result<(), StartError> {
+        let answered = self.replica.answer().await;
+        answered.map_err(|error| self.why_stopped(&error))?;
+        let read = self.read(|_, view| view.tree_size()).await;
+        read.map(drop)
+            .map_err(|error| StartError::Replica(error.to_string()))
     }
 
     /// Reads one consistent state on a thread that may block.
@@ -372,6 +384,11 @@ impl Core {
     /// Whether this cluster has begun: the active manifest has this node's own origin.
     pub(crate) fn has_begun(&self) -> Result<bool, ReadError> {
         Ok(self.has_own_manifest()? == Some(true))
+    }
+
+    /// Whether this log is meant to give receipts now: it has begun, and no recovery has replaced it.
+    pub(crate) fn gives_receipts(&self) -> bool {
+        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retired.is()
     }
 
     /// The number of leaves that this node has applied.

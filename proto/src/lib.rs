@@ -14,6 +14,7 @@
 pub mod convert;
 pub mod embargo;
 mod generated;
+pub mod health;
 pub mod json;
 pub mod members;
 pub mod warning;

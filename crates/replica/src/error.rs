@@ -74,8 +74,10 @@ pub enum RefusedMessage {
     /// leader.
     #[error("this node is recovering its log and does not vote")]
     TornLog,
-    /// The caller has no whole links to a majority, and other nodes can lead.
-    #[error("this node does not follow a node that is cut off from the majority")]
+    /// The caller has no whole links to a majority or gives no receipts, and other nodes can lead.
+    #[error(
+        "this node does not follow a node that is cut off from the majority or gives no receipts"
+    )]
     CutOff,
     /// The requested snapshot goes further than this node has applied.
     #[error("this node has not applied the log that far")]

@@ -24,16 +24,10 @@ impl<S: State> Replica<S> {
         self.hand_over(target, status.term).await
     }
 
-    /// The voter that leadership would be transferred to, if its disk is quick. On slow disks an
-    /// election stops receipts for seconds.
-    pub fn quick_successor(&self) -> Option<u64> {
-        let successor = self.successor(&self.status());
-        successor.filter(|node| self.is_quick(&self.links(), *node))
-    }
-
     /// Transfers leadership to this voter, and waits until another node leads. Only the leader can
     /// do this. It refuses a voter that cannot lead, or whose disk is slow.
     pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
+        self.inner.links.until_fit(target).await;
         let (status, links) = (self.status(), self.links());
         if status.role != Role::Leader {
             let others = |leader: &u64| *leader != status.ordinal;
@@ -94,8 +88,8 @@ impl<S: State> Replica<S> {
         Some(later.map(|vote| vote.leader_id).max()?.node_id)
     }
 
-    /// Among the voters that answer and can lead: one with a quick disk, then the one with the longest
-    /// log, then the one that answered last.
+    /// Among the voters that answer and can lead: one that was not deposed last, then one with a quick
+    /// disk, then the one with the longest log, then the one that answered last.
     fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
         let (links, own) = (self.links(), status.ordinal);
         let patience = self.inner.config.probe_period.as_millis();
@@ -104,7 +98,9 @@ impl<S: State> Replica<S> {
         let ranked = able.filter_map(|voter| {
             let matched = status.matched.get(&voter).copied().flatten()?;
             let silent = status.answered_ms_ago.get(&voter).copied().flatten()?;
-            let rank = (self.is_quick(&links, voter), matched, Reverse(silent));
+            let is_trusted = self.inner.waits.last_deposed() != Some(voter);
+            let is_quick = self.is_quick(&links, voter);
+            let rank = (is_trusted, is_quick, matched, Reverse(silent));
             (u128::from(silent) <= patience).then_some((rank, voter))
         });
         ranked.max().map(|(_, voter)| voter)
@@ -121,6 +117,8 @@ fn obstacle(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
         Some("its links to the other nodes are broken")
     } else if !links.is_able(target) {
         Some("its disk has stalled, or it is recovering its log")
+    } else if !links.is_fit(target) {
+        Some("it is drained, stopping or full, or it no longer cosigns")
     } else {
         None
     }

@@ -129,8 +129,8 @@ impl<S: State> Inbound<S> {
         links::message(&self.links, &self.raft)
     }
 
-    /// Refuses a leader or candidate that is cut off. One that was already replaced is let through, so
-    /// that the answer tells it.
+    /// Refuses a leader or candidate that is cut off or deposed. One that was already replaced is let
+    /// through, so that the answer tells it.
     fn check_links(&self, vote: &Vote) -> Result<(), RefusedMessage> {
         let caller = vote.leader_id;
         if self.links.ignores(caller.node_id) && caller >= self.own_vote().leader_id {

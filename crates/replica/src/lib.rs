@@ -37,6 +37,7 @@ mod machine;
 mod membership;
 mod network;
 mod peer_node;
+mod progress;
 mod propose;
 mod read_index;
 mod recent;
@@ -66,6 +67,7 @@ pub use inbound::Inbound;
 pub use links::LinkMap;
 pub use membership::Members;
 pub use peer_node::PeerNode;
+pub use progress::{Receipts, test_entry};
 pub use propose::deadline_for;
 pub use read_index::CoalescedReadIndex;
 pub use status::{ReplicaStatus, Role};
@@ -93,6 +95,7 @@ use crate::links::Links;
 use crate::log::LogStore;
 use crate::machine::{Machine, Raft};
 use crate::network::Network;
+use crate::progress::Waits;
 use crate::recent_digests::RecentDigests;
 use crate::seams::{Log, State, Transport};
 use crate::seeds::Seeds;
@@ -117,6 +120,7 @@ struct Inner<S: State> {
     seeds: Arc<Seeds>,
     links: Arc<Links>,
     candidacy: Arc<Candidacy>,
+    waits: Waits,
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
@@ -201,6 +205,7 @@ impl<S: State> Replica<S> {
                 seeds,
                 links,
                 candidacy,
+                waits: Waits::default(),
                 config,
                 status,
                 barriers: CoalescedReadIndex::default(),

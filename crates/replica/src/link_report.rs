@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::types::Vote;
 
 /// A node whose disk takes this long for a flush cannot be counted on to vote or to store entries.
-const STALLED: Duration = Duration::from_secs(3);
+pub(crate) const STALLED: Duration = Duration::from_secs(3);
 
 /// What one node knows first-hand. A node of an earlier release counts as one with an empty report.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -21,6 +21,18 @@ pub(crate) struct Report {
     /// How long its disk has lately taken for a flush.
     pub(crate) flush: Duration,
     pub(crate) vote: Option<Vote>,
+    pub(crate) work: WorkReport,
+}
+
+/// What a node says about the work on reports.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct WorkReport {
+    /// Whether a report that it has sent to the leader has got no answer.
+    pub(crate) is_waiting: bool,
+    /// The leader under which it has waited too long for a checkpoint.
+    pub(crate) accused: Option<u64>,
+    /// Whether it could not use the lead.
+    pub(crate) is_unfit: bool,
 }
 
 impl Report {

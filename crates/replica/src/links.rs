@@ -1,10 +1,10 @@
-//! Finds broken links between the members, so that a leader that gets no work done is replaced.
+//! Finds broken links between the members, and carries their complaints about a leader (`progress.rs`).
 //!
 //! Heartbeats are small and travel one way, so they can pass while reports do not. Every node therefore
 //! sends every other member a large probe each second and gets a large answer (`probes.rs`). Both carry
 //! what the sender knows about its own links. [`LinkMap`] judges these reports. If it says that a node
-//! is cut off and that the others can do without it, [`Inbound`](crate::Inbound) refuses that node's
-//! entries and its requests for votes. To Raft this is packet loss, so it is always safe.
+//! is cut off or deposed, and that the others can do without it, [`Inbound`](crate::Inbound) refuses that
+//! node's entries and its requests for votes. To Raft this is packet loss, so it is always safe.
 
 mod map;
 mod probes;
@@ -16,13 +16,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::watch;
-use tokio::time::Instant;
+use tokio::time::{Instant, timeout};
 
 pub use self::map::LinkMap;
 pub(crate) use self::probes::{message, run};
 use crate::config::ReplicaConfig;
 use crate::flush_times::FlushTimes;
-use crate::link_report::Report;
+use crate::link_report::{Report, WorkReport};
 use crate::torn_log::TornLogRecovery;
 use crate::types::Membership;
 
@@ -50,6 +50,9 @@ struct Record {
     failures: BTreeMap<u64, u32>,
     /// The last report of each node, and when it came.
     heard: BTreeMap<u64, (Report, Instant)>,
+    /// What this node has last said about its work, and when.
+    work: Option<(WorkReport, Instant)>,
+    is_drained: bool,
 }
 
 impl Links {
@@ -88,6 +91,22 @@ impl Links {
         if self.is_unreached(node) {
             self.news.send_replace(());
         }
+    }
+
+    /// Tells the others about this node's work. If no such call follows in time, the threads that do the work have
+    /// stopped, and this node counts as unfit.
+    pub(crate) fn set_work(&self, work: WorkReport) {
+        self.update(|record| record.work = Some((work, Instant::now())));
+    }
+
+    pub(crate) fn set_drained(&self, is_drained: bool) {
+        self.update(|record| record.is_drained = is_drained);
+    }
+
+    /// Waits at most one period for `node` to say that it is fit. An order to resume may have just reached it.
+    pub(crate) async fn until_fit(&self, node: u64) {
+        let mut map = self.map.subscribe();
+        drop(timeout(self.period, map.wait_for(|map| map.is_fit(node))).await);
     }
 
     fn answered_by(&self, node: u64, report: Report) {
@@ -133,7 +152,7 @@ impl Links {
         let before = self.map.send_replace(Arc::clone(&map));
         let broken = |map: &LinkMap| {
             let own = map.report(self.ordinal).cloned().unwrap_or_default();
-            (own.unreached, own.unreached_by, own.unable)
+            (own.unreached, own.unreached_by, own.unable, own.work)
         };
         if broken(&before) != broken(&map) {
             self.news.send_replace(());
@@ -145,7 +164,16 @@ impl Links {
         let heard = record.heard.iter();
         let unreached_by = heard.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
         let unable = record.heard.iter().filter(|(_, (it, _))| !it.is_able());
+        let mut work = match record.work {
+            Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkReport {
+                is_unfit: true,
+                ..WorkReport::default()
+            },
+            work => work.map(|(work, _)| work).unwrap_or_default(),
+        };
+        work.is_unfit |= record.is_drained;
         Report {
+            work,
             unable: unable.map(|(node, _)| *node).collect(),
             unreached: unreached.map(|(node, _)| *node).collect(),
             unreached_by: unreached_by.map(|(node, _)| *node).collect(),

@@ -15,7 +15,7 @@ use prost::Message;
 
 use proto::raft;
 
-use crate::link_report::Report;
+use crate::link_report::{Report, WorkReport};
 use crate::membership::MAX_NODES;
 use crate::peer_node::PeerNode;
 use crate::types::{
@@ -404,6 +404,9 @@ pub(crate) fn report_out(report: &Report, padding: Bytes) -> raft::LinkReport {
         torn_log: report.is_torn,
         flush_ms: u64::try_from(report.flush.as_millis()).unwrap_or(u64::MAX),
         vote: report.vote.as_ref().map(vote_out),
+        waiting: report.work.is_waiting,
+        accused: report.work.accused.unwrap_or_default(),
+        unfit: report.work.is_unfit,
         padding,
     }
 }
@@ -416,6 +419,11 @@ pub(crate) fn report_in(report: raft::LinkReport) -> Report {
         is_torn: report.torn_log,
         flush: Duration::from_millis(report.flush_ms),
         vote: vote_in(report.vote).ok(),
+        work: WorkReport {
+            is_waiting: report.waiting,
+            accused: Some(report.accused).filter(|ordinal| *ordinal != 0),
+            is_unfit: report.unfit,
+        },
     }
 }
 

@@ -236,6 +236,8 @@ label! {
         Address = "address",
         /// It exchanges large messages with the other nodes, in both directions.
         Links = "links",
+        /// None of its certificates has expired.
+        Certificates = "certificates",
         /// Entries of its log do not wait to be committed.
         Commits = "commits",
         /// Reports do not wait for their receipts.

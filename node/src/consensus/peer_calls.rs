@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
+use futures::TryFutureExt as _;
 use ledger::{Command, Outcome, RuleLevel};
 use merkle::Hash;
 use note::SignedCheckpoint;
@@ -235,6 +236,12 @@ impl PeerCalls {
                 what: "the leader does not answer",
             }),
         }
+    }
+
+    /// Opens a new connection to `peer`. It tries twice, because a busy machine may miss one deadline.
+    pub(crate) async fn test_connection(&self, peer: u64, node: &PeerNode) -> Result<(), String> {
+        let test = || self.transport.test_connection(peer, node);
+        test().or_else(|_| test()).await
     }
 
     /// Asks a future member whether it agrees to a new cluster of these members. Returns the highest rule level that it

@@ -212,6 +212,13 @@ impl<F: SealedFile> Cosigner<F> {
         }
     }
 
+    /// Writes the record of the last signature again, as a test of the disk. Blocks for an fsync.
+    pub fn write_again(&self) -> Result<(), store::Error> {
+        let files = lock(&self.files);
+        let last = lock(&self.memory).last;
+        last.map_or(Ok(()), |last| files.state.overwrite_sealed(&last.to_text()))
+    }
+
     /// Stops signing until [`Cosigner::resume`], or until an operator removes `cosigning.stopped` and restarts the
     /// node. The first reason is kept, unless an order could lift it and cannot lift the new one. Returns whether the
     /// reason is new. Blocks for an fsync if it is.

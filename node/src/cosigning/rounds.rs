@@ -79,6 +79,11 @@ pub(crate) async fn run(core: Arc<Core>) {
     }
 }
 
+/// Asks the nodes to sign a published tree again, as a test. Returns whether a majority has signed.
+pub(crate) async fn sign_again(core: &Arc<Core>, size: TreeSize) -> bool {
+    Round::run(core, size).await.is_some()
+}
+
 /// Rounds that are already published. They collect the lines for the final level while the next rounds run.
 struct Late {
     rounds: JoinSet<()>,

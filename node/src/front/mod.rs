@@ -308,9 +308,10 @@ impl Admission {
         }
     }
 
-    /// Admits a note that another node of the cluster has forwarded. It has already passed that node's limits.
+    /// Admits a note that another node of the cluster has forwarded. It has already passed that node's limits. A drained
+    /// node admits it too, because no other node can record while this one leads.
     pub(crate) fn forwarded(&self) -> Result<Permit, RejectReason> {
-        let taken = match self.closed() {
+        let taken = match self.exhausted() {
             Some(reason) => Err(reason),
             None => self.submissions.take_for_node(),
         };
@@ -390,9 +391,12 @@ impl Admission {
     }
 
     fn closed(&self) -> Option<RejectReason> {
-        if self.draining() {
-            Some(RejectReason::Draining)
-        } else if self.lacks_room() {
+        let draining = self.draining().then_some(RejectReason::Draining);
+        draining.or_else(|| self.exhausted())
+    }
+
+    fn exhausted(&self) -> Option<RejectReason> {
+        if self.lacks_room() {
             Some(RejectReason::DiskFloor)
         } else if self.backlog.load(Ordering::Relaxed) > self.limits.apply_backlog_entries {
             Some(RejectReason::Backlog)

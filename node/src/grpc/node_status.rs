@@ -1,15 +1,20 @@
 //! `Status`: this node's data about itself and the cluster. It also answers before there is a cluster. The only member
 //! is then this node with its configured addresses, which `tally cluster init` needs.
 
+use std::time::Duration;
+
+use futures::future::OptionFuture;
 use ledger::{RuleLevel, View};
-use proto::v1::node_status::Embargo;
+use proto::health::{Cause, Severity, TEST_AGE};
+use proto::v1::node_status::{Check, Embargo};
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
-use telemetry::{CertificateUse, Label as _};
+use telemetry::Label as _;
 use tonic::{Request, Response, Status};
 
 use super::Service;
 use crate::figures::embargo;
+use crate::operations::path_test::{self, PathTest};
 use crate::operations::readiness::{self, ReadinessCheck};
 use crate::orders::members::members_of;
 use crate::orders::rule_level::{self, NextLevel};
@@ -21,9 +26,13 @@ use crate::{Core, ReadFor};
 impl StatusService for Service {
     async fn get_status(
         &self,
-        _request: Request<GetStatusRequest>,
+        request: Request<GetStatusRequest>,
     ) -> Result<Response<NodeStatus>, Status> {
         let core = &self.core;
+        let age = request.metadata().get(TEST_AGE);
+        let age = age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
+        let testing = age.map(|seconds| path_test::newest(core, Duration::from_secs(seconds)));
+        let test = OptionFuture::from(testing).await.flatten();
         let tree = core.read_tables(ReadFor::Chair, |core, tables| {
             let view = &View::new(tables);
             let size = view.tree_size()?;
@@ -44,7 +53,34 @@ impl StatusService for Service {
         });
         let tree = tree.await?;
         let checks = readiness::newest(core).await;
-        Ok(Response::new(message(core, tree, &checks)))
+        let mut status = message(core, tree, &checks);
+        if let Some(test) = test {
+            add_test(&mut status, test);
+        }
+        Ok(Response::new(status))
+    }
+}
+
+fn add_test(status: &mut NodeStatus, mut test: PathTest) {
+    status.path_works = Some(test.fault.is_none());
+    for member in &mut status.members {
+        let error = test.connection_errors.remove(&member.ordinal);
+        member.connection_error = error.unwrap_or_default();
+    }
+    if let Some((cause, why)) = test.fault {
+        let check = check("path", cause, Severity::Warning, why, &status.node);
+        status.warnings.push(check.sentence.clone());
+        status.checks.push(check);
+    }
+}
+
+fn check(name: &str, cause: Cause, severity: Severity, why: &str, node: &str) -> Check {
+    Check {
+        name: name.to_owned(),
+        cause: cause.to_string(),
+        severity: severity.to_string(),
+        node: node.to_owned(),
+        sentence: format!("{name}: {why}"),
     }
 }
 
@@ -67,7 +103,13 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
     let stop = core.disk.cosigner.stopped();
     let stop = stop.as_ref();
+    let faults = checks.iter().filter_map(|it| {
+        let (cause, severity, why) = it.verdict.fault()?;
+        Some(check(it.name.as_str(), cause, severity, why, &whoami.id))
+    });
     NodeStatus {
+        checks: faults.collect(),
+        waited_ms: u64::try_from(core.replica.waited().as_millis()).ok(),
         election: whoami.election.clone(),
         genesis: whoami.genesis.as_bytes().to_vec().into(),
         origin: whoami.origin.to_string(),
@@ -104,7 +146,7 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
             .space()
             .ok()
             .map(|space| space.free_bytes),
-        certificate_expires: first_expiry(core),
+        certificate_expires: readiness::first_expiry(core),
         allowed_builds: core.disk.freeze.allowed(),
         installed_build: installed_build().unwrap_or_default(),
         rule_level: tree.rule_level.get(),
@@ -122,11 +164,4 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
 fn installed_build() -> Option<String> {
     let installed = KeptBuilds::of_this_program()?.installed();
     installed.filter(|build| build != crate::build())
-}
-
-/// When this node's first certificate expires.
-fn first_expiry(core: &Core) -> Option<u64> {
-    let expiry = &core.metrics.certificate_expiry;
-    let known = CertificateUse::ALL.iter().map(|of| expiry.get(*of));
-    known.filter(|expires| *expires > 0).min()
 }

@@ -3,11 +3,13 @@
 pub(crate) mod gauges;
 pub(crate) mod last_minute;
 pub(crate) mod observations;
+pub(crate) mod path_test;
 pub(crate) mod readiness;
 pub(crate) mod test_reports;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use axum::Router;
 use axum::extract::{Query, State};
@@ -15,6 +17,7 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use merkle::{Hash, sha256};
+use tokio::time::timeout;
 
 use crate::Core;
 use crate::config::Operations;
@@ -23,6 +26,9 @@ use crate::process::start_error::StartError;
 
 /// The content type of the Prometheus text format.
 const PROMETHEUS: &str = "text/plain; version=0.0.4; charset=utf-8";
+
+/// How long `/livez` waits. The shipped probe of Kubernetes waits five seconds.
+const LIVENESS: Duration = Duration::from_secs(3);
 
 /// The token that callers must send to read metrics. Only its hash is kept. Comparing hashes also takes the same time
 /// for every wrong token.
@@ -89,12 +95,14 @@ async fn metrics(State(served): State<OperationsState>, headers: HeaderMap) -> R
     }
 }
 
-/// Succeeds if the process answers and can read its own disk.
+/// Succeeds if consensus and the database answer. It does not depend on other nodes.
 async fn livez(State(served): State<OperationsState>) -> Response {
-    match served.core.read(|_, view| view.tree_size()).await {
-        Ok(_size) => "ok\n".into_response(),
-        Err(error) => (StatusCode::SERVICE_UNAVAILABLE, format!("{error}\n")).into_response(),
-    }
+    let problem = match timeout(LIVENESS, served.core.answer()).await {
+        Ok(Ok(())) => return "ok\n".into_response(),
+        Ok(Err(error)) => error.to_string(),
+        Err(_elapsed) => "consensus or the database does not answer".to_owned(),
+    };
+    (StatusCode::SERVICE_UNAVAILABLE, format!("{problem}\n")).into_response()
 }
 
 /// `?verbose` lists every check. Without it, the answer lists the checks only if one has failed. A caller without the

@@ -11,9 +11,10 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use proto::health::{Cause, Severity};
 use proto::raft::cosign_response::Refusal;
 use replica::{PeerNode, ReplicaStatus};
-use telemetry::{Label, NodeCheck};
+use telemetry::{CertificateUse, Label, NodeCheck};
 use witness::gossip::Stand;
 
 use crate::Core;
@@ -46,33 +47,42 @@ pub(crate) enum Readiness {
     /// Nothing is wrong.
     Passed,
     /// The node works, but an operator should look at the problem.
-    Warning(String),
+    Warning(Cause, String),
     /// The node should get no traffic.
-    Failed(String),
+    Failed(Cause, String),
 }
 
 impl ReadinessCheck {
     /// The problem that keeps the node from being ready, with the check's name.
     pub(crate) fn problem(&self) -> Option<String> {
         match &self.verdict {
-            Readiness::Failed(why) => Some(format!("{}: {why}", self.name.as_str())),
-            Readiness::Passed | Readiness::Warning(_) => None,
+            Readiness::Failed(_, why) => Some(format!("{}: {why}", self.name.as_str())),
+            Readiness::Passed | Readiness::Warning(..) => None,
         }
     }
 
     /// A problem that does not affect readiness, with the check's name.
     pub(crate) fn warning(&self) -> Option<String> {
         match &self.verdict {
-            Readiness::Warning(why) => Some(format!("{}: {why}", self.name.as_str())),
-            Readiness::Passed | Readiness::Failed(_) => None,
+            Readiness::Warning(_, why) => Some(format!("{}: {why}", self.name.as_str())),
+            Readiness::Passed | Readiness::Failed(..) => None,
         }
     }
 }
 
 impl Readiness {
-    fn failed_if(wrong: bool, why: &str) -> Self {
+    /// The cause, the severity and the sentence; `None` if the check has passed.
+    pub(crate) fn fault(&self) -> Option<(Cause, Severity, &str)> {
+        match self {
+            Self::Passed => None,
+            Self::Warning(cause, why) => Some((*cause, Severity::Warning, why)),
+            Self::Failed(cause, why) => Some((*cause, Severity::Failed, why)),
+        }
+    }
+
+    fn failed_if(wrong: bool, cause: Cause, why: &str) -> Self {
         if wrong {
-            Self::Failed(why.to_owned())
+            Self::Failed(cause, why.to_owned())
         } else {
             Self::Passed
         }
@@ -106,16 +116,18 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
-    let simple = |name, wrong, why| check(name, Readiness::failed_if(wrong, why));
+    let simple = |name, wrong, cause, why| check(name, Readiness::failed_if(wrong, cause, why));
     vec![
         simple(
             NodeCheck::Running,
             core.draining.is_cancelled(),
+            Cause::Stopping,
             "shutting down",
         ),
         simple(
             NodeCheck::TakingSubmissions,
             core.admission.draining() && !core.draining.is_cancelled(),
+            Cause::Drained,
             "drained by an administrator; it may be stopped",
         ),
         check(NodeCheck::Store, store(core)),
@@ -131,6 +143,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         simple(
             NodeCheck::Member,
             initialized && !status.members.voters.contains(&status.ordinal),
+            Cause::NoVote,
             "no vote",
         ),
         check(NodeCheck::Cosigning, cosigning(core)),
@@ -141,12 +154,14 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
             NodeCheck::Links,
             links::check(&core.replica.links(), &status),
         ),
+        check(NodeCheck::Certificates, certificates(core)),
         check(NodeCheck::Commits, commits(core, &status)),
         check(NodeCheck::Receipts, receipts(core)),
         check(NodeCheck::Build, build(core, &status)),
         simple(
             NodeCheck::Log,
             core.disk.retired.is(),
+            Cause::LogReplaced,
             "this log was replaced by a recovery and continues under another origin",
         ),
         check(NodeCheck::Leader, leader(core, &status)),
@@ -178,8 +193,8 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
         let name = check.name.as_str();
         match &check.verdict {
             Readiness::Passed => format!("[+]{name} ok\n"),
-            Readiness::Warning(why) => format!("[!]{name} warning: {why}\n"),
-            Readiness::Failed(why) => format!("[-]{name} failed: {why}\n"),
+            Readiness::Warning(_, why) => format!("[!]{name} warning: {why}\n"),
+            Readiness::Failed(_, why) => format!("[-]{name} failed: {why}\n"),
         }
     };
     checks.iter().map(line).collect()
@@ -190,10 +205,16 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
 fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
     match (initialized, lost_directory) {
         (true, _) => Readiness::Passed,
-        (false, false) => Readiness::Failed("waits for `tally cluster init`".to_owned()),
-        (false, true) => Readiness::Failed(format!(
-            "this node has lost its data directory and must be replaced: `tally cluster replace {id} --by SPARE`"
-        )),
+        (false, false) => Readiness::Failed(
+            Cause::AwaitsInit,
+            "waits for `tally cluster init`".to_owned(),
+        ),
+        (false, true) => Readiness::Failed(
+            Cause::DirectoryLost,
+            format!(
+                "this node has lost its data directory and must be replaced: `tally cluster replace {id} --by SPARE`"
+            ),
+        ),
     }
 }
 
@@ -201,15 +222,24 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
 fn store(core: &Core) -> Readiness {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
     if core.disk.log.stopped().is_some() {
-        Readiness::Failed("the disk failed".to_owned())
+        Readiness::Failed(Cause::DiskFailed, "the disk failed".to_owned())
     } else if core.admission.lacks_room() {
-        Readiness::Warning("the disk is nearly full; reports are refused".to_owned())
+        Readiness::Warning(
+            Cause::DiskFull,
+            "the disk is nearly full; reports are refused".to_owned(),
+        )
     } else if stall >= STALL {
         let seconds = stall.as_secs();
-        Readiness::Warning(format!("the disk has finished no write for {seconds} s"))
+        Readiness::Warning(
+            Cause::DiskStalled,
+            format!("the disk has finished no write for {seconds} s"),
+        )
     } else if flush >= SLOW {
         let milliseconds = flush.as_millis();
-        Readiness::Warning(format!("the disk takes {milliseconds} ms for a flush"))
+        Readiness::Warning(
+            Cause::DiskSlow,
+            format!("the disk takes {milliseconds} ms for a flush"),
+        )
     } else {
         Readiness::Passed
     }
@@ -230,6 +260,7 @@ fn caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
 fn behind(entries: u64, stuck: bool) -> Readiness {
     Readiness::failed_if(
         entries > LAG || (stuck && entries > 0),
+        Cause::Behind,
         &format!("{entries} entries behind the leader"),
     )
 }
@@ -237,19 +268,23 @@ fn behind(entries: u64, stuck: bool) -> Readiness {
 /// Whether this node signs the trees that cosigning rounds send it.
 fn cosigning(core: &Core) -> Readiness {
     if let Some(stop) = core.disk.cosigner.stopped() {
-        return Readiness::Failed(stop.reason);
+        return Readiness::Failed(Cause::CosigningStopped, stop.reason);
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
     if let Ok(Some(active)) = core.active_manifest_now()
         && core.stand(active.nodes().len()) != Stand::Sound
     {
         return Readiness::Failed(
+            Cause::StateDisputed,
             "another node has another tree or state, and no majority agrees with this node; see its log"
                 .to_owned(),
         );
     }
     if ClockLead::of(core).blocks_cosigning() {
-        return Readiness::Failed("signs nothing while its clock leads the others'".to_owned());
+        return Readiness::Failed(
+            Cause::ClockAhead,
+            "signs nothing while its clock leads the others'".to_owned(),
+        );
     }
     let refusing = core.observed().refusing();
     refusing.map_or(Readiness::Passed, |(reason, lasted)| {
@@ -262,18 +297,21 @@ fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
     let because = |why| format!("has signed nothing for {seconds} s: {why}");
     match reason {
         // A busy node must not lose its traffic to others that are as busy.
-        Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Readiness::Warning(because(
-            "the entries reach its disk too late to sign them in time",
-        )),
-        Refusal::Mismatch => {
-            Readiness::Failed(because("its root differs from the one that it should sign"))
-        }
-        Refusal::Rewrite => {
-            Readiness::Failed(because("its tree no longer begins with what it signed"))
-        }
+        Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Readiness::Warning(
+            Cause::SignsLate,
+            because("the entries reach its disk too late to sign them in time"),
+        ),
+        Refusal::Mismatch => Readiness::Failed(
+            Cause::OtherRoot,
+            because("its root differs from the one that it should sign"),
+        ),
+        Refusal::Rewrite => Readiness::Failed(
+            Cause::CosigningStopped,
+            because("its tree no longer begins with what it signed"),
+        ),
         // The caller has found that the clock is right again, so the next request is signed.
         Refusal::Clock => Readiness::Passed,
-        Refusal::Stopped => Readiness::Failed(because("it has stopped")),
+        Refusal::Stopped => Readiness::Failed(Cause::CosigningStopped, because("it has stopped")),
     }
 }
 
@@ -281,13 +319,17 @@ fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
 fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (freeze, own) = (&core.disk.freeze, crate::build());
     if freeze.admits(own).is_err() {
-        return Readiness::Warning(format!(
-            "the cluster is frozen at {}, and this is {own}: the node keeps running but cannot start again",
-            freeze.allowed().join(" and ")
-        ));
+        return Readiness::Warning(
+            Cause::BuildExcluded,
+            format!(
+                "the cluster is frozen at {}, and this is {own}: the node keeps running but cannot start again",
+                freeze.allowed().join(" and ")
+            ),
+        );
     }
     Readiness::failed_if(
         status.members.nodes.len() > 1 && !freeze.is_heard(),
+        Cause::BuildUnconfirmed,
         "no other node has reported yet which builds may take part",
     )
 }
@@ -315,20 +357,43 @@ fn address(own: &Whoami, member: &PeerNode, unreached: bool) -> Readiness {
         .collect();
     match (moved.is_empty(), unreached) {
         (true, false) => Readiness::Passed,
-        (false, false) => Readiness::Warning(format!(
-            "{}; start it there, or replace it",
-            moved.join("; ")
-        )),
-        (true, true) => Readiness::Failed(format!(
-            "the other nodes answer this one and do not reach it at {}; check `peers.listen` and \
+        (false, false) => Readiness::Warning(
+            Cause::AddressChanged,
+            format!("{}; start it there, or replace it", moved.join("; ")),
+        ),
+        (true, true) => Readiness::Failed(
+            Cause::Unreachable,
+            format!(
+                "the other nodes answer this one and do not reach it at {}; check `peers.listen` and \
              the network between the nodes",
-            member.peer_address
-        )),
-        (false, true) => Readiness::Failed(format!(
-            "{}; the others do not reach it: start it there, or replace it",
-            moved.join("; ")
-        )),
+                member.peer_address
+            ),
+        ),
+        (false, true) => Readiness::Failed(
+            Cause::AddressChanged,
+            format!(
+                "{}; the others do not reach it: start it there, or replace it",
+                moved.join("; ")
+            ),
+        ),
     }
+}
+
+/// When the first of this node's certificates expires, in Unix seconds.
+pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
+    let expiry = &core.metrics.certificate_expiry;
+    let known = CertificateUse::ALL.iter().map(|of| expiry.get(*of));
+    known.filter(|expires| *expires > 0).min()
+}
+
+/// Only warns, because open connections still work, and may be the only ones that give receipts.
+fn certificates(core: &Core) -> Readiness {
+    if first_expiry(core).is_none_or(|expires| expires >= core.now_seconds()) {
+        return Readiness::Passed;
+    }
+    let why =
+        "a certificate has expired, so new connections fail; renew it with `tally node renew`";
+    Readiness::Warning(Cause::CertificateExpired, why.to_owned())
 }
 
 /// Fails while entries wait and none is committed. Under load some always wait.
@@ -343,6 +408,7 @@ fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
     Readiness::failed_if(
         waited >= STALL,
+        Cause::Uncommitted,
         &format!(
             "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
         ),
@@ -358,10 +424,13 @@ fn receipts(core: &Core) -> Readiness {
     }
     let published = core.disk.checkpoints.newest_size().get();
     let waiting = core.applied_size().get().saturating_sub(published);
-    Readiness::Warning(format!(
-        "{waiting} recorded reports have waited {} s for a majority of cosignatures",
-        waited.as_secs()
-    ))
+    Readiness::Warning(
+        Cause::ReceiptsPending,
+        format!(
+            "{waiting} recorded reports have waited {} s for a majority of cosignatures",
+            waited.as_secs()
+        ),
+    )
 }
 
 fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
@@ -393,19 +462,25 @@ fn led(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
     match leader {
         LeaderStatus::Proven => Readiness::Passed,
         LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Readiness::Failed(
+            Cause::NoMajority,
             format!("no majority: nothing can be recorded; {present} of {voters} nodes respond"),
         ),
-        LeaderStatus::Unknown => Readiness::Failed("no leader is known".to_owned()),
-        LeaderStatus::Silent => {
-            Readiness::Failed("no leader has shown lately that it leads".to_owned())
+        LeaderStatus::Unknown => {
+            Readiness::Failed(Cause::NoLeader, "no leader is known".to_owned())
         }
+        LeaderStatus::Silent => Readiness::Failed(
+            Cause::NoLeader,
+            "no leader has shown lately that it leads".to_owned(),
+        ),
     }
 }
 
 fn read(core: &Core) -> Readiness {
     let observed = core.observed();
     let unconfirmed = observed.unconfirmed();
-    unconfirmed.map_or(Readiness::Passed, |why| Readiness::Failed(why.to_owned()))
+    unconfirmed.map_or(Readiness::Passed, |why| {
+        Readiness::Failed(Cause::Unconfirmed, why.to_owned())
+    })
 }
 
 #[cfg(test)]
@@ -416,20 +491,23 @@ mod tests {
     use super::*;
     use crate::config::HostPort;
 
-    fn failed(why: &str) -> Readiness {
-        Readiness::Failed(why.to_owned())
+    fn failed(cause: Cause, why: &str) -> Readiness {
+        Readiness::Failed(cause, why.to_owned())
     }
 
     #[test]
     fn the_report_names_what_failed_and_why() {
         let check = |name, verdict| ReadinessCheck { name, verdict };
-        let warning = Readiness::Warning("3600 s behind".to_owned());
+        let warning = Readiness::Warning(Cause::ClockDiffers, "3600 s behind".to_owned());
         let mut checks = vec![
             check(NodeCheck::Store, Readiness::Passed),
             check(NodeCheck::Clock, warning),
         ];
         assert!(passed(&checks));
-        checks.push(check(NodeCheck::Leader, failed("no leader is known")));
+        checks.push(check(
+            NodeCheck::Leader,
+            failed(Cause::NoLeader, "no leader is known"),
+        ));
         assert!(!passed(&checks));
         assert_eq!(
             report(&checks),
@@ -443,20 +521,24 @@ mod tests {
         let nothing = "no majority: nothing can be recorded; 1 of 3 nodes respond";
         for (leader, present, verdict) in [
             (LeaderStatus::Proven, 2, Readiness::Passed),
-            (LeaderStatus::Silent, 1, failed(nothing)),
-            (LeaderStatus::Unknown, 1, failed(nothing)),
-            (LeaderStatus::Unknown, 2, failed("no leader is known")),
+            (LeaderStatus::Silent, 1, failed(Cause::NoMajority, nothing)),
+            (LeaderStatus::Unknown, 1, failed(Cause::NoMajority, nothing)),
+            (
+                LeaderStatus::Unknown,
+                2,
+                failed(Cause::NoLeader, "no leader is known"),
+            ),
             (
                 LeaderStatus::Silent,
                 2,
-                failed("no leader has shown lately that it leads"),
+                failed(Cause::NoLeader, "no leader has shown lately that it leads"),
             ),
         ] {
             assert_eq!(led(leader, present, 3), verdict);
         }
         assert_eq!(
             led(LeaderStatus::Unknown, 0, 0),
-            failed("no leader is known")
+            failed(Cause::NoLeader, "no leader is known")
         );
     }
 
@@ -465,11 +547,11 @@ mod tests {
         assert_eq!(has_begun(true, false, "n3"), Readiness::Passed);
         assert_eq!(
             has_begun(false, false, "n3"),
-            failed("waits for `tally cluster init`")
+            failed(Cause::AwaitsInit, "waits for `tally cluster init`")
         );
         let lost = has_begun(false, true, "n3");
         assert!(
-            matches!(&lost, Readiness::Failed(why) if why.contains("`tally cluster replace n3 --by SPARE`")),
+            matches!(&lost, Readiness::Failed(_, why) if why.contains("`tally cluster replace n3 --by SPARE`")),
             "{lost:?}"
         );
     }
@@ -478,10 +560,13 @@ mod tests {
     fn a_node_is_behind_when_entries_do_not_arrive() {
         assert_eq!(behind(1_000, false), Readiness::Passed);
         assert_eq!(behind(0, true), Readiness::Passed);
-        assert_eq!(behind(1, true), failed("1 entries behind the leader"));
+        assert_eq!(
+            behind(1, true),
+            failed(Cause::Behind, "1 entries behind the leader")
+        );
         assert_eq!(
             behind(1_001, false),
-            failed("1001 entries behind the leader")
+            failed(Cause::Behind, "1001 entries behind the leader")
         );
     }
 
@@ -489,11 +574,11 @@ mod tests {
     fn a_slow_disk_takes_no_traffic_away() {
         assert!(matches!(
             unsigned(Refusal::NotYet, 6),
-            Readiness::Warning(_)
+            Readiness::Warning(..)
         ));
         assert!(matches!(
             unsigned(Refusal::Mismatch, 6),
-            Readiness::Failed(_)
+            Readiness::Failed(..)
         ));
         assert_eq!(unsigned(Refusal::Clock, 6), Readiness::Passed);
     }
@@ -520,17 +605,17 @@ mod tests {
         let moved = "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
         let verdict = address(&own(9_121), &member, false);
         assert!(
-            matches!(&verdict, Readiness::Warning(why) if why.starts_with(moved)),
+            matches!(&verdict, Readiness::Warning(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
         let verdict = address(&own(9_121), &member, true);
         assert!(
-            matches!(&verdict, Readiness::Failed(why) if why.starts_with(moved)),
+            matches!(&verdict, Readiness::Failed(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
         let verdict = address(&own(7_121), &member, true);
         assert!(
-            matches!(&verdict, Readiness::Failed(why) if why.contains("do not reach it at 127.0.0.1:7121")),
+            matches!(&verdict, Readiness::Failed(_, why) if why.contains("do not reach it at 127.0.0.1:7121")),
             "{verdict:?}"
         );
     }

@@ -133,6 +133,7 @@ fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>)
         cut_off: links.is_cut_off(*ordinal)
             && links.is_ignored(*ordinal)
             && links.is_heard(*ordinal),
+        connection_error: String::new(),
     };
     status.members.nodes.iter().map(member).collect()
 }

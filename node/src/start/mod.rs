@@ -26,6 +26,7 @@ use crate::Core;
 use crate::cluster::voters;
 use crate::config::Config;
 use crate::consensus::incarnations;
+use crate::consensus::judge;
 use crate::consensus::peer_calls::PeerCalls;
 use crate::consensus::step_down;
 use crate::consensus::threads::Consensus;
@@ -300,13 +301,7 @@ impl RunningNode {
     /// Returns once consensus, the state machine and the database have each answered. None of them waits for another
     /// node for this.
     pub fn answer(&self) -> BoxFuture<'_, Result<(), StartError>> {
-        Box::pin(async {
-            let answered = self.core.replica.answer().await;
-            answered.map_err(|error| self.core.why_stopped(&error))?;
-            let read = self.core.read(|_, view| view.tree_size()).await;
-            read.map(drop)
-                .map_err(|error| StartError::Replica(error.to_string()))
-        })
+        Box::pin(self.core.answer())
     }
 
     /// Stops the node in order: it refuses new submissions, hands over leadership, finishes the calls in progress and
@@ -554,6 +549,7 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("erase", erase::run(core()));
     tasks.spawn("observe", observe::run(core(), health.clone()));
     tasks.spawn("leaders", observe::leaders(core()));
+    tasks.spawn("judge", judge::run(core()));
     tasks.spawn("step_down", step_down::run(core()));
     tasks.spawn("voters", voters::run(core()));
 }

@@ -54,6 +54,7 @@ fn line(
 
 #[cfg(test)]
 mod tests {
+    use proto::health::Cause;
     use telemetry::NodeCheck;
 
     use super::*;
@@ -67,13 +68,13 @@ mod tests {
         assert_eq!(said(&[]), format!("{beginning}; healthy"));
         let late = check(
             NodeCheck::Clock,
-            Readiness::Warning("61 s behind".to_owned()),
+            Readiness::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
         );
         let expected = format!("{beginning}; ready, with a warning: clock: 61 s behind");
         assert_eq!(said(std::slice::from_ref(&late)), expected);
         let alone = check(
             NodeCheck::Leader,
-            Readiness::Failed("no majority".to_owned()),
+            Readiness::Failed(Cause::NoMajority, "no majority".to_owned()),
         );
         let expected = format!("{beginning}; not ready: leader: no majority");
         assert_eq!(said(&[late, alone]), expected);

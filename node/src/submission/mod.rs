@@ -31,7 +31,9 @@ use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;
 pub(crate) use self::leader::{by_leader, leader_address, unavailable};
-pub(crate) use self::propose::{examine_ahead, open_for_notes, record_first, record_forwarded};
+pub(crate) use self::propose::{
+    examine_ahead, open_for_notes, record_first, record_forwarded, record_test,
+};
 pub(crate) use self::receipt::{AwaitedReceipts, hand_out};
 use crate::Core;
 use crate::front::Caller;

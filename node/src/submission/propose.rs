@@ -77,12 +77,17 @@ pub(super) async fn carry(
                 settle(core, command.clone(), level).await
             }
         };
-        proposed.instrument(trace_span!(target: TARGET, "propose"))
+        let proposed = proposed.instrument(trace_span!(target: TARGET, "propose"));
+        async {
+            let outcome = core.replica.await_answer(proposed).await;
+            outcome.unwrap_or(Err(replica::Error::NotLeader { hint: None }))
+        }
     };
     let there = |peer| async move {
         let span = trace_span!(target: TARGET, "forward", otel.kind = "client", peer);
         let forwarding = core.peers.forward(peer, command, level, authentic);
-        let forwarded = forwarding.instrument(span).await;
+        let forwarded = core.replica.await_answer(forwarding.instrument(span)).await;
+        let forwarded = forwarded.unwrap_or(ForwardAnswer::NotLeader);
         core.metrics.forwarded.increment(match &forwarded {
             ForwardAnswer::Answer(_) => ForwardResult::Answered,
             ForwardAnswer::NotLeader => ForwardResult::NotLeader,
@@ -90,7 +95,18 @@ pub(super) async fn carry(
         });
         forwarded
     };
-    by_leader(core, here, there).await
+    let outcome = by_leader(core, here, there).await;
+    outcome.inspect_err(|_| core.replica.note_unanswered_report())
+}
+
+/// Brings the test entry into the log, in the same way as an authentic note.
+pub(crate) fn record_test(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, NotRecorded>> {
+    Box::pin(async {
+        let (command, level) = (&replica::test_entry(), RuleLevel::FIRST);
+        let here = || batches::propose(core, command.clone(), level);
+        let there = |peer| core.peers.forward(peer, command, level, true);
+        by_leader(core, here, there).await
+    })
 }
 
 /// Handles a command that another node has forwarded. It is proposed here or not at all, and never forwarded again. A
@@ -104,8 +120,10 @@ pub(crate) fn record_forwarded(
     Box::pin(async move {
         let level = founding_level(core, logged.rule_level)?;
         let mut command = logged.command;
-        // A node of an earlier release sends the time of its own clock.
-        command.at = core.stamp();
+        // A node of an earlier release sends the time of its own clock. A test leaves the log's time as it is.
+        if !command.note_bytes().is_empty() {
+            command.at = core.stamp();
+        }
         if !authentic {
             let (looked_at, found) = look(core, command).await.map_err(fatal)?;
             command = looked_at;

@@ -280,6 +280,15 @@ pub struct LinkReport {
     /// The members that have reported a torn log or a stalled disk to this node.
     #[prost(uint64, repeated, tag = "7")]
     pub unable: ::prost::alloc::vec::Vec<u64>,
+    /// Whether a report that it has sent to the leader has got no answer. The other nodes then test the leader.
+    #[prost(bool, tag = "8")]
+    pub waiting: bool,
+    /// The leader under which it has waited too long for a checkpoint; zero if there is none.
+    #[prost(uint64, tag = "9")]
+    pub accused: u64,
+    /// Whether it could not use the lead: it is drained, stopping or full, or it no longer cosigns.
+    #[prost(bool, tag = "10")]
+    pub unfit: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ForwardRequest {

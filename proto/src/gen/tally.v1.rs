@@ -4899,9 +4899,41 @@ pub struct NodeStatus {
     #[prost(message, optional, tag = "47")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub embargo: ::core::option::Option<node_status::Embargo>,
+    /// The sentences of `problems` and `warnings` as data. Earlier versions send only the sentences.
+    #[prost(message, repeated, tag = "48")]
+    pub checks: ::prost::alloc::vec::Vec<node_status::Check>,
+    /// Whether the path of a report has passed its test. Absent unless the caller asked for the test, and in answers of
+    /// earlier versions and of nodes without a vote.
+    #[prost(bool, optional, tag = "49")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub path_works: ::core::option::Option<bool>,
+    /// For how long reports have waited here without a new checkpoint. Absent in answers of earlier versions.
+    #[prost(uint64, optional, tag = "50")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub waited_ms: ::core::option::Option<u64>,
 }
 /// Nested message and enum types in `NodeStatus`.
 pub mod node_status {
+    /// A check that has not passed.
+    #[derive(serde::Serialize)]
+    #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Check {
+        /// The name of its line in `/readyz?verbose`, or `path` for the test of a report's path.
+        #[prost(string, tag = "1")]
+        pub name: ::prost::alloc::string::String,
+        /// A stable code, such as `disk_full`. Later versions may add codes.
+        #[prost(string, tag = "2")]
+        pub cause: ::prost::alloc::string::String,
+        /// `failed` if the node is not ready because of it, otherwise `warning`.
+        #[prost(string, tag = "3")]
+        pub severity: ::prost::alloc::string::String,
+        /// The id of the node that reports it.
+        #[prost(string, tag = "4")]
+        pub node: ::prost::alloc::string::String,
+        /// The sentence for people. It may be reworded.
+        #[prost(string, tag = "5")]
+        pub sentence: ::prost::alloc::string::String,
+    }
     #[derive(serde::Serialize)]
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Embargo {
@@ -4945,6 +4977,9 @@ pub mod node_status {
         /// Whether it runs, but has no whole links to a majority, while a majority of the others works.
         #[prost(bool, tag = "11")]
         pub cut_off: bool,
+        /// Why the test of a report's path could open no new connection to this member; empty if it could, or did not run.
+        #[prost(string, tag = "12")]
+        pub connection_error: ::prost::alloc::string::String,
     }
 }
 /// Generated client implementations.
@@ -5038,6 +5073,8 @@ pub mod status_client {
             self.inner = self.inner.max_encoding_message_size(limit);
             self
         }
+        /// With the metadata `tally-test-age: SECONDS`, the node first tests the path of a report, unless it has passed that
+        /// test within so many seconds. The test writes no leaf, and takes at most three seconds.
         pub async fn get_status(
             &mut self,
             request: impl tonic::IntoRequest<super::GetStatusRequest>,
@@ -5073,6 +5110,8 @@ pub mod status_server {
     /// Generated trait containing gRPC methods that should be implemented for use with StatusServer.
     #[async_trait]
     pub trait Status: std::marker::Send + std::marker::Sync + 'static {
+        /// With the metadata `tally-test-age: SECONDS`, the node first tests the path of a report, unless it has passed that
+        /// test within so many seconds. The test writes no leaf, and takes at most three seconds.
         async fn get_status(
             &self,
             request: tonic::Request<super::GetStatusRequest>,

@@ -137,7 +137,7 @@ const FIELDS: [(&str, &str); 47] = [
 
 /// Fields of [`NodeStatus`](proto::v1::NodeStatus) that serde writes differently. Only `tally` shows it as JSON, not
 /// the nodes, so it has no schema.
-const STATUS: [(&str, &str); 11] = [
+const STATUS: [(&str, &str); 13] = [
     ("genesis", HEX),
     ("root", HEX),
     ("leaf_digest", HEX),
@@ -149,6 +149,8 @@ const STATUS: [(&str, &str); 11] = [
     ("certificate_expires", IF_ANY),
     ("way_back_seconds", IF_ANY),
     ("embargo", IF_ANY),
+    ("path_works", IF_ANY),
+    ("waited_ms", IF_ANY),
 ];
 
 #[test]
@@ -181,7 +183,8 @@ fn generated_code_is_what_the_proto_files_say() -> Result<(), Box<dyn Error>> {
         let path = format!("tally.v1.{field}");
         builder = builder.field_attribute(path, format!("#[serde({shown})]"));
     }
-    for path in ["tally.v1.NodeStatus", "tally.v1.NodeStatus.Embargo"] {
+    for part in ["", ".Embargo", ".Check"] {
+        let path = format!("tally.v1.NodeStatus{part}");
         builder = builder.type_attribute(path, "#[derive(serde::Serialize)]");
     }
     for (field, shown) in STATUS {

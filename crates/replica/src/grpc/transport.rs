@@ -184,6 +184,17 @@ impl GrpcTransport {
             .max_encoding_message_size(MAX_MESSAGE_BYTES))
     }
 
+    /// Opens a new connection to a node, as a restart or an election would need, and closes it again. A certificate is
+    /// refused only after the handshake, so this makes a call: an empty request to cosign, which changes nothing.
+    pub async fn test_connection(&self, ordinal: u64, node: &PeerNode) -> Result<(), String> {
+        let channel = self.0.endpoint(node, Lane::Aside)?.connect_lazy();
+        let mut client = PeerClient::with_interceptor(channel, self.0.headers(ordinal, node));
+        match client.cosign(raft::CosignRequest::default()).await {
+            Err(status) if status.code() != Code::InvalidArgument => Err(why(&status)),
+            Ok(_) | Err(_) => Ok(()),
+        }
+    }
+
     /// Returns the answer to a call of such a client, if it comes from the data directory that
     /// `node` names.
     pub fn answered<T>(

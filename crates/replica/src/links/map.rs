@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use crate::link_report::Report;
+use crate::link_report::{Report, WorkReport};
 use crate::types::Vote;
 
 /// The links between all members, as far as one node knows them. Nodes are named by their ordinals.
@@ -16,6 +16,8 @@ pub struct LinkMap {
     /// The largest set of able voters in which each has whole links to a majority. The one with the
     /// longest log can win an election and then record, without the other nodes.
     working: BTreeSet<u64>,
+    /// The node that a majority accuses, if the accusers can elect a leader that is fit.
+    pub(crate) deposed: Option<u64>,
 }
 
 impl LinkMap {
@@ -23,16 +25,25 @@ impl LinkMap {
         let mut map = Self {
             voter_sets,
             reports,
-            working: BTreeSet::new(),
+            ..Self::default()
         };
-        let mut working: BTreeSet<u64> = map.voters().filter(|it| map.is_able(*it)).collect();
+        map.working = map.working_among(|_| true);
+        let deposed = map.voters().find(|node| {
+            let accusers = map.working_among(|voter| map.work(voter).accused == Some(*node));
+            accusers.into_iter().any(|accuser| map.is_fit(accuser))
+        });
+        Self { deposed, ..map }
+    }
+
+    fn working_among(&self, counts: impl Fn(u64) -> bool) -> BTreeSet<u64> {
+        let able = self.voters().filter(|it| counts(*it) && self.is_able(*it));
+        let mut working: BTreeSet<u64> = able.collect();
         while let Some(weak) = working.iter().copied().find(|node| {
-            !map.is_majority(|voter| working.contains(&voter) && map.is_whole(*node, voter))
+            !self.is_majority(|voter| working.contains(&voter) && self.is_whole(*node, voter))
         }) {
             working.remove(&weak);
         }
-        map.working = working;
-        map
+        working
     }
 
     /// Whether the probes of `from` to `to` are known to fail.
@@ -66,7 +77,22 @@ impl LinkMap {
     /// Whether `node` could not record as the leader, while another node could.
     pub fn is_ignored(&self, node: u64) -> bool {
         let helps = |voter| self.is_able(voter) && self.is_whole(node, voter);
-        !self.working.is_empty() && !self.working.contains(&node) && !self.is_majority(helps)
+        let is_cut_off = !self.working.contains(&node) && !self.is_majority(helps);
+        self.deposed == Some(node) || (is_cut_off && !self.working.is_empty())
+    }
+
+    /// Whether `node` could use the lead, as far as it has said.
+    pub(crate) fn is_fit(&self, node: u64) -> bool {
+        !self.work(node).is_unfit
+    }
+
+    /// Whether any node has a report that the leader has not answered.
+    pub(crate) fn has_waiting_node(&self) -> bool {
+        self.reports.values().any(|it| it.work.is_waiting)
+    }
+
+    fn work(&self, node: u64) -> WorkReport {
+        self.report(node).map(|it| it.work).unwrap_or_default()
     }
 
     /// How long the disk of `node` has lately taken for a flush; zero if that is unknown.
@@ -173,6 +199,23 @@ mod tests {
         // Node 1 has a whole link only to node 2, and node 5 is down.
         let failing = [(3, 1), (4, 1), (2, 5), (3, 5), (4, 5)];
         assert_eq!(ignored(&map(5, &[2, 3, 4], &failing, &[])), [1, 5]);
+    }
+
+    #[test]
+    fn deposed_needs_a_majority_of_accusers_with_one_that_is_fit() {
+        let deposed = |accusers: &[u64], unfit: &[u64], failing: &[(u64, u64)]| {
+            let mut reports = map(3, &[1, 2, 3], failing, &[]).reports;
+            for (node, report) in &mut reports {
+                report.work.accused = accusers.contains(node).then_some(1);
+                report.work.is_unfit = unfit.contains(node);
+            }
+            LinkMap::new(vec![(1..=3).collect()], reports).deposed
+        };
+        assert_eq!(deposed(&[2, 3], &[], &[]), Some(1));
+        assert_eq!(deposed(&[2, 3], &[3], &[]), Some(1));
+        assert_eq!(deposed(&[2], &[], &[]), None);
+        assert_eq!(deposed(&[2, 3], &[2, 3], &[]), None);
+        assert_eq!(deposed(&[2, 3], &[], &[(2, 3)]), None);
     }
 
     #[test]

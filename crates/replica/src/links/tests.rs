@@ -113,6 +113,20 @@ async fn hand_over_refuses_a_node_that_is_cut_off() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn hand_over_passes_over_a_drained_node() {
+    for drained in [2, 3] {
+        let nodes = JoinedNodes::default().start_all().await;
+        nodes[drained - 1].stand_for_election(false);
+        sleep(Duration::from_millis(200)).await;
+        let ordinal = nodes[drained - 1].status().ordinal;
+        let refused = nodes[0].transfer_leadership_to(ordinal).await;
+        assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
+        nodes[0].transfer_leadership().await.unwrap();
+        assert_eq!(recorder(&nodes.each_ref()).await, 5 - ordinal);
+    }
+}
+
+#[tokio::test(start_paused = true)]
 async fn dead_leader_is_replaced_on_slow_disks() {
     let same = [150, 300, 700].map(|flush| [flush, flush]);
     for [two, three] in same.into_iter().chain([[1, 700], [700, 150]]) {
@@ -143,7 +157,6 @@ async fn hand_over_on_slow_disks_is_refused_or_ends_with_a_leader() {
             recorder(&[&first]).await;
         }
         sleep(Duration::from_secs(2)).await;
-        assert_eq!(first.quick_successor(), None);
         let refused = first.transfer_leadership_to(2).await;
         assert!(matches!(refused, Err(Error::Invalid { .. })), "{refused:?}");
         assert_eq!(recorder(&[&first]).await, 1);

@@ -1,6 +1,7 @@
 //! Compares this node's clock with those of the nodes that it has heard lately.
 
 use note::UnixSeconds;
+use proto::health::Cause;
 use witness::gate::MAX_LEAD_SECONDS;
 
 use super::Readiness;
@@ -55,7 +56,10 @@ impl ClockLead {
             return Readiness::Passed;
         };
         let side = if lead > 0 { "ahead of" } else { "behind" };
-        Readiness::Warning(format!("{} s {side} {rest}", lead.unsigned_abs()))
+        Readiness::Warning(
+            Cause::ClockDiffers,
+            format!("{} s {side} {rest}", lead.unsigned_abs()),
+        )
     }
 }
 
@@ -94,7 +98,7 @@ mod tests {
             (&[-3_600], "3600 s ahead of", false),
             (&[0, 61, 61], "61 s behind", false),
         ] {
-            let Readiness::Warning(text) = among(peers).check() else {
+            let Readiness::Warning(_, text) = among(peers).check() else {
                 panic!("no warning among {peers:?}");
             };
             assert!(text.starts_with(start), "{peers:?}: {text}");

@@ -1,6 +1,7 @@
 //! Judges this node's links to the other nodes. A node reports only links that may be its own fault: the link to a node
 //! that is down or cut off is that node's problem.
 
+use proto::health::Cause;
 use replica::{LinkMap, ReplicaStatus, Role};
 
 use super::Readiness;
@@ -15,11 +16,15 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
         let records =
             status.role == Role::Leader && links.calls_majority(own) && !links.is_ignored(own);
         return if records {
-            Readiness::Warning(format!(
-                "it records only the reports that reach it directly: {why}"
-            ))
+            Readiness::Warning(
+                Cause::LinkBroken,
+                format!("it records only the reports that reach it directly: {why}"),
+            )
         } else {
-            Readiness::Failed(format!("cut off from the majority: {why}"))
+            Readiness::Failed(
+                Cause::LinkBroken,
+                format!("cut off from the majority: {why}"),
+            )
         };
     }
     let is_leader = |node: &u64| status.leader == Some(*node);
@@ -32,9 +37,12 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
     }
     let why = failures(links, status, &single);
     if single.iter().any(is_leader) {
-        Readiness::Failed(format!("the link to the leader is broken: {why}"))
+        Readiness::Failed(
+            Cause::LinkBroken,
+            format!("the link to the leader is broken: {why}"),
+        )
     } else {
-        Readiness::Warning(format!("a link is broken: {why}"))
+        Readiness::Warning(Cause::LinkBroken, format!("a link is broken: {why}"))
     }
 }
 

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use ledger::View;
+use proto::health::Cause;
 use witness::gate::MAX_LEAD_SECONDS;
 
 use super::Readiness;
@@ -20,9 +21,12 @@ pub(super) fn check(core: &Core) -> Readiness {
     if lead.as_secs() <= MAX_LEAD_SECONDS {
         return Readiness::Passed;
     }
-    Readiness::Warning(format!(
-        "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
+    Readiness::Warning(
+        Cause::LogTimeAhead,
+        format!(
+            "headquarters' time is {} s ahead of the nodes' clocks and stands still; see \
          ops/runbooks/TallyLogTimeAhead.md",
-        lead.as_secs()
-    ))
+            lead.as_secs()
+        ),
+    )
 }

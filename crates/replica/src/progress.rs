@@ -1,0 +1,171 @@
+//! Judges the leader by one measure: while reports wait, checkpoints must come.
+//!
+//! Every node sees the recorded reports that lack a checkpoint. Only one node sees a report that the leader has not
+//! answered, so it says so in its probes, and all nodes then test the leader themselves. A node that has waited too long
+//! accuses the leader in its probes. If a majority does, [`LinkMap`](crate::LinkMap) counts that leader as deposed.
+
+mod complaint;
+#[cfg(test)]
+mod tests;
+
+use std::pin::pin;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use futures::future::{Either, join, select};
+use ledger::{Command, UnixMillis};
+use tokio::time::{Instant, sleep};
+
+use self::complaint::Complaint;
+use crate::Replica;
+use crate::link_report::{STALLED, WorkReport};
+use crate::seams::State;
+
+/// How often a node looks at its work in one period of the probes.
+const LOOKS: u32 = 4;
+
+/// A leader gets this many periods for a checkpoint, and the time of as many flushes.
+const PATIENCE: u32 = 4;
+
+/// The part of a node that turns log entries into receipts.
+pub trait Receipts: Sync {
+    /// The size of the newest checkpoint that a majority has signed. `None` while the log gets no checkpoints on
+    /// purpose, as during a recovery.
+    fn checkpoint_size(&self) -> Option<u64>;
+
+    /// Whether this node could use the lead.
+    fn can_lead(&self) -> bool;
+
+    /// Sends [`test_entry`] to the leader in the same way as a report, and returns whether an outcome came.
+    fn test_leader(&self) -> impl Future<Output = bool> + Send;
+}
+
+/// An entry that every release stores and applies like a report. The ledger refuses it, so it changes no state.
+pub fn test_entry() -> Command {
+    Command::note(UnixMillis::default(), Vec::new())
+}
+
+/// This node's waits for the leader.
+#[derive(Debug, Default)]
+pub(crate) struct Waits {
+    has_unanswered_report: AtomicBool,
+    needs_test: AtomicBool,
+    has_passed_test: AtomicBool,
+    complaint: Mutex<Complaint>,
+}
+
+impl Waits {
+    /// The node that a majority has deposed last.
+    pub(crate) fn last_deposed(&self) -> Option<u64> {
+        self.complaint().last_deposed
+    }
+
+    fn complaint(&self) -> MutexGuard<'_, Complaint> {
+        let complaint = self.complaint.lock();
+        complaint.unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl<S: State> Replica<S> {
+    /// Judges the leader until the future is dropped. Run it on the threads that serve reports: if they stop, the other
+    /// nodes learn that this one is unfit to lead.
+    pub async fn judge_leader(&self, receipts: &impl Receipts) {
+        join(self.watch_work(receipts), self.run_tests(receipts)).await;
+    }
+
+    /// Waits for a leader's answer to a report. If that takes long, all nodes begin to test the leader. `None` if
+    /// another leader or term comes first; send the report again then.
+    pub async fn await_answer<T>(&self, answer: impl Future<Output = T>) -> Option<T> {
+        let term = self.read_status(|status| status.term);
+        let waiting = async {
+            sleep(self.inner.config.probe_period / 2).await;
+            self.note_unanswered_report();
+            self.until_leader_after(term).await;
+        };
+        match select(pin!(answer), pin!(waiting)).await {
+            Either::Left((answer, _)) => Some(answer),
+            Either::Right(_) => None,
+        }
+    }
+
+    /// Records that a report got no outcome from the leader. A refusal is an outcome.
+    pub fn note_unanswered_report(&self) {
+        self.inner.waits.has_unanswered_report.store(true, Relaxed);
+    }
+
+    /// For how long reports have waited without a new checkpoint; zero if none waits.
+    pub fn waited(&self) -> Duration {
+        let since = self.inner.waits.complaint().waiting_since;
+        since.map_or(Duration::ZERO, |since| since.elapsed())
+    }
+
+    async fn until_leader_after(&self, term: u64) {
+        let mut status = self.watch();
+        let elected = status.wait_for(|status| status.term > term && status.leader.is_some());
+        // An error means that consensus has ended, and then no answer comes either.
+        drop(elected.await);
+    }
+
+    /// Counts looks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
+    async fn watch_work(&self, receipts: &impl Receipts) {
+        let (waits, links) = (&self.inner.waits, &self.inner.links);
+        let period = self.inner.config.probe_period;
+        let (mut last_checkpoint, mut last_applied, mut stalled_looks) = (None, None, 0_u32);
+        loop {
+            let (map, checkpoint) = (links.map(), receipts.checkpoint_size());
+            let (own, leader, term, committed, applied) =
+                self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
+            let is_stalled = committed > applied && applied == last_applied;
+            stalled_looks = stalled_looks.saturating_add(1) * u32::from(is_stalled);
+            let leaves_wait = Some(self.applied_watch().borrow().tree_size) > checkpoint;
+            let has_progress = checkpoint.is_none()
+                || checkpoint > last_checkpoint
+                || (waits.has_passed_test.load(Relaxed) && !leaves_wait);
+            (last_checkpoint, last_applied) = (checkpoint, applied);
+            let is_waiting = waits
+                .has_unanswered_report
+                .fetch_and(!has_progress, Relaxed);
+            let mut complaint = *waits.complaint();
+            if has_progress {
+                complaint.end();
+            } else if leaves_wait || is_waiting || map.has_waiting_node() {
+                complaint.waiting_since.get_or_insert_with(Instant::now);
+            }
+            // A node that is cut off or cannot apply does not know whether the leader works.
+            if is_stalled || map.is_cut_off(own) {
+                complaint.restart();
+            }
+            let patience = (period + links.flushes.delay().min(STALLED)) * PATIENCE;
+            let leader = leader.filter(|leader| *leader != own);
+            complaint.count(period / LOOKS, patience, (leader, term), map.deposed);
+            *waits.complaint() = complaint;
+            let needs_test = complaint.waiting_since.is_some() && !leaves_wait;
+            waits.needs_test.store(needs_test, Relaxed);
+            links.set_work(WorkReport {
+                is_waiting: is_waiting && !has_progress,
+                accused: complaint.accused,
+                is_unfit: stalled_looks > LOOKS || !receipts.can_lead(),
+            });
+            sleep(period / LOOKS).await;
+        }
+    }
+
+    /// A test that has passed counts for one period, so that one node that always waits causes few entries.
+    async fn run_tests(&self, receipts: &impl Receipts) {
+        let (waits, period) = (&self.inner.waits, self.inner.config.probe_period);
+        loop {
+            sleep(period / LOOKS).await;
+            if !waits.needs_test.load(Relaxed) {
+                continue;
+            }
+            let replaced = self.until_leader_after(self.read_status(|status| status.term));
+            let (testing, replaced) = (pin!(receipts.test_leader()), pin!(replaced));
+            if let Either::Left((true, _)) = select(testing, replaced).await {
+                waits.has_passed_test.store(true, Relaxed);
+                sleep(period).await;
+                waits.has_passed_test.store(false, Relaxed);
+            }
+        }
+    }
+}

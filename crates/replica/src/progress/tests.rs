@@ -1,0 +1,135 @@
+//! Three replicas whose probes pass, and whose leaders may get no work done. Node 1 leads at first.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+
+use super::*;
+use crate::suite::joined::JoinedNodes;
+use crate::suite::sim::disk::SimState;
+
+/// What all nodes share.
+#[derive(Default)]
+struct Night {
+    /// The nodes that answer no report while they lead.
+    idle: Mutex<BTreeSet<u64>>,
+    checkpoint: AtomicU64,
+    tests: AtomicU64,
+}
+
+struct Node(Replica<SimState>, Arc<Night>);
+
+impl Receipts for Node {
+    fn checkpoint_size(&self) -> Option<u64> {
+        Some(self.1.checkpoint.load(Relaxed))
+    }
+
+    fn can_lead(&self) -> bool {
+        true
+    }
+
+    async fn test_leader(&self) -> bool {
+        self.1.tests.fetch_add(1, Relaxed);
+        let leader = self.0.status().leader;
+        leader.is_some_and(|leader| !self.1.idle.lock().unwrap().contains(&leader))
+    }
+}
+
+/// Only the nodes in `judging` follow the rule. The others behave like an earlier release.
+async fn start(idle: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc<Night>) {
+    let night = Arc::new(Night::default());
+    night.idle.lock().unwrap().extend(idle);
+    let nodes = JoinedNodes::default().start_all().await;
+    for (ordinal, replica) in (1..).zip(&nodes) {
+        if judging.contains(&ordinal) {
+            let node = Node(replica.clone(), Arc::clone(&night));
+            tokio::spawn(async move { node.0.judge_leader(&node).await });
+        }
+    }
+    sleep(Duration::from_secs(1)).await;
+    (nodes, night)
+}
+
+/// The seconds at which another node has begun to lead, within so many seconds from now.
+async fn changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
+    let (mut leader, mut changes) = (node.status().leader, Vec::new());
+    for second in 1..=seconds {
+        sleep(Duration::from_secs(1)).await;
+        let now = node.status().leader;
+        if now.is_some() && std::mem::replace(&mut leader, now) != now {
+            changes.push(second);
+        }
+    }
+    changes
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_replaces_an_idle_leader_after_one_report() {
+    let (nodes, night) = start(&[1], &[2, 3]).await;
+    assert_eq!(changes(&nodes[2], 30).await, [0; 0], "no report waits");
+    assert_eq!(night.tests.load(Relaxed), 0);
+    nodes[1].note_unanswered_report();
+    let changes = changes(&nodes[2], 60).await;
+    assert!(matches!(changes[..], [5..=6]), "{changes:?}");
+    assert_eq!(nodes.each_ref().map(Replica::waited), [Duration::ZERO; 3]);
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_keeps_a_leader_that_passes_the_tests() {
+    let (nodes, night) = start(&[], &[1, 2, 3]).await;
+    for _ in 0..60 {
+        nodes[1].note_unanswered_report();
+        assert_eq!(changes(&nodes[2], 1).await, [0; 0]);
+    }
+    let tests = night.tests.load(Relaxed);
+    assert!((1..=180).contains(&tests), "{tests}");
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_keeps_a_leader_while_checkpoints_come() {
+    let (nodes, night) = start(&[1], &[1, 2, 3]).await;
+    for _ in 0..20 {
+        nodes[1].note_unanswered_report();
+        assert_eq!(changes(&nodes[2], 3).await, [0; 0]);
+        night.checkpoint.fetch_add(1, Relaxed);
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_needs_a_majority_that_follows_the_rule() {
+    let (nodes, _night) = start(&[1], &[1, 2]).await;
+    nodes[1].note_unanswered_report();
+    assert_eq!(changes(&nodes[2], 60).await, [0; 0]);
+    assert!(nodes[1].waited() > Duration::from_secs(59));
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
+    let (nodes, night) = start(&[1, 2, 3], &[1, 2, 3]).await;
+    for _ in 0..2 {
+        nodes[1].note_unanswered_report();
+        let changes = changes(&nodes[2], 70).await;
+        let pauses = changes.windows(2).map(|pair| pair[1] - pair[0]);
+        let pauses: Vec<u64> = changes.first().copied().into_iter().chain(pauses).collect();
+        assert!(
+            matches!(pauses[..], [5..=6, 8..=10, 16..=18, 32..=34]),
+            "{pauses:?}"
+        );
+        night.checkpoint.fetch_add(1, Relaxed);
+        sleep(Duration::from_secs(2)).await;
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
+    let (nodes, _night) = start(&[1], &[1, 2, 3]).await;
+    // The others say that they are fit, but never stand.
+    for node in &nodes[1..] {
+        node.inner.candidacy.set_drained(true);
+    }
+    nodes[1].note_unanswered_report();
+    sleep(Duration::from_secs(7)).await;
+    assert!(nodes[0].propose(test_entry()).await.is_err());
+    sleep(Duration::from_secs(8)).await;
+    nodes[0].propose(test_entry()).await.unwrap();
+}

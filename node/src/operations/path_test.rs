@@ -1,0 +1,150 @@
+//! Tests the path of a report without writing a leaf, for callers that want to say "healthy" or "may be restarted".
+//!
+//! The node sends an entry through the leader into the log, applies it, and writes it to each of its files. The leader
+//! also has its tree signed again. Meanwhile the node opens a new connection to every member, because open connections
+//! outlive a firewall rule or an expired certificate.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::{BoxFuture, join_all};
+use proto::health::Cause;
+use tokio::sync::Mutex;
+use tokio::time::{Instant, sleep, sleep_until, timeout_at};
+
+use crate::consensus::barrier;
+use crate::cosigning::rounds;
+use crate::process::disk_turns::DiskTurns;
+use crate::{Core, submission};
+
+/// How long a test may take. With flushes below the limit of the check `store`, it takes less.
+const PATIENCE: Duration = Duration::from_millis(2_500);
+
+/// The shortest time between the starts of two tests. Any caller may ask for one, and each costs an entry of the log.
+const PACE: Duration = Duration::from_millis(500);
+
+/// The pause before a step is tried again.
+const RETRY: Duration = Duration::from_millis(50);
+
+/// The result of a test.
+#[derive(Debug, Clone)]
+pub(crate) struct PathTest {
+    /// The step that did not end in time, with its sentence.
+    pub(crate) fault: Option<(Cause, &'static str)>,
+    /// The members to which no new connection could be opened, with the reason.
+    pub(crate) connection_errors: BTreeMap<u64, String>,
+    ended: Instant,
+}
+
+/// Runs one test at a time.
+#[derive(Debug)]
+pub(crate) struct PathTests {
+    last: Mutex<(Option<Instant>, Option<PathTest>)>,
+    /// A disk that hangs keeps only one thread.
+    disk: DiskTurns,
+}
+
+impl Default for PathTests {
+    fn default() -> Self {
+        Self {
+            last: Mutex::default(),
+            disk: DiskTurns::new(1),
+        }
+    }
+}
+
+/// The result of a test that ends after this call, or that has passed within `largest_age`. `None` if this node has no
+/// part in receipts.
+pub(crate) fn newest(core: &Arc<Core>, largest_age: Duration) -> BoxFuture<'_, Option<PathTest>> {
+    Box::pin(async move {
+        let replica = &core.replica;
+        let votes = replica.read_status(|it| it.members.voters.contains(&it.ordinal));
+        if !votes || !core.gives_receipts() {
+            return None;
+        }
+        let asked = Instant::now();
+        let mut last = core.path_tests.last.lock().await;
+        let (began, result) = &mut *last;
+        let is_current = |test: &PathTest| {
+            let has_passed = test.fault.is_none() && test.connection_errors.is_empty();
+            test.ended >= asked || (has_passed && test.ended.elapsed() < largest_age)
+        };
+        if !result.as_ref().is_some_and(is_current) {
+            sleep_until(began.map_or(asked, |began| began + PACE)).await;
+            *began = Some(Instant::now());
+            *result = Some(run(core).await);
+        }
+        result.clone()
+    })
+}
+
+async fn run(core: &Arc<Core>) -> PathTest {
+    let deadline = Instant::now() + PATIENCE;
+    let connections = core.others().into_iter().map(async |(peer, node)| {
+        let tested = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
+        let tested = tested.unwrap_or_else(|_| Err("no answer in time".to_owned()));
+        Some((peer, tested.err()?))
+    });
+    let (path, errors) = tokio::join!(follow_path(core, deadline), join_all(connections));
+    PathTest {
+        fault: path.err(),
+        connection_errors: errors.into_iter().flatten().collect(),
+        ended: Instant::now(),
+    }
+}
+
+async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
+    let recording = until(deadline, || async {
+        submission::record_test(core).await.is_ok()
+    });
+    if !recording.await {
+        core.replica.note_unanswered_report();
+        return Err((Cause::TestUnrecorded, "no leader records a test entry"));
+    }
+    if !until(deadline, || async { barrier::pass(core).await.is_ok() }).await {
+        return Err((Cause::TestUnapplied, "it does not apply a test entry"));
+    }
+    let applied = core.replica.applied_watch().borrow().log_index;
+    let is_logged = || async { Some(core.disk.log.flushed_end()) > applied };
+    if !until(deadline, || write_files(core)).await || !until(deadline, is_logged).await {
+        return Err((Cause::TestUnwritten, "its disk does not store a test entry"));
+    }
+    // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
+    let (size, checkpoints) = (core.applied_size(), &core.disk.checkpoints);
+    let before = checkpoints.newest_size();
+    let is_signed = || async {
+        !core.leads()
+            || checkpoints.newest_size() > before
+            || (size == before && rounds::sign_again(core, size).await)
+    };
+    if !until(deadline, is_signed).await {
+        return Err((Cause::TestUnsigned, "no majority signs its tree in a test"));
+    }
+    Ok(())
+}
+
+/// Writes the state, the checkpoints and the cosigner's record. A disk that fails ends the node, as in other work.
+async fn write_files(core: &Arc<Core>) -> bool {
+    let own = Arc::clone(core);
+    let writing = core.path_tests.disk.run(move || {
+        let write = || {
+            own.replica.state().write()?;
+            own.disk.checkpoints.write()?;
+            Ok::<_, io::Error>(own.disk.cosigner.write_again()?)
+        };
+        write().inspect_err(|error| own.disk_failed(error)).is_ok()
+    });
+    writing.await.unwrap_or(false)
+}
+
+/// Repeats a step until it succeeds. Returns false at the deadline.
+async fn until<F: Future<Output = bool>>(deadline: Instant, step: impl Fn() -> F) -> bool {
+    let repeating = async {
+        while !step().await {
+            sleep(RETRY).await;
+        }
+    };
+    timeout_at(deadline, repeating).await.is_ok()
+}
