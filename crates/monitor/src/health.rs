@@ -13,6 +13,8 @@ pub struct Health {
     pub(crate) is_rehearsal: bool,
     /// The time of the look, in the election's zone.
     pub(crate) time: String,
+    /// Which node leads, as a sentence.
+    pub(crate) leader: String,
     pub(crate) nodes: Vec<NodeCard>,
     pub(crate) progress: Option<Progress>,
     pub(crate) around: Vec<Row>,
@@ -35,6 +37,9 @@ pub(crate) struct Problem {
     pub(crate) says: String,
     /// The name of a file in `ops/runbooks`.
     pub(crate) runbook: &'static str,
+    /// The id that takes the place of `ID` in the runbook.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) node: Option<String>,
 }
 
 #[derive(Debug, Serialize)]

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
+use admin::members::outage::Outage;
 use jiff::tz::TimeZone;
 
 use crate::health::Minute;
@@ -46,12 +47,12 @@ impl History {
             .retain(|it| it.begins <= begins && begins - it.begins < MINUTES * 60);
         let earlier = self.minutes.pop_back_if(|it| it.begins == begins);
         let answers = look.last_minute();
+        let ended = answers.as_ref().filter(|it| it.receipts > 0);
+        let open = Outage::of(&look.view).map(|it| it.seconds().saturating_mul(1_000));
         self.minutes.push_back(Minute {
             begins,
             receipts: answers.as_ref().map(|it| it.receipts),
-            longest_wait_ms: answers
-                .filter(|it| it.receipts > 0)
-                .map(|it| it.longest_wait_ms),
+            longest_wait_ms: ended.map(|it| it.longest_wait_ms).max(open),
             stopped: [earlier.map(|it| it.stopped).unwrap_or_default(), stopped].concat(),
         });
     }

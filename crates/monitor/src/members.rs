@@ -13,6 +13,9 @@ use crate::look::NodeLook;
 /// As long as a request for the status may take.
 const PATIENCE: Duration = Duration::from_secs(3);
 
+/// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
+const TEST_SECONDS: u64 = 10;
+
 #[derive(Debug)]
 pub(crate) struct Members {
     given: Vec<NodeAddress>,
@@ -52,7 +55,7 @@ impl Members {
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
-            View::of(&self.connections),
+            View::tested_within(&self.connections, TEST_SECONDS),
             self.connections.all(PATIENCE, activity)
         );
         let nodes = view.nodes.iter().zip(activities);

@@ -4,7 +4,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Instant;
 
 use axum::Router;
-use axum::extract::{Path, State};
+use axum::extract::{Path, RawQuery, State};
 use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
@@ -67,8 +67,9 @@ async fn health_page(State(newest): State<Newest>) -> Response {
     answer(HTML, page::health(shown).into_string())
 }
 
-async fn runbook(Path(name): Path<String>) -> Response {
-    match runbooks::page(name.trim_end_matches(".md")) {
+async fn runbook(Path(name): Path<String>, RawQuery(query): RawQuery) -> Response {
+    let node = query.as_deref().and_then(|it| it.strip_prefix("node="));
+    match runbooks::page(name.trim_end_matches(".md"), node) {
         Some(page) => answer(HTML, page.into_string()),
         None => (StatusCode::NOT_FOUND, "there is no such runbook\n").into_response(),
     }

@@ -11,7 +11,11 @@ impl fmt::Display for Health {
         writeln!(f, "{} {}", self.state.mark(), self.headline)?;
         for problem in &self.problems {
             writeln!(f, "  {}", problem.says)?;
-            writeln!(f, "    What to do: ops/runbooks/{}.md", problem.runbook)?;
+            let (runbook, id) = (problem.runbook, problem.node.as_ref());
+            let id = id
+                .map(|id| format!(", with {id} as ID"))
+                .unwrap_or_default();
+            writeln!(f, "    What to do: ops/runbooks/{runbook}.md{id}")?;
         }
         let rehearsal = if self.is_rehearsal {
             " (rehearsal)"
@@ -19,6 +23,7 @@ impl fmt::Display for Health {
             ""
         };
         writeln!(f, "\n{}{rehearsal} · {}", self.title, self.time)?;
+        writeln!(f, "{}", self.leader)?;
         for node in &self.nodes {
             line(f, &node.name, node.badge, &node.lines.join(" · "))?;
         }

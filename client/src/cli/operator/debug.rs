@@ -59,7 +59,7 @@ pub(crate) struct DebugBundle {
 impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::of(&connections).await;
+        let view = View::tested(&connections).await;
         let checkup = Checkup::of(&connections, &view, &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view

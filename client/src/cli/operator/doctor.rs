@@ -14,6 +14,7 @@ use std::path::Path;
 
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
+use admin::members::health::not_tested;
 use admin::members::phones::phones;
 use clap::Args;
 use client_core::bundle;
@@ -24,7 +25,7 @@ use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
-use super::status::{ended, restartable_in_words};
+use super::status::{ended, not_checked_in_words, restartable_in_words};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{
     Outcome, Output, Wording, effect, files, installed, warnings, without_nulls,
@@ -63,13 +64,15 @@ pub(crate) struct Doctor {
 pub(crate) struct Checkup {
     checks: Vec<Check>,
     restartable: Vec<String>,
+    /// The nodes that have not tested the path of a report.
+    not_checked: Vec<String>,
     early: Vec<EarlyReport>,
 }
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::of(&connections).await;
+        let view = View::tested(&connections).await;
         let mut checkup = Checkup::of(&connections, &view, &self.pages).await;
         let authority = files::read(self.network.authority()?)?;
         let scripts = scripts::check(&self.pages, &authority, &view).await;
@@ -116,6 +119,7 @@ impl Checkup {
         Self {
             checks,
             restartable: checkup::restartable(view),
+            not_checked: not_tested(view).into_iter().map(str::to_owned).collect(),
             early,
         }
     }
@@ -145,6 +149,7 @@ impl Checkup {
             "healthy": self.is_healthy(),
             "checks": self.checks.iter().map(check).collect::<Vec<_>>(),
             "restartable": self.restartable,
+            "not_checked": self.not_checked,
         })
     }
 
@@ -160,6 +165,7 @@ impl Checkup {
             [Some(line), mend].into_iter().flatten()
         });
         let restart = restartable_in_words(&self.restartable);
+        let lines = lines.chain(not_checked_in_words(&self.not_checked));
         lines.chain([restart]).collect::<Vec<_>>().join("\n")
     }
 }

@@ -1,9 +1,13 @@
 //! `tally status`: shows all nodes, and whether they agree.
 
-use admin::members::{View, checkup, health, links};
+use std::borrow::Borrow;
+
+use admin::members::outage::Outage;
+use admin::members::{View, checkup, faults, health, links};
 use clap::Args;
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
+use proto::health::Cause;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
@@ -13,6 +17,9 @@ use crate::cli::shared::{Exit, Outcome, Output, hex, table, without_nulls};
 /// Show every node: the leader, the progress of each, and whether they agree.
 #[derive(Debug, Args)]
 #[command(after_help = "\
+Each node first tests the path of a report and opens new connections to the others. The test adds
+nothing to the public log.
+
 Exit codes: 0 if every node responds without problems, one leads with a majority, and all agree and
 cosign; 5 if any of this is not true; 3 if no node responds.
 
@@ -34,7 +41,7 @@ pub(super) struct Cluster {
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let cluster = Cluster::of(View::of(&connections).await);
+        let cluster = Cluster::of(View::tested(&connections).await);
         output.result("tally.status/v1", &cluster.json(), || cluster.words())?;
         Ok(ended(cluster.problems.is_empty(), &cluster.view))
     }
@@ -57,12 +64,17 @@ impl Cluster {
                 json!({ "address": address.to_string(), "trouble": trouble.to_string() })
             }
         });
-        json!({
+        let outage = Outage::of(&self.view).map(|it| {
+            json!({ "seconds": it.seconds(), "stop": it.node_to_stop(), "verdict": it.to_string() })
+        });
+        without_nulls(json!({
             "healthy": self.problems.is_empty(),
+            "outage": outage,
+            "not_checked": health::not_tested(&self.view),
             "problems": self.problems,
             "restartable": self.restartable,
             "nodes": nodes.collect::<Vec<_>>(),
-        })
+        }))
     }
 
     fn words(&self) -> String {
@@ -103,9 +115,12 @@ impl Cluster {
             ]
         };
         let problems = self.problems.iter().map(|problem| format!("! {problem}"));
-        let healthy = "healthy: every node answers, one leads, all agree and cosign".to_owned();
+        let not_checked = not_checked_in_words(&health::not_tested(&self.view));
+        let word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
+        let healthy = format!("{word}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
         lines.extend(problems.chain(self.problems.is_empty().then_some(healthy)));
+        lines.extend(not_checked);
         if !links::faults(&self.view).is_empty() {
             lines.push(links::REMEDY.to_owned());
         }
@@ -136,6 +151,14 @@ pub(crate) fn restartable_in_words(nodes: &[String]) -> String {
     format!("may be restarted now, one at a time: {}", nodes.join(", "))
 }
 
+/// Names the nodes that have not tested the path of a report, if there are any.
+pub(super) fn not_checked_in_words(nodes: &[impl Borrow<str>]) -> Option<String> {
+    let names = nodes.join(", ");
+    (!nodes.is_empty()).then(|| {
+        format!("not checked: {names} did not test the path of a report; earlier releases cannot")
+    })
+}
+
 /// The node's role. A leader that has lost its majority still reports that it leads.
 fn role(says: &NodeStatus) -> &str {
     match (says.role.as_str(), says.has_leader) {
@@ -146,6 +169,10 @@ fn role(says: &NodeStatus) -> &str {
 
 /// A node's status as JSON. Earlier versions do not report whether there is a leader.
 fn node(address: &NodeAddress, says: &NodeStatus) -> Value {
+    let checks = faults::of(says).into_iter().map(|it| {
+        let (cause, severity) = (it.cause.as_str(), it.severity.as_str());
+        json!({ "name": it.name, "cause": cause, "severity": severity, "node": it.node, "sentence": it.sentence })
+    });
     without_nulls(json!({
         "address": address.to_string(),
         "node": says.node,
@@ -171,15 +198,16 @@ fn node(address: &NodeAddress, says: &NodeStatus) -> Value {
         "ready": says.ready,
         "problems": says.problems,
         "warnings": says.warnings,
+        "checks": checks.collect::<Vec<_>>(),
+        "path_works": says.path_works,
+        "waited_ms": says.waited_ms,
     }))
 }
 
 /// Everything that is wrong with the cluster, one sentence each.
 pub(crate) fn problems(view: &View) -> Vec<String> {
-    let mut problems = Vec::new();
+    let mut problems = health::headlines(view);
     let leaderless = health::leaderless(view);
-    problems.extend(leaderless.clone());
-    problems.extend(health::blackout(view));
     for (address, answer) in &view.nodes {
         match answer {
             Ok(says) => problems.extend(problems_of(says, leaderless.is_some())),
@@ -198,9 +226,11 @@ fn problems_of(says: &NodeStatus, leaderless: bool) -> Vec<String> {
     if matches!(says.role.as_str(), "uninitialized" | "stopped") {
         return vec![format!("{node} is {}", says.role)];
     }
-    let faults = health::faults_of(says, leaderless).filter(|it| !health::is_about_links(it));
-    let mut problems: Vec<String> = faults.map(|one| format!("{node}: {one}")).collect();
-    let is_said = problems.iter().any(|one| one.contains("cosigning: "));
+    let causes = health::own_causes(says, leaderless);
+    let mut problems: Vec<String> = causes
+        .map(|it| format!("{node}: {}", it.sentence))
+        .collect();
+    let is_said = faults::find(says, &[Cause::CosigningStopped]).is_some();
     if !says.cosigning_stopped.is_empty() && !is_said {
         let why = &says.cosigning_stopped;
         problems.push(format!("{node} does not cosign: {why}"));

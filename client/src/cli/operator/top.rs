@@ -60,7 +60,7 @@ impl Top {
             let health = observer.look(None).await;
             let mut status = Value::Null;
             if output.json {
-                status = Cluster::of(View::of(&connections).await).json();
+                status = Cluster::of(View::tested(&connections).await).json();
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{ANEW}");
             }

@@ -8,6 +8,7 @@ use note::UnixSeconds;
 use serde::Serialize;
 
 use super::majority::{Loss, Voters};
+use super::outage::Outage;
 use super::view::{self, View};
 use super::{health, links};
 
@@ -57,11 +58,15 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     if view.seen().next().is_none() {
         return vec![nodes(view)];
     }
-    let mut checks = vec![nodes(view)];
+    let outage = Outage::of(view);
+    let mut checks: Vec<Check> = outage.iter().map(receipts).collect();
+    checks.push(nodes(view));
     checks.extend(broken_links(view));
+    // These two would advise against the verdict.
+    if outage.as_ref().and_then(Outage::node_to_stop).is_none() {
+        checks.extend([leader(view), margin(view)]);
+    }
     checks.extend([
-        leader(view),
-        margin(view),
         agreement(view),
         own_word(view),
         clocks(view, now),
@@ -72,6 +77,12 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     ]);
     checks.extend(embargo(view));
     checks
+}
+
+fn receipts(outage: &Outage) -> Check {
+    let wrong = (Verdict::Failed, vec![outage.to_string()]);
+    let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
+    check("receipts", "", wrong, remedy)
 }
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
@@ -100,8 +111,12 @@ fn embargo(view: &View) -> Option<Check> {
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
-/// leader does not answer, only it may be stopped.
+/// leader does not answer or gets no work done, only it may be stopped. The answer rests on a test only if
+/// the view is [tested](View::tested).
 pub fn restartable(view: &View) -> Vec<String> {
+    if let Some(leader) = Outage::of(view).as_ref().and_then(Outage::node_to_stop) {
+        return vec![leader.to_owned()];
+    }
     let Ok(leader) = view.leader() else {
         let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));
         return silent.into_iter().map(str::to_owned).collect();
@@ -194,9 +209,9 @@ fn margin(view: &View) -> Check {
         );
     };
     let voters = || leader.says.members.iter().filter(|member| member.voter);
-    let there = voters()
-        .filter(|member| view::answers(leader.says, member) && !member.unreached)
-        .count();
+    let answering = voters().filter(|it| view::answers(leader.says, it) && !it.unreached);
+    let answering: Vec<&str> = answering.map(|member| member.name.as_str()).collect();
+    let there = links::linked(view, &answering).len();
     let (all, needed) = (voters().count(), voters().count() / 2 + 1);
     let effect = if there < needed || health::blackout(view).is_some() {
         "reporting has stopped"
@@ -225,9 +240,8 @@ fn agreement(view: &View) -> Check {
 fn own_word(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
     let own = view.seen().flat_map(|seen| {
-        let faults = health::faults_of(seen.says, leaderless);
-        let faults = faults.filter(|fault| !health::is_about_links(fault));
-        faults.map(|fault| format!("{}: {fault}", seen.says.node))
+        let faults = health::own_causes(seen.says, leaderless);
+        faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
     check(
         "self",
@@ -277,6 +291,9 @@ fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> C
     let ending = view.seen().filter_map(|seen| {
         let ends = seen.says.certificate_expires?;
         let (node, day) = (&seen.says.node, day(ends));
+        if ends < now.get() {
+            return Some(format!("a certificate of {node} expired on {day}"));
+        }
         if ends < closes {
             return Some(format!(
                 "a certificate of {node} ends on {day}, before the election closes on {}",

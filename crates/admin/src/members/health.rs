@@ -1,28 +1,53 @@
 //! The faults of a cluster, as its nodes report them. Each node judges itself once, in its readiness.
-//! This module combines the nodes' sentences for every command that shows them.
+//! This module combines their faults for every command that shows them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use client_core::answer::Trouble;
 use client_core::connection::NodeAddress;
+use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::links::{self, LINKS};
+use super::faults::{self, Fault};
+use super::outage::Outage;
 use super::view::{self, Seen, View};
+use super::{links, sentences};
 
-/// The beginning of the sentence of a node that an order has drained. This is not a fault.
-const DRAINED: &str = "taking_submissions: ";
-/// The beginning of the sentence of a node that knows no leader with a majority.
-const LEADER: &str = "leader: ";
-/// The beginning of a sentence that follows from most other faults.
-const READ: &str = "linearizable_read: ";
-/// The beginning of the sentence of a node whose entries are not committed.
-const COMMITS: &str = "commits: ";
-/// The end of the sentence of a node that gets or stores its entries too late.
-const SIGNS_LATE: &str = "too late to sign them in time";
-/// The end of the sentence of a new node.
-const AWAITS_INIT: &str = "waits for `tally cluster init`";
+/// The faults that follow on a node that has no leader or no link to it.
+const WITHOUT_LEADER: [Cause; 5] = [
+    Cause::NoMajority,
+    Cause::NoLeader,
+    Cause::Unconfirmed,
+    Cause::Uncommitted,
+    Cause::TestUnrecorded,
+];
+
+/// What is wrong with the whole cluster, before the faults of its nodes. The verdict of an outage comes first.
+pub fn headlines(view: &View) -> Vec<String> {
+    let outage = Outage::of(view);
+    let is_explained = outage.as_ref().and_then(Outage::node_to_stop).is_some();
+    let symptom = leaderless(view).or_else(|| blackout(view));
+    let verdict = outage.map(|outage| outage.to_string()).into_iter();
+    verdict.chain(symptom.filter(|_| !is_explained)).collect()
+}
+
+/// The id of the node that most nodes name as their leader. It may not answer, or have lost its majority.
+pub fn named_leader(view: &View) -> Option<&str> {
+    let statuses = || view.seen().map(|seen| seen.says);
+    let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
+    let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;
+    Some(&leader.name)
+}
+
+/// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
+pub fn not_tested(view: &View) -> Vec<&str> {
+    let statuses = view.seen().map(|seen| seen.says);
+    let votes = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
+    let untested = statuses.filter(|it| it.path_works.is_none() && votes(it));
+    untested.map(|it| it.node.as_str()).collect()
+}
 
 /// Whether a leader with a majority has answered this node recently. An earlier version reports only
 /// which node it believes to lead.
@@ -37,21 +62,19 @@ pub fn leaderless(view: &View) -> Option<String> {
         return None;
     }
     if awaits_init(view) {
-        return Some(format!(
-            "the cluster has not been started: every node {AWAITS_INIT}"
-        ));
+        let why = "the cluster has not been started: every node waits for `tally cluster init`";
+        return Some(why.to_owned());
     }
-    let mut reasons = view.seen().flat_map(|seen| &seen.says.problems);
-    let no_majority = reasons.find_map(|reason| {
-        let why = reason.strip_prefix(LEADER)?;
-        why.starts_with("no majority").then(|| why.to_owned())
-    });
-    Some(no_majority.unwrap_or_else(|| "no node leads: nothing can be recorded".to_owned()))
+    let mut statuses = view.seen().map(|seen| seen.says);
+    let no_majority = statuses.find_map(|status| faults::find(status, &[Cause::NoMajority]));
+    let why = no_majority.map_or("no node leads: nothing can be recorded", |it| it.reason());
+    Some(why.to_owned())
 }
 
 /// Says that nothing can be recorded although a leader is known, if every node that answers fails a check.
 pub fn blackout(view: &View) -> Option<String> {
-    let fails = |says: &NodeStatus| says.problems.iter().any(|it| !is_drained(it));
+    let is_failure = |it: &Fault<'_>| it.severity == Severity::Failed && it.cause != Cause::Drained;
+    let fails = |status: &NodeStatus| faults::of(status).iter().any(is_failure);
     let is_led = view.seen().any(|seen| has_leader(seen.says));
     let is_majority = |seen: Seen<'_>| view.seen().count() > view::voters(seen.says).len() / 2;
     let is_dark = view
@@ -76,33 +99,34 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     leaders.find(is_silent).map(|leader| leader.name.as_str())
 }
 
-/// The sentence for a [`silent_leader`].
+/// The sentence for a [`silent_leader`] while receipts come.
 pub fn leads_silently(view: &View) -> Option<String> {
     let advice = if others_can_elect(view) {
         "open its public port, or stop it so that another node leads"
     } else {
         "open its public port, and do not stop it, because reporting needs it"
     };
-    let name = silent_leader(view)?;
+    let name = silent_leader(view).filter(|_| Outage::of(view).is_none())?;
     Some(format!(
         "{name} leads, and the other nodes give receipts, but it takes no orders: {advice}"
     ))
 }
 
-/// Whether a majority of the voters answers without any problem or warning.
+/// Whether a majority of the voters answers without any problem or warning, and they reach each other.
 pub(super) fn others_can_elect(view: &View) -> bool {
     let healthy = view.seen().map(|seen| seen.says);
     let healthy: Vec<_> = healthy
         .filter(|it| it.ready && it.warnings.is_empty())
         .collect();
     let voters = healthy.first().map(|says| view::voters(says));
-    voters.is_some_and(|voters| healthy.len() > voters.len() / 2)
+    let names: Vec<&str> = healthy.iter().map(|it| it.node.as_str()).collect();
+    voters.is_some_and(|voters| links::linked(view, &names).len() > voters.len() / 2)
 }
 
 /// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
 /// does not count, nor does a member that knows that it has lost its data.
 pub fn awaits_init(view: &View) -> bool {
-    let waits = |says: &NodeStatus| says.problems.iter().any(|it| it.ends_with(AWAITS_INIT));
+    let waits = |says: &NodeStatus| faults::find(says, &[Cause::AwaitsInit]).is_some();
     let mut answers = view.nodes.iter();
     !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(waits))
 }
@@ -124,25 +148,33 @@ pub fn not_responding(view: &View, address: &NodeAddress, trouble: &Trouble) -> 
     )
 }
 
-/// The faults that a node reports about itself, one sentence each, without those that [`leaderless`]
-/// covers or that follow from broken links.
-pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
-    let own = says.problems.iter().chain(&says.warnings);
-    let mut own: Vec<&str> = own.map(String::as_str).collect();
-    let is_unlinked = says.problems.iter().any(|it| it.starts_with(LINKS));
+/// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
+/// links.
+pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
+    let mut own = faults::of(status);
+    let is_cut = |it: &Fault<'_>| it.cause == Cause::LinkBroken && it.severity == Severity::Failed;
+    let is_unlinked = own.iter().any(is_cut);
     if is_unlinked {
-        own.retain(|sentence| !sentence.ends_with(SIGNS_LATE));
+        own.retain(|fault| fault.cause != Cause::SignsLate);
     }
     if leaderless || is_unlinked {
-        own.retain(|it| {
-            ![LEADER, READ, COMMITS]
-                .iter()
-                .any(|start| it.starts_with(start))
-        });
+        own.retain(|fault| !WITHOUT_LEADER.contains(&fault.cause));
     } else if own.len() > 1 {
-        own.retain(|sentence| !sentence.starts_with(READ));
+        own.retain(|fault| fault.cause != Cause::Unconfirmed);
     }
     own
+}
+
+/// The [`causes`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
+pub fn own_causes(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
+    let causes = causes(status, leaderless).into_iter();
+    causes.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
+}
+
+/// The sentences of a node's [`causes`].
+pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
+    let causes = causes(says, leaderless).into_iter();
+    causes.map(|fault| fault.sentence).collect()
 }
 
 /// The contradictions between nodes, one sentence each.
@@ -157,22 +189,7 @@ pub fn disagreements(view: &View) -> Vec<String> {
             leaders.len()
         ));
     }
-    let mut states: BTreeMap<u64, BTreeSet<_>> = BTreeMap::new();
-    for NodeStatus {
-        tree_size,
-        root,
-        leaf_digest,
-        ..
-    } in view.seen().map(|seen| seen.says)
-    {
-        let of_size = states.entry(*tree_size).or_default();
-        of_size.insert((root, leaf_digest));
-    }
-    let contradictory = states.iter().filter(|(_, states)| states.len() > 1);
-    sentences.extend(contradictory.map(|(size, states)| {
-        let states = states.len();
-        format!("CONTRADICTION: {states} different states of {size} leaves")
-    }));
+    sentences.extend(contradictions(view));
     let elections: BTreeSet<&str> = view.seen().map(|s| s.says.election.as_str()).collect();
     if elections.len() > 1 {
         sentences.push("the addresses lead to different elections".to_owned());
@@ -180,20 +197,37 @@ pub fn disagreements(view: &View) -> Vec<String> {
     sentences
 }
 
-/// The same as [`of_node`], but a node that an administrator has drained has no fault because of that.
-pub fn faults_of(says: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
-    let own = of_node(says, leaderless).into_iter();
-    own.filter(|sentence| !is_drained(sentence))
+/// The sizes at which nodes have different trees or states, one sentence each.
+pub fn contradictions(view: &View) -> Vec<String> {
+    let mut states: BTreeMap<u64, BTreeSet<_>> = BTreeMap::new();
+    for status in view.seen().map(|seen| seen.says) {
+        let of_size = states.entry(status.tree_size).or_default();
+        of_size.insert((&status.root, &status.leaf_digest));
+    }
+    states.retain(|_, states| states.len() > 1);
+    let sentences = states.iter().map(|(size, states)| {
+        let states = states.len();
+        format!("CONTRADICTION: {states} different states of {size} leaves")
+    });
+    sentences.collect()
 }
 
-/// Whether a node's sentence is about its links. [`links::faults`] judges these for the whole cluster.
+/// The same as [`of_node`], but a node that an administrator has drained has no fault because of that.
+pub fn faults_of(says: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
+    let causes = causes(says, leaderless).into_iter();
+    causes.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
+}
+
+/// Whether a node's sentence is about its links.
+#[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_about_links(sentence: &str) -> bool {
-    sentence.starts_with(LINKS)
+    sentences::cause(sentence) == Cause::LinkBroken
 }
 
 /// Whether a node's sentence says only that an administrator has drained it.
+#[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_drained(sentence: &str) -> bool {
-    sentence.starts_with(DRAINED)
+    sentences::cause(sentence) == Cause::Drained
 }
 
 #[cfg(test)]

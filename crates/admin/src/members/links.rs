@@ -4,13 +4,11 @@
 use std::collections::BTreeSet;
 
 use client_core::connection::NodeAddress;
+use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::View;
-
-/// The beginning of a node's own sentence about its links.
-pub(super) const LINKS: &str = "links: ";
+use super::{View, faults};
 
 /// What to do about broken links.
 pub const REMEDY: &str = "check the firewall for the peer port (7101), and the MTU between these machines; \
@@ -24,11 +22,41 @@ pub fn faults(view: &View) -> Vec<String> {
         .map(|name| format!("{name} runs, but is cut off from the other nodes"))
         .collect();
     for says in view.seen().map(|seen| seen.says) {
-        let own = says.problems.iter().chain(&says.warnings);
-        let own = own.filter(|it| it.starts_with(LINKS) && has_running_peer(view, says));
-        faults.extend(own.map(|sentence| format!("{}: {sentence}", says.node)));
+        let own = faults::find(says, &[Cause::LinkBroken]);
+        let own = own.filter(|_| has_running_peer(view, says));
+        faults.extend(own.map(|fault| format!("{}: {}", fault.node, fault.sentence)));
+    }
+    faults.extend(connection_faults(view));
+    faults
+}
+
+/// The pairs of running nodes whose probes pass on an old connection, although no new one can be opened.
+pub fn connection_faults(view: &View) -> Vec<String> {
+    let mut faults = Vec::new();
+    for status in view.seen().map(|seen| seen.says) {
+        for member in status.members.iter().filter(|member| !member.unreached) {
+            let (from, to, why) = (&status.node, &member.name, &member.connection_error);
+            if !why.is_empty() && view.node(to).is_ok() {
+                faults.push(format!("{from} can open no new connection to {to}: {why}"));
+            }
+        }
     }
     faults
+}
+
+/// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
+pub(super) fn linked<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
+    let starting_with = |first: &&'n str| {
+        let mut kept = vec![*first];
+        for node in nodes.iter().filter(|node| *node != first) {
+            if !kept.iter().any(|other| is_broken(view, node, other)) {
+                kept.push(node);
+            }
+        }
+        kept
+    };
+    let sets = nodes.iter().rev().map(starting_with);
+    sets.max_by_key(Vec::len).unwrap_or_default()
 }
 
 /// The id of the member with this public address, as the nodes that answer know it.
@@ -44,11 +72,13 @@ fn cut_off(view: &View) -> BTreeSet<&str> {
     cut_off.map(|member| member.name.as_str()).collect()
 }
 
-/// Whether the link between two nodes is broken, in either direction.
-pub(super) fn is_broken(view: &View, one: &str, other: &str) -> bool {
+/// Whether probes or new connections between two nodes fail, in either direction.
+fn is_broken(view: &View, one: &str, other: &str) -> bool {
     let fails = |from, to: &str| {
         let mut known = view.node(from).into_iter().flat_map(|it| &it.says.members);
-        known.any(|member| member.name == to && member.unreached)
+        known.any(|member| {
+            member.name == to && (member.unreached || !member.connection_error.is_empty())
+        })
     };
     fails(one, other) || fails(other, one)
 }
@@ -156,6 +186,23 @@ mod tests {
                 .unwrap()
                 .contains("do not stop it")
         );
+    }
+
+    #[test]
+    fn node_without_new_connections_is_the_only_one_that_may_be_stopped() {
+        for faulty in 1..=3 {
+            let nodes = [1, 2, 3].map(|own| {
+                let mut status = node(own, &[], 0, "");
+                let others = status.members.iter_mut().filter(|it| it.ordinal != own);
+                for member in others.filter(|it| own == faulty || it.ordinal == faulty) {
+                    member.connection_error = "expired".to_owned();
+                }
+                Some(status)
+            });
+            let view = view(nodes);
+            assert_eq!(faults(&view).len(), 4);
+            assert_eq!(checkup::restartable(&view), [format!("n{faulty}")]);
+        }
     }
 
     #[test]

@@ -1,12 +1,15 @@
 //! Which voters can give receipts, and whether a majority remains without one of them.
 
+use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::links;
+use super::outage::Outage;
 use super::view::{self, View};
+use super::{faults, links};
 
 const SILENT: &str = "is not responding";
+const CUT_OFF: &str = "is cut off from the other nodes";
 const UNHEARD: &str = "does not answer the leader";
 
 /// The voters, as the leader and the nodes themselves report them.
@@ -32,20 +35,55 @@ pub enum Loss {
 impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
+        if let Some(outage) = Outage::of(view).filter(|it| it.node_to_stop().is_some()) {
+            return Some(outage.voters);
+        }
         let leader = view.leader().ok()?.says;
-        let (mut healthy, mut others) = (Vec::<String>::new(), Vec::new());
-        for member in leader.members.iter().filter(|member| member.voter) {
-            // Of the two ends of a broken link, only one counts. The leader always does.
-            let is_broken = |other: &String| links::is_broken(view, other, &member.name);
-            let is_unlinked = member.name != leader.node
-                && (is_broken(&leader.node) || healthy.iter().any(is_broken));
-            let unlinked = is_unlinked.then_some("has a broken link");
-            match problem(view, leader, member).or(unlinked) {
+        Some(Self::judge(view, leader, |it| problem(view, leader, it)))
+    }
+
+    /// The voters that could give receipts if `leader` stopped, by the member list of `status`.
+    pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
+        let mut others = view.seen().filter(|it| leader != Some(&it.says.node));
+        let can_elect =
+            others.any(|it| !it.says.draining && view::voters(status).contains(&it.says.ordinal));
+        Self::judge(view, status, |member| {
+            let Ok(node) = view.node(&member.name) else {
+                return Some(SILENT);
+            };
+            let is_leader = leader == Some(member.name.as_str());
+            let cut_off = member.cut_off.then_some(CUT_OFF);
+            let own = cut_off.or_else(|| own_problem(node.says));
+            let own = own.or_else(|| is_leader.then_some("leads without a receipt"));
+            own.or_else(|| (!can_elect).then_some("is drained"))
+        })
+    }
+
+    /// Of the two ends of a broken link, only one counts as healthy. The node of `status` is preferred.
+    fn judge(
+        view: &View,
+        status: &NodeStatus,
+        problem: impl Fn(&Member) -> Option<&'static str>,
+    ) -> Self {
+        let voters = || status.members.iter().filter(|member| member.voter);
+        let working = voters().filter(|member| problem(member).is_none());
+        let mut working: Vec<&str> = working.map(|member| member.name.as_str()).collect();
+        working.sort_by_key(|id| *id != status.node);
+        let linked = links::linked(view, &working);
+        let (mut healthy, mut others) = (Vec::new(), Vec::new());
+        for member in voters() {
+            let unlinked = (!linked.contains(&member.name.as_str())).then_some("has a broken link");
+            match problem(member).or(unlinked) {
                 None => healthy.push(member.name.clone()),
                 Some(problem) => others.push((member.name.clone(), problem)),
             }
         }
-        Some(Self { healthy, others })
+        Self { healthy, others }
+    }
+
+    /// Whether the healthy voters are a majority.
+    pub fn are_majority(&self) -> bool {
+        self.healthy.len() > self.count() / 2
     }
 
     /// Whether this loss of a node endangers the majority. The loss of a silent node never does. A drained or
@@ -72,13 +110,18 @@ impl Voters {
 
     /// One line: who works, who does not, and how many more may fail.
     pub fn words(&self) -> String {
+        self.words_about("voters")
+    }
+
+    /// The same with another word for the voters. On a caucus night, voters are people.
+    pub fn words_about(&self, voters: &str) -> String {
         let spare = self.healthy.len().checked_sub(self.count() / 2 + 1);
         let margin = match spare {
             None => "they are no majority".to_owned(),
             Some(0) => "one more failure stops reporting".to_owned(),
             Some(spare) => format!("{spare} more may fail"),
         };
-        let healthy = format!("healthy voters: {}", self.healthy.join(", "));
+        let healthy = format!("healthy {voters}: {}", self.healthy.join(", "));
         let parts = [healthy].into_iter().chain(self.problems()).chain([margin]);
         parts.collect::<Vec<_>>().join("; ")
     }
@@ -96,19 +139,36 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     if is_silent || !view::answers(leader, member) {
         Some(if own.is_some() { UNHEARD } else { SILENT })
     } else if member.cut_off {
-        Some("is cut off from the other nodes")
+        Some(CUT_OFF)
     } else if !view::is_near(leader, member) {
         Some("has not caught up")
     } else if has(|node| node.draining) {
         Some("is drained")
-    } else if has(|node| !node.cosigning_stopped.is_empty()) {
-        Some("has stopped cosigning")
+    } else if let Some(problem) = own.and_then(own_problem) {
+        Some(problem)
     } else if has(super::signing::refuses) {
         Some("does not cosign")
-    } else if has(|node| node.warnings.iter().any(|it| it.starts_with("store:"))) {
+    } else {
+        has(|node| node.path_works == Some(false)).then_some("fails the test of a report's path")
+    }
+}
+
+/// The problems of a voter that no fault of the leader causes.
+fn own_problem(status: &NodeStatus) -> Option<&'static str> {
+    let has = |causes: &[Cause]| faults::find(status, causes).is_some();
+    if !status.cosigning_stopped.is_empty() {
+        Some("has stopped cosigning")
+    } else if has(&[Cause::ClockAhead, Cause::DirectoryLost, Cause::AwaitsInit]) {
+        Some("does not cosign")
+    } else if has(&[
+        Cause::DiskFull,
+        Cause::DiskSlow,
+        Cause::DiskStalled,
+        Cause::TestUnwritten,
+    ]) {
         Some("has a full, slow or stalled disk")
     } else {
-        None
+        has(&[Cause::CertificateExpired]).then_some("has an expired certificate")
     }
 }
 

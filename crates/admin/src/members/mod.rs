@@ -3,7 +3,10 @@
 //! ```text
 //! view       the status of every node, and which of them leads
 //! named      finds a node by its id in the manifest
-//! health     the faults that the nodes report
+//! faults     the checks that a node has not passed, as data
+//! sentences  the same for nodes of earlier releases, which send only sentences
+//! health     which of these faults are causes, and what they mean for the cluster
+//! outage     the verdict while no receipts come, with the node to stop
 //! links      which node or link is to blame for failing probes
 //! signing    which of these faults keep a node from signing
 //! checkup    the faults as a list of checks, with what to do
@@ -19,14 +22,17 @@
 
 pub mod builds;
 pub mod checkup;
+pub mod faults;
 pub mod health;
 pub mod links;
 pub mod majority;
 mod named;
 pub mod orders;
+pub mod outage;
 pub mod phones;
 pub mod replace;
 pub mod restart;
+mod sentences;
 pub mod signing;
 pub mod view;
 

@@ -266,7 +266,18 @@ impl Controls<'_> {
         patience: Duration,
         ask: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
-        let look = async || ask(&View::of(self.connections).await).ok_or(());
+        let look = async || ask(&View::of(self.connections).await);
+        self.wait_for(what, patience, look).await
+    }
+
+    /// Calls `look` until it returns a value.
+    pub(super) async fn wait_for<T>(
+        &self,
+        what: &str,
+        patience: Duration,
+        look: impl AsyncFn() -> Option<T>,
+    ) -> Result<T, Error> {
+        let look = async || look().await.ok_or(());
         let found = look_until(&self.clock, patience, look).await;
         found.map_err(|()| Error::NotInTime {
             what: what.to_owned(),

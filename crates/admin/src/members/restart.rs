@@ -77,8 +77,10 @@ impl Controls<'_> {
         mut told: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        let well = |view: &View| (others == OtherNodes::Ignored || all_healthy(view)).then_some(());
-        self.until(what, restart.patience, well).await?;
+        if others == OtherNodes::Healthy {
+            let look = async || all_healthy(&View::tested(self.connections).await).then_some(());
+            self.wait_for(what, restart.patience, look).await?;
+        }
         let view = self.led().await?;
         let members = view.leader()?.says.members.iter();
         let mut left: BTreeSet<String> = if restart.only.is_empty() {
@@ -128,13 +130,19 @@ impl Controls<'_> {
         told(&RestartStep::Restarted(id.to_owned()));
         let what = format!("`{id}` to restart and every node to be healthy");
         let version = self
-            .until(&what, restart.patience, |view| {
+            .wait_for(&what, restart.patience, async || {
+                // A test waits for a node that is down, so it runs only once this one is back.
+                let view = View::of(self.connections).await;
+                view.node(id)
+                    .ok()
+                    .filter(|it| it.says.run != run && it.says.ready)?;
+                let view = &View::tested(self.connections).await;
                 let node = view.node(id).ok()?.says;
                 let is_well = match others {
                     OtherNodes::Healthy => all_healthy(view),
                     OtherNodes::Ignored => node.ready,
                 };
-                (node.run != run && is_well).then(|| node.version.clone())
+                is_well.then(|| node.version.clone())
             })
             .await;
         if version.is_err() {
@@ -175,7 +183,7 @@ fn command_for(command: &str, node: Seen<'_>) -> String {
         .replace("{address}", &shell::word(node.address.as_str()))
 }
 
-/// Whether there is a leader and every voter answers, is ready, and has nearly all of the leader's log.
+/// Whether there is a leader and every voter answers, is ready, has failed no test, and has nearly all of the log.
 /// All of them must report the same voters, because a single node could leave out those that are down.
 fn all_healthy(view: &View) -> bool {
     let Ok(leader) = view.leader() else {
@@ -186,7 +194,10 @@ fn all_healthy(view: &View) -> bool {
     !leader.joint
         && voters.all(|member| {
             let ready = view.node(&member.name).is_ok_and(|node| {
+                let mut peers = node.says.members.iter().filter(|peer| peer.voter);
                 node.says.ready
+                    && node.says.path_works != Some(false)
+                    && peers.all(|peer| peer.connection_error.is_empty())
                     && node.says.leader == leader.ordinal
                     && view::voters(node.says) == view::voters(leader)
             });
@@ -256,6 +267,10 @@ mod tests {
     fn all_is_well_when_everybody_is() {
         assert!(well(|_| {}));
         assert!(!well(|nodes| nodes[2].ready = false));
+        assert!(!well(|nodes| nodes[2].path_works = Some(false)));
+        assert!(!well(
+            |nodes| nodes[1].members[2].connection_error = "expired".to_owned()
+        ));
         assert!(!well(|nodes| nodes[1].leader = 2));
         assert!(!well(|nodes| nodes[0].joint = true));
         assert!(!well(|nodes| nodes[0].role = "follower".to_owned()));

@@ -1,34 +1,42 @@
 //! Whether a node signs the log, and why not. The reasons are the node's own sentences, which `tally status` prints
 //! too.
 
+use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 
-/// The beginning of the sentence of a node that refuses to sign, or signs too late.
-const COSIGNING: &str = "cosigning: ";
+use super::faults::{self, Fault};
 
-/// The beginnings of the sentences that mean that a node signs nothing new, each with what to do. The first match
-/// counts, so causes stand before their effects.
-const REASONS: [(&str, &str); 10] = [
-    ("log: ", "stop this node for good"),
-    ("initialized: ", "start the cluster, or add the node to it"),
+/// The name of the check that says whether a node signs.
+const COSIGNING: &str = "cosigning";
+
+/// The faults with which a node signs nothing new, each with what to do. The first match counts, so causes stand before
+/// their effects.
+const REASONS: [(Cause, &str); 13] = [
+    (Cause::LogReplaced, "stop this node for good"),
+    (Cause::AwaitsInit, START),
+    (Cause::DirectoryLost, START),
     (
-        "store: the disk failed",
+        Cause::DiskFailed,
         "check the disk, then start the node again",
     ),
     (
-        "store: the disk has finished no write",
+        Cause::DiskStalled,
         "follow ops/runbooks/TallyDiskStalled.md",
     ),
-    ("cosigning: signs nothing while its clock", SET_CLOCK),
-    ("address: the other nodes answer", CHECK_NETWORK),
-    ("leader: no majority", CHECK_NETWORK),
-    ("caught_up: ", "check its network, disk and processor"),
+    (Cause::ClockAhead, SET_CLOCK),
+    (Cause::Unreachable, CHECK_NETWORK),
+    (Cause::NoMajority, CHECK_NETWORK),
+    (Cause::Behind, "check its network, disk and processor"),
     (
-        "cosigning: another node has another tree",
+        Cause::StateDisputed,
         "follow ops/runbooks/TallyStateMismatch.md",
     ),
-    (COSIGNING, "follow ops/runbooks/TallyReceiptsPending.md"),
+    (Cause::CosigningStopped, PENDING),
+    (Cause::OtherRoot, PENDING),
+    (Cause::SignsLate, PENDING),
 ];
+const START: &str = "start the cluster, or add the node to it";
+const PENDING: &str = "follow ops/runbooks/TallyReceiptsPending.md";
 const SET_CLOCK: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
 const CHECK_NETWORK: &str = "start all nodes, and check the network between their peer addresses";
 
@@ -52,11 +60,15 @@ pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
             has_stopped: true,
         });
     }
-    REASONS.iter().find_map(|&(beginning, advice)| {
-        let mut sentences = says.problems.iter().chain(&says.warnings);
-        let sentence = sentences.find(|sentence| sentence.starts_with(beginning))?;
+    REASONS.iter().find_map(|&(cause, advice)| {
+        let fault = faults::find(says, &[cause])?;
+        let is_own_check = fault.name == COSIGNING;
         Some(NotSigning {
-            reason: sentence.strip_prefix(COSIGNING).unwrap_or(sentence),
+            reason: if is_own_check {
+                fault.reason()
+            } else {
+                fault.sentence
+            },
             advice,
             has_stopped: false,
         })
@@ -65,7 +77,8 @@ pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
 
 /// Whether a node refuses every request to sign. A node that is only slow does not.
 pub fn refuses(says: &NodeStatus) -> bool {
-    says.problems.iter().any(|it| it.starts_with(COSIGNING))
+    let is_refusal = |it: &Fault<'_>| it.name == COSIGNING && it.severity == Severity::Failed;
+    faults::of(says).iter().any(is_refusal)
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@ use std::time::Duration;
 use client_core::answer::Trouble;
 use client_core::clock::Clock;
 use client_core::connection::{self, Connections, NodeAddress};
+use proto::health::TEST_AGE;
 use proto::v1::{self, NodeStatus};
 
 use super::{Error, look_until};
@@ -37,6 +38,19 @@ impl View {
     pub async fn of(connections: &Connections) -> View {
         View {
             nodes: statuses(connections).await,
+        }
+    }
+
+    /// Asks every node to test the path of a report first, unless it has passed that test within the last second. Use
+    /// this before you call the cluster healthy or stop a node.
+    pub async fn tested(connections: &Connections) -> View {
+        Self::tested_within(connections, 1).await
+    }
+
+    /// Like [`Self::tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
+    pub async fn tested_within(connections: &Connections, seconds: u64) -> View {
+        View {
+            nodes: ask_all(connections, Some(seconds)).await,
         }
     }
 
@@ -95,10 +109,20 @@ impl View {
 pub async fn statuses(
     connections: &Connections,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
+    ask_all(connections, None).await
+}
+
+async fn ask_all(
+    connections: &Connections,
+    test_age_seconds: Option<u64>,
+) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
     let ask = |channel| async move {
-        v1::status_client::StatusClient::new(channel)
-            .get_status(v1::GetStatusRequest {})
-            .await
+        let mut request = tonic::Request::new(v1::GetStatusRequest {});
+        if let Some(seconds) = test_age_seconds {
+            request.metadata_mut().insert(TEST_AGE, seconds.into());
+        }
+        let mut client = v1::status_client::StatusClient::new(channel);
+        client.get_status(request).await
     };
     let answers = connections.all(STATUS, ask).await.into_iter();
     answers

@@ -493,10 +493,17 @@ pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
             &mut member.peer_address,
             &mut member.api_address,
             &mut member.line,
+            &mut member.connection_error,
         ]
     });
+    let checks = status.checks.iter_mut();
+    let checks = checks.flat_map(|it| [&mut it.name, &mut it.node, &mut it.sentence]);
     let sentences = status.problems.iter_mut().chain(&mut status.warnings);
-    let words = own.into_iter().chain(members).chain(sentences);
+    let words = own
+        .into_iter()
+        .chain(members)
+        .chain(checks)
+        .chain(sentences);
     for word in words.chain(&mut status.allowed_builds) {
         *word = cause::said(word);
     }

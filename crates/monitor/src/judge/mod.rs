@@ -40,8 +40,15 @@ enum Effect {
 
 impl Findings {
     fn add(&mut self, runbook: &'static str, says: &str) {
-        let says = words::sentence(says);
-        self.problems.push(Problem { says, runbook });
+        self.add_about(None, runbook, says);
+    }
+
+    fn add_about(&mut self, node: Option<&str>, runbook: &'static str, says: &str) {
+        self.problems.push(Problem {
+            says: words::sentence(says),
+            runbook,
+            node: node.map(str::to_owned),
+        });
     }
 
     fn worsen(&mut self, effect: Effect) {
@@ -84,6 +91,7 @@ pub(crate) fn health(look: &Look, history: &History) -> Health {
     let nodes = nodes::judge(look, history, findings);
     let mut around = addresses::judge(&look.outside, findings);
     around.extend([
+        nodes::path(&look.view),
         night::refusals(look, findings),
         services::test_report(look, findings),
         services::readers(&look.outside, findings),
@@ -102,6 +110,7 @@ pub(crate) fn health(look: &Look, history: &History) -> Health {
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
         time: words::time(look.now, &zone, "%-I:%M:%S %p %Z"),
+        leader: nodes::leader(&look.view),
         nodes,
         progress: look.newest_activity().map(|it| Progress {
             reported: it.reported,

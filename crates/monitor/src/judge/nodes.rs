@@ -4,41 +4,56 @@ use std::collections::BTreeSet;
 
 use admin::members::checkup::{self, Verdict};
 use admin::members::majority::Voters;
-use admin::members::{View, health, links, signing, view};
+use admin::members::outage::{self, Outage};
+use admin::members::{View, faults, health, links, signing, view};
 use client_core::answer::Trouble;
 use note::UnixSeconds;
+use proto::health::Cause;
 use proto::v1::NodeStatus;
 
 use super::{Effect, Findings};
-use crate::health::{NodeCard, State};
+use crate::health::{Badge, NodeCard, Row, State};
 use crate::history::History;
 use crate::look::{Look, NodeLook};
 use crate::words::{counted, plain_cause, span, time};
 
-/// Checks that a node fails when it loses the leader. Their sentences claim too much while other nodes record.
-const LEADER_CHECKS: [&str; 2] = ["leader", "linearizable_read"];
+/// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
+const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
 
-/// Checks that all nodes fail together. Each is listed once.
-const SHARED_CHECKS: [&str; 4] = ["commits", "initialized", "log_time", "receipts"];
+/// Faults that all nodes have together. Each is listed once, and blames no node.
+const SHARED: [Cause; 4] = [
+    Cause::Uncommitted,
+    Cause::AwaitsInit,
+    Cause::LogTimeAhead,
+    Cause::ReceiptsPending,
+];
 
-/// The runbooks of the nodes' sentences, by their beginning. `TallyNodeUnwell` explains the others.
-const RUNBOOKS: [(&str, &str); 6] = [
-    ("store: the disk is nearly full", "TallyDiskFilling"),
-    ("store: the disk takes", "TallyDiskSlow"),
-    ("store: ", "TallyDiskStalled"),
-    ("receipts: ", "TallyReceiptsPending"),
-    ("log_time: ", "TallyLogTimeAhead"),
-    ("build: the cluster is frozen", "TallyBuildExcluded"),
+/// The runbooks of the nodes' faults. `TallyNodeUnwell` explains the others.
+const RUNBOOKS: [(Cause, &str); 9] = [
+    (Cause::DiskFull, "TallyDiskFilling"),
+    (Cause::DiskSlow, "TallyDiskSlow"),
+    (Cause::DiskStalled, "TallyDiskStalled"),
+    (Cause::DiskFailed, "TallyDiskStalled"),
+    (Cause::TestUnwritten, "TallyDiskStalled"),
+    (Cause::ReceiptsPending, "TallyReceiptsPending"),
+    (Cause::LogTimeAhead, "TallyLogTimeAhead"),
+    (Cause::BuildExcluded, "TallyBuildExcluded"),
+    (Cause::CertificateExpired, "TallyCertificateExpiring"),
 ];
 
 pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> Vec<NodeCard> {
-    let view = &look.view;
-    let is_contradiction = |it: &String| it.starts_with("CONTRADICTION");
-    for contradiction in health::disagreements(view)
-        .into_iter()
-        .filter(is_contradiction)
-    {
+    let (view, outage) = (&look.view, Outage::of(&look.view));
+    let culprit = outage.as_ref().and_then(Outage::node_to_stop);
+    if let Some(outage) = &outage {
+        findings.worsen(Effect::NoReceipts);
+        findings.add_about(culprit, outage::RUNBOOK, &outage.to_string());
+    }
+    for contradiction in health::contradictions(view) {
         findings.add("TallyRootMismatch", &contradiction);
+    }
+    if let Some(culprit) = culprit {
+        // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
+        return look.nodes.iter().map(|it| in_outage(it, culprit)).collect();
     }
     let mut hidden = 0;
     let mut cards = Vec::new();
@@ -52,13 +67,64 @@ pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> 
             Err(trouble) => silent(node, trouble, look, history, findings),
         });
     }
-    for fault in links::faults(view) {
-        findings.add("TallyLinkBroken", &fault.replace(": links:", ":"));
-    }
     own_faults(view, findings);
+    for fault in links::faults(view) {
+        findings.add("TallyLinkBroken", &fault);
+    }
     reserves(look, findings);
     majority(view, hidden, findings);
     cards
+}
+
+fn in_outage(node: &NodeLook, culprit: &str) -> NodeCard {
+    let (badge, line) = if node.name == culprit {
+        (
+            State::Failed.badge("Stop this node"),
+            "It leads and gets no work done",
+        )
+    } else {
+        (
+            State::Warning.badge("Waits"),
+            "It gets no receipts from the leader",
+        )
+    };
+    NodeCard {
+        name: node.name.clone(),
+        badge,
+        lines: vec![line.to_owned()],
+    }
+}
+
+/// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
+pub(super) fn leader(view: &View) -> String {
+    let is_blamed = Outage::of(view).is_some_and(|it| it.node_to_stop().is_some());
+    match health::named_leader(view) {
+        _ if view.seen().next().is_none() => "It is not known which node leads.".to_owned(),
+        Some(node) if is_blamed || health::leaderless(view).is_none() => format!("{node} leads."),
+        Some(_) | None => "No node leads.".to_owned(),
+    }
+}
+
+/// The result of the nodes' own test. A node that fails it is among the problems already.
+pub(super) fn path(view: &View) -> Row {
+    const NAME: &str = "Path of a report";
+    let with = |result| {
+        let nodes = view.seen().filter(|it| it.says.path_works == Some(result));
+        let names: Vec<&str> = nodes.map(|it| it.says.node.as_str()).collect();
+        names.join(", ")
+    };
+    let (failed, untested, passed) = (with(false), health::not_tested(view).join(", "), with(true));
+    if !failed.is_empty() {
+        State::Failed
+            .badge("Fails")
+            .row(NAME, format!("on {failed}"))
+    } else if !untested.is_empty() {
+        Badge::NOT_CHECKED.row(NAME, format!("the release of {untested} has no such test"))
+    } else if passed.is_empty() {
+        Badge::NOT_CHECKED.row(NAME, "no node has tested it")
+    } else {
+        Badge::GOOD.row(NAME, format!("tested on {passed}"))
+    }
 }
 
 fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &History) -> NodeCard {
@@ -124,7 +190,7 @@ fn without_public_port(node: &NodeLook, findings: &mut Findings) -> NodeCard {
     let name = node.name.clone();
     let says =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
-    findings.add("TallyAddressUnreachable", &says);
+    findings.add_about(Some(&name), "TallyAddressUnreachable", &says);
     NodeCard {
         name,
         badge: State::Failed.badge("Port unreachable"),
@@ -158,7 +224,11 @@ fn silent(
         _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
-    findings.add("TallyNodeDown", &format!("{name} {since}: {cause}"));
+    findings.add_about(
+        Some(&name),
+        "TallyNodeDown",
+        &format!("{name} {since}: {cause}"),
+    );
     let last = heard.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
         format!(
@@ -186,43 +256,41 @@ fn own_faults(view: &View, findings: &mut Findings) {
         if says.draining {
             let drained =
                 format!("{node} takes no reports, because an administrator has drained it");
-            findings.add("TallyNodeUnwell", &drained);
+            findings.add_about(Some(node), "TallyNodeUnwell", &drained);
         }
-        let faults = health::faults_of(says, is_leaderless);
-        for fault in faults.filter(|it| !health::is_about_links(it)) {
-            let (check, why) = fault.split_once(": ").unwrap_or(("", fault));
-            if LEADER_CHECKS.contains(&check) {
+        for fault in health::own_causes(says, is_leaderless) {
+            let (check, why) = (fault.name, fault.reason());
+            let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);
+            let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
+            if LEADER_LOST.contains(&fault.cause) {
                 let says =
                     format!("{node} has lost contact with the leader or with the other nodes");
-                findings.add("TallyLinkBroken", &says);
-                continue;
+                findings.add_about(Some(node), "TallyLinkBroken", &says);
+            } else if !SHARED.contains(&fault.cause) {
+                let says = format!("{node} fails its check \"{check}\": {why}");
+                findings.add_about(Some(node), runbook, &says);
+            } else if listed.insert(fault.cause) {
+                findings.add(runbook, &format!("the check \"{check}\" fails: {why}"));
             }
-            if SHARED_CHECKS.contains(&check) && !listed.insert(check) {
-                continue;
-            }
-            let runbook = RUNBOOKS.iter().find(|(start, _)| fault.starts_with(start));
-            let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
-            findings.add(
-                runbook,
-                &format!("{node} fails its check \"{check}\": {why}"),
-            );
         }
     }
 }
 
 /// The checks of `tally doctor` that warn before a node fails.
 fn reserves(look: &Look, findings: &mut Findings) {
-    let own = || {
+    let is_listed = |cause| {
         look.view
             .seen()
-            .flat_map(|it| health::of_node(it.says, false))
+            .any(|it| faults::find(it.says, &[cause]).is_some())
     };
     for check in checkup::of(&look.view, UnixSeconds::new(look.now)) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
-            ("clocks", _) if !own().any(|it| it.starts_with("clock: ")) => "TallyNodeUnwell",
+            ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",
             ("room", _) => "TallyDiskFilling",
-            ("certificates", _) => "TallyCertificateExpiring",
+            ("certificates", _) if !is_listed(Cause::CertificateExpired) => {
+                "TallyCertificateExpiring"
+            }
             ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
             _ => continue,
         };
@@ -237,7 +305,7 @@ fn majority(view: &View, hidden: usize, findings: &mut Findings) {
     let answering = statuses().count();
     let signing = statuses().filter(|it| !signing::refuses(it)).count() + hidden;
     let is_waiting =
-        |it: &NodeStatus| it.ready && it.warnings.iter().any(|it| it.starts_with("receipts: "));
+        |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
     if answering == 0 {
         findings.worsen(Effect::NoAnswer);

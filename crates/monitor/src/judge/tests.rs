@@ -192,6 +192,24 @@ fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
 }
 
 #[test]
+fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
+    let wait = |it: &mut Look| {
+        it.fail(&[1, 2], "cosigning: its root differs");
+        it.statuses().for_each(|it| it.waited_ms = Some(41_000));
+    };
+    let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
+    let health = check(wait, [NONE, "TallyReceiptsPending", verdict]);
+    assert_eq!((health.problems.len(), &*health.leader), (1, "n1 leads."));
+    let minute = health.hour.minutes.last().unwrap();
+    assert_eq!(minute.longest_wait_ms, Some(41_000));
+    let page = crate::page::health(Some((&health, std::time::Duration::ZERO)));
+    assert!(
+        page.into_string()
+            .contains("TallyReceiptsPending.md?node=n1")
+    );
+}
+
+#[test]
 fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
     let cut_off = |it: &mut Look| it.fail(&[2], "leader: no majority: nothing can be recorded");
     check(

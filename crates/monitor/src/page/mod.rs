@@ -79,6 +79,7 @@ fn unknown() -> Markup {
                connection. The page keeps trying."
             .to_owned(),
         runbook: "TallyCanaryFailing",
+        node: None,
     };
     frame(
         State::NotChecked,
@@ -93,6 +94,7 @@ fn known(health: &Health) -> Markup {
         span.time { "Checked at " (health.time) }
     };
     let details = html! {
+        p #leader { b { (health.leader) } }
         ul.nodes aria-label="Nodes" { @for node in &health.nodes { (card(node)) } }
         div.columns {
             div {
@@ -124,7 +126,7 @@ fn problems(problems: &[Problem]) -> Markup {
                     li {
                         span #{ "says-" (place) } { (problem.says) }
                         a #{ "do-" (place) } aria-describedby={ "says-" (place) }
-                            href={ "runbooks/" (problem.runbook) ".md" } { "What to do" }
+                            href=(runbooks::address(problem.runbook, problem.node.as_deref())) { "What to do" }
                     }
                 }
             }

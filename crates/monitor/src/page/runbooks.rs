@@ -19,15 +19,36 @@ const RUNBOOKS: &[(&str, &str)] = embedded! {
     TallyStateSetAside TallySubmissionsFailing TallyWitnessConflict TallyWitnessLagging Watchdog
 };
 
-pub(crate) fn page(name: &str) -> Option<Markup> {
+/// The address of a runbook, seen from the health page.
+pub(super) fn address(name: &str, node: Option<&str>) -> String {
+    match node.filter(|node| is_id(node)) {
+        Some(node) => format!("runbooks/{name}.md?node={node}"),
+        None => format!("runbooks/{name}.md"),
+    }
+}
+
+/// A runbook with the id of `node` in the place of `ID`.
+pub(crate) fn page(name: &str, node: Option<&str>) -> Option<Markup> {
     let (name, text) = RUNBOOKS.iter().find(|(own, _)| *own == name)?;
+    let node = node.filter(|node| is_id(node)).unwrap_or("ID");
+    let words = text.split_inclusive(|letter: char| !letter.is_alphanumeric());
+    let filled = words.map(|word| match word.strip_prefix("ID") {
+        Some(end) if !end.contains(char::is_alphanumeric) => format!("{node}{end}"),
+        Some(_) | None => word.to_owned(),
+    });
     let mut article = String::new();
-    pulldown_cmark::html::push_html(&mut article, events(text));
+    pulldown_cmark::html::push_html(&mut article, events(&filled.collect::<String>()));
     let body = html! {
         header { a href="../" { "Back to the health page" } }
         main { article { (PreEscaped(article)) } }
     };
     Some(super::document(name, "../", &html! {}, &body))
+}
+
+/// People paste a runbook's commands, so nothing but an id gets into them.
+fn is_id(text: &str) -> bool {
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
+    text.starts_with(|first: char| first.is_ascii_alphanumeric()) && text.chars().all(is_plain)
 }
 
 /// The manual is not served here, so a link to it becomes the name of its file.
@@ -70,13 +91,24 @@ mod tests {
             let named = source.split('"').filter(|it| it.starts_with("Tally"));
             names.extend(named.map(str::to_owned));
         }
-        names.retain(|name| page(name).is_none());
+        names.retain(|name| page(name, None).is_none());
         assert_eq!(names, [""; 0]);
     }
 
     #[test]
+    fn page_has_the_id_of_a_node_in_its_commands_and_nothing_else() {
+        for (node, shown) in [("n2", "n2"), ("n2;reboot", "ID"), ("<b>", "ID"), ("", "ID")] {
+            let html = page("TallyNodeDown", Some(node)).unwrap().into_string();
+            assert!(
+                html.contains(&format!("restart tally-node@{shown}\n")),
+                "{html}"
+            );
+        }
+    }
+
+    #[test]
     fn page_names_the_manual_and_links_other_runbooks() {
-        let html = page("TallyNodeDown").unwrap().into_string();
+        let html = page("TallyNodeDown", None).unwrap().into_string();
         assert!(html.contains("href=\"TallyLinkBroken.md\""), "{html}");
         assert!(html.contains("(see recovery.md#replace-a-lost-node in the manual"));
         assert!(!html.contains("href=\"../../"), "{html}");

@@ -48,7 +48,7 @@ impl Watch<'_> {
                     unreachable: unreachable.clone(),
                 },
             );
-            if let Some(cue) = self.cue(&view, &unreachable, before..now) {
+            if let Some(cue) = self.cue(&unreachable, before..now).await {
                 self.tell(&cue);
             }
             // An unchanged entry saves the drill's clock for the next run.
@@ -63,18 +63,14 @@ impl Watch<'_> {
     }
 
     /// What the drill's leader must do within this time.
-    fn cue(
-        &self,
-        view: &View,
-        unreachable: &[String],
-        time: std::ops::Range<Duration>,
-    ) -> Option<String> {
+    async fn cue(&self, unreachable: &[String], time: std::ops::Range<Duration>) -> Option<String> {
         let (off, on) = self
             .drill
             .saved
             .outage
             .then(|| self.drill.saved.plan.outage())?;
         if time.contains(&off) {
+            let view = &View::tested(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
                 (Ok(leader), safe) if safe.contains(&leader.says.node) => format!(
                     "Switch off the leading node now: {} at {}",

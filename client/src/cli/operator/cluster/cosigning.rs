@@ -1,5 +1,6 @@
 //! `tally cluster cosigning`: shows which nodes sign the log, and why a node does not.
 
+use admin::members::outage::Outage;
 use admin::members::{View, signing};
 use clap::Args;
 use proto::v1;
@@ -16,8 +17,8 @@ A node stops signing if its data or its keys may be wrong, and does not start ag
 With a fast clock, a stalled disk or no connection it signs nothing until the cause is gone.
 Receipts need a majority of the nodes.
 
-Exit codes: 0 if every node signs, 5 if a node does not sign or does not respond, 3 if no node
-responds.
+Exit codes: 0 if every node signs, 5 if a node does not sign or does not respond or if no receipts
+come, 3 if no node responds.
 
 Example:
   tally cluster cosigning")]
@@ -28,6 +29,9 @@ pub(crate) struct Cosigning {
 
 #[derive(Serialize)]
 struct CosigningSummary {
+    /// The verdict while no receipts come.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    verdict: Option<String>,
     nodes: Vec<SigningNode>,
 }
 
@@ -56,7 +60,10 @@ impl Cosigning {
         let shown = CosigningSummary::of(&view);
         output.result("tally.cluster-cosigning/v1", &shown, || shown.words())?;
         let cosign = |node: &SigningNode| node.cosigns == Some(true);
-        Ok(ended(shown.nodes.iter().all(cosign), &view))
+        Ok(ended(
+            shown.verdict.is_none() && shown.nodes.iter().all(cosign),
+            &view,
+        ))
     }
 }
 
@@ -78,6 +85,7 @@ impl CosigningSummary {
             }
         });
         Self {
+            verdict: Outage::of(view).map(|outage| outage.to_string()),
             nodes: nodes.collect(),
         }
     }
@@ -98,6 +106,7 @@ impl CosigningSummary {
             ),
             None => format!("{} does not respond: {}", node.address, node.reason),
         });
+        let lines = self.verdict.clone().into_iter().chain(lines);
         lines.collect::<Vec<_>>().join("\n")
     }
 }

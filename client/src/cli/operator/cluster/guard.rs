@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::{View, look_until};
+use admin::members::{Controls, View, look_until};
 use clap::Args;
 use client_core::clock::SystemClock;
 use client_core::connection::Connections;
@@ -32,12 +32,12 @@ impl Guard {
         ids: &[String],
     ) -> Outcome<()> {
         let look = async || {
-            let Some(voters) = Voters::of(&View::of(connections).await) else {
+            let Some(voters) = Voters::of(&View::tested(connections).await) else {
                 return Err(None);
             };
             let mut lost = if ids.is_empty() { &voters.healthy } else { ids }.iter();
             match lost.find(|id| voters.is_endangered_by(loss, id)) {
-                Some(id) => Err(Some((id.clone(), voters.words()))),
+                Some(id) => Err(Some((id.clone(), voters.words_about(voters_word(output))))),
                 None => Ok(()),
             }
         };
@@ -45,8 +45,8 @@ impl Guard {
         else {
             return Ok(());
         };
-        let what = format!("without {id} the healthy voters are no majority");
-        let (what, voters) = (as_nodes(output, what), as_nodes(output, voters));
+        let noun = voters_word(output);
+        let what = format!("without {id} the healthy {noun} are no majority");
         if self.force {
             warn(&format!("{what} ({voters})"));
             return Ok(());
@@ -65,11 +65,28 @@ impl Guard {
     }
 }
 
-/// A text about the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.
-pub(super) fn as_nodes(output: Output, text: String) -> String {
-    if output.json {
-        text
-    } else {
-        text.replace("healthy voters", "healthy nodes")
-    }
+/// Ends a drain again if the other nodes do not work without this one. That can show only under a new leader.
+pub(super) async fn confirm_drain(
+    output: Output,
+    controls: &Controls<'_>,
+    id: &str,
+) -> Outcome<()> {
+    let look = async || match Voters::of(&View::tested(controls.connections).await) {
+        Some(voters) if voters.are_majority() => Ok(()),
+        voters => Err(voters),
+    };
+    let Err(voters) = look_until(&controls.clock, SETTLING, look).await else {
+        return Ok(());
+    };
+    controls.resume(id).await?;
+    let noun = voters_word(output);
+    let what = format!("without {id} the healthy {noun} are no majority; {id} takes part again");
+    let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.words_about(noun));
+    let now = "fix what `tally status` names first; --force goes on, and stops reporting";
+    Err(Failure::new(Exit::Unhealthy, what).why(why).now(now))
+}
+
+/// The word for the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.
+pub(super) const fn voters_word(output: Output) -> &'static str {
+    if output.json { "voters" } else { "nodes" }
 }

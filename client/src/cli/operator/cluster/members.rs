@@ -15,7 +15,7 @@ use note::{SignerKey, b64};
 use receipt::Election;
 use serde_json::json;
 
-use super::guard::{Guard, as_nodes};
+use super::guard::{Guard, confirm_drain, voters_word};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
@@ -169,10 +169,17 @@ impl NodeOrder {
     /// Sends the order, and prints what the node did.
     pub(super) async fn give(self, output: Output, order: Order) -> Outcome {
         let open = self.options.open(output)?;
-        self.send(output, &open, order).await
+        self.send(output, &open, order, Guard { force: false })
+            .await
     }
 
-    async fn send(self, output: Output, open: &OrderSession, order: Order) -> Outcome {
+    async fn send(
+        self,
+        output: Output,
+        open: &OrderSession,
+        order: Order,
+        guard: Guard,
+    ) -> Outcome {
         let (controls, node) = (open.controls()?, self.node.as_str());
         let unconfirmed_seconds = match order {
             Order::Remove => controls.remove(node).await.map(|()| None)?,
@@ -181,6 +188,9 @@ impl NodeOrder {
             Order::Resume => controls.resume(node).await?.unconfirmed_seconds,
             Order::ResumeCosigning => controls.resume_cosigning(node).await?.unconfirmed_seconds,
         };
+        if matches!(order, Order::Drain) && !guard.force {
+            confirm_drain(output, &controls, node).await?;
+        }
         // A node without contact to the others obeys every administrator whom it knows, even one
         // who was removed since.
         if let Some(seconds) = unconfirmed_seconds {
@@ -216,7 +226,7 @@ impl GuardedOrder {
         self.guard
             .check(output, &open.connections, loss, node)
             .await?;
-        self.order.send(output, &open, order).await
+        self.order.send(output, &open, order, self.guard).await
     }
 }
 
@@ -287,7 +297,7 @@ impl ReplaceMember {
             "manifest_version": version,
             "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
         });
-        let voters = as_nodes(output, voters_now(&open).await);
+        let voters = voters_now(output, &open).await;
         output.result("tally.node-replaced/v1", &replaced, || {
             format!(
                 "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  stop \
@@ -379,14 +389,14 @@ async fn done(
     nodes: &[String],
     words: &str,
 ) -> Outcome {
-    let voters = as_nodes(output, voters_now(open).await);
+    let voters = voters_now(output, open).await;
     let done = json!({ "did": did, "nodes": nodes, "voters": voters });
     output.result("tally.cluster-order/v1", &done, || {
         format!("{} {words}\n  {voters}", nodes.join(", "))
     })
 }
 
-async fn voters_now(open: &OrderSession) -> String {
+async fn voters_now(output: Output, open: &OrderSession) -> String {
     // A new leader takes a moment to hear from the others.
     let look = async || {
         let voters = Voters::of(&View::of(&open.connections).await);
@@ -397,7 +407,10 @@ async fn voters_now(open: &OrderSession) -> String {
     };
     let voters = look_until(&SystemClock::start(), SETTLING, look).await;
     let voters = voters.map_or_else(|unsettled| unsettled, Some);
-    voters.map_or_else(|| "no node leads".to_owned(), |voters| voters.words())
+    voters.map_or_else(
+        || "no node leads".to_owned(),
+        |it| it.words_about(voters_word(output)),
+    )
 }
 
 impl From<Error> for Failure {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use admin::members::{View, health, view};
+use admin::members::{View, health, links, view};
 use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
@@ -72,7 +72,7 @@ struct Member {
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::of(&connections).await;
+        let view = View::tested(&connections).await;
         let shown = ClusterSummary::of(&view);
         output.result("tally.cluster-status/v1", &shown, || shown.words())?;
         Ok(ended(shown.well, &view))
@@ -244,8 +244,7 @@ impl Rules {
 
 fn problems(view: &View, members: &[Member]) -> Vec<String> {
     let leaderless = health::leaderless(view);
-    let mut problems: Vec<String> = leaderless.iter().cloned().collect();
-    problems.extend(health::blackout(view));
+    let mut problems = health::headlines(view);
     problems.extend(health::silent(view));
     let level = view.seen().map(|seen| seen.says.rule_level).max();
     for says in view.seen().map(|seen| seen.says) {
@@ -261,11 +260,13 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
             problems.extend(own.map(|one| format!("{node}: {one}")));
         }
     }
+    problems.extend(links::connection_faults(view));
     let voters = members.iter().filter(|member| member.votes);
     let Ok(leader) = view.leader() else {
         if leaderless.is_none() && view.seen().next().is_some() {
-            let unknown = || "the leader's address was not given".to_owned();
-            problems.push(health::leads_silently(view).unwrap_or_else(unknown));
+            let is_unknown = health::silent_leader(view).is_none();
+            problems.extend(is_unknown.then(|| "the leader's address was not given".to_owned()));
+            problems.extend(health::leads_silently(view));
         }
         return problems;
     };

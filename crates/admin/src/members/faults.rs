@@ -1,0 +1,55 @@
+//! The checks that a node has not passed.
+
+use std::cmp::Reverse;
+
+use proto::health::{Cause, Severity};
+use proto::v1::NodeStatus;
+
+use super::sentences;
+
+/// One check that has not passed.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Fault<'a> {
+    /// The check's name, such as `store`.
+    pub name: &'a str,
+    /// Why it has not passed.
+    pub cause: Cause,
+    /// Whether the node is ready nevertheless.
+    pub severity: Severity,
+    /// The id of the node.
+    pub node: &'a str,
+    /// The sentence for people. It begins with the name.
+    pub sentence: &'a str,
+}
+
+impl<'a> Fault<'a> {
+    /// The sentence without the check's name.
+    pub fn reason(&self) -> &'a str {
+        let rest = self.sentence.strip_prefix(self.name);
+        let reason = rest.and_then(|rest| rest.strip_prefix(": "));
+        reason.unwrap_or(self.sentence)
+    }
+}
+
+/// The faults of a node of any release. Failed checks come before warnings.
+pub fn of(status: &NodeStatus) -> Vec<Fault<'_>> {
+    if status.checks.is_empty() {
+        return sentences::faults(status).collect();
+    }
+    let faults = status.checks.iter().map(|check| Fault {
+        name: &check.name,
+        cause: Cause::parse(&check.cause).unwrap_or(Cause::Unknown),
+        severity: Severity::parse(&check.severity).unwrap_or(Severity::Warning),
+        node: &status.node,
+        sentence: &check.sentence,
+    });
+    let mut faults: Vec<Fault<'_>> = faults.collect();
+    faults.sort_by_key(|fault| Reverse(fault.severity));
+    faults
+}
+
+/// The first fault of a node that has one of these causes.
+pub fn find<'a>(status: &'a NodeStatus, causes: &[Cause]) -> Option<Fault<'a>> {
+    of(status).into_iter().find(|it| causes.contains(&it.cause))
+}

@@ -1,0 +1,173 @@
+//! The verdict while reports wait and no receipt comes. Every screen prints it before the symptoms.
+
+use std::fmt;
+
+use proto::v1::NodeStatus;
+
+use super::majority::Voters;
+use super::view::{self, View};
+use super::{health, sentences};
+
+/// The nodes replace a leader after four seconds, so a longer wait needs a person.
+const LONG_SECONDS: u64 = 5;
+
+/// The runbook of an outage.
+pub const RUNBOOK: &str = "TallyReceiptsPending";
+
+/// A time without receipts.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Outage {
+    seconds: u64,
+    leader: Option<String>,
+    /// The voters, of which the leader never counts as healthy.
+    pub(super) voters: Voters,
+}
+
+impl Outage {
+    /// `None` if no reports wait, and if only a minority says that they do.
+    pub fn of(view: &View) -> Option<Self> {
+        let statuses = || view.seen().map(|seen| seen.says);
+        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_SECONDS;
+        if statuses().any(|it| it.path_works == Some(true) && !waits(&it)) {
+            return None;
+        }
+        let newest = statuses().filter(waits).max_by_key(|it| it.term)?;
+        let leader = health::named_leader(view);
+        let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
+        let is_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
+        let waiting = statuses().filter(waits).count() + usize::from(is_silent);
+        (waiting > view::voters(newest).len() / 2).then(|| Self {
+            seconds: statuses()
+                .filter(waits)
+                .map(waited_seconds)
+                .min()
+                .unwrap_or(0),
+            leader: leader.map(str::to_owned),
+            voters: Voters::without_leader(view, newest, leader),
+        })
+    }
+
+    /// For how long no receipt has come.
+    pub const fn seconds(&self) -> u64 {
+        self.seconds
+    }
+
+    /// The leader, if the other nodes are a majority that can work without it.
+    pub fn node_to_stop(&self) -> Option<&str> {
+        let leader = self.leader.as_deref();
+        leader.filter(|_| self.voters.are_majority())
+    }
+}
+
+impl fmt::Display for Outage {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "No receipt for {} s. ", self.seconds)?;
+        if let Some(node) = self.node_to_stop() {
+            return write!(f, "{node} leads and gets no work done. Stop {node}.");
+        }
+        let problems = self.voters.problems();
+        if self.voters.are_majority() {
+            return write!(f, "The nodes elect no leader.");
+        }
+        let problems = problems.join(", ");
+        write!(f, "Too few nodes work: {problems}. Start or fix them.")
+    }
+}
+
+fn waited_seconds(status: &NodeStatus) -> u64 {
+    let own = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
+    own.or_else(|| sentences::waited_seconds(status))
+        .unwrap_or(0)
+}
+
+#[cfg(test)]
+mod tests {
+    use client_core::answer::Trouble;
+    use note::UnixSeconds;
+    use proto::v1::node_status::Member;
+
+    use super::*;
+    use crate::members::checkup;
+
+    const STOP: &str = "No receipt for 32 s. n2 leads and gets no work done. Stop n2.";
+
+    /// Three nodes, of which n2 leads and the others have waited for 32 s.
+    fn view(change: impl FnOnce(&mut [Option<NodeStatus>; 3])) -> View {
+        let member = |ordinal| Member {
+            ordinal,
+            name: format!("n{ordinal}"),
+            api_address: format!("h:{ordinal}"),
+            voter: true,
+            ..Member::default()
+        };
+        let mut nodes = [1, 2, 3].map(|ordinal| {
+            Some(NodeStatus {
+                node: format!("n{ordinal}"),
+                ordinal,
+                role: if ordinal == 2 { "leader" } else { "follower" }.to_owned(),
+                leader: 2,
+                ready: true,
+                has_leader: Some(true),
+                members: (1..=3).map(member).collect(),
+                waited_ms: Some(if ordinal == 2 { 0 } else { 32_400 }),
+                ..NodeStatus::default()
+            })
+        });
+        change(&mut nodes);
+        let answer = |(port, status): (u16, Option<NodeStatus>)| {
+            let address = format!("h:{port}").parse().unwrap();
+            (address, status.ok_or(Trouble::TimedOut))
+        };
+        View {
+            nodes: (1..).zip(nodes).map(answer).collect(),
+        }
+    }
+
+    fn verdict(view: &View) -> Option<String> {
+        Outage::of(view).map(|outage| outage.to_string())
+    }
+
+    fn at(nodes: &mut [Option<NodeStatus>; 3], ordinal: usize) -> &mut NodeStatus {
+        nodes[ordinal - 1].as_mut().unwrap()
+    }
+
+    #[test]
+    fn outage_names_the_leader_whether_it_answers_or_not() {
+        let earlier = |nodes: &mut _| {
+            let warning = "receipts: 25 recorded reports have waited 32 s for a majority";
+            (at(nodes, 1).waited_ms, at(nodes, 1).warnings) = (None, vec![warning.to_owned()]);
+        };
+        for view in [view(|_| {}), view(|it| it[1] = None), view(earlier)] {
+            assert_eq!(verdict(&view).as_deref(), Some(STOP));
+            assert_eq!(health::headlines(&view), [STOP]);
+            assert_eq!(health::leads_silently(&view), None);
+            assert_eq!(checkup::restartable(&view), ["n2"]);
+            assert_eq!(checkup::of(&view, UnixSeconds::new(0))[0].says, STOP);
+        }
+    }
+
+    #[test]
+    fn outage_spares_the_leader_if_the_others_cannot_do_without_it() {
+        let stopped = view(|it| at(it, 3).cosigning_stopped = "another tree".to_owned());
+        let unlinked = view(|it| at(it, 1).members[2].connection_error = "expired".to_owned());
+        let drained = view(|it| [1, 3].map(|node| at(it, node).draining = true)[0]);
+        for (view, problem) in [
+            (drained, "n1 is drained"),
+            (stopped, "n3 has stopped cosigning"),
+            (unlinked, "n3 has a broken link"),
+        ] {
+            let verdict = verdict(&view).unwrap();
+            assert!(
+                verdict.contains(problem) && !verdict.contains("Stop"),
+                "{verdict}"
+            );
+            assert!(!checkup::restartable(&view).contains(&"n2".to_owned()));
+        }
+    }
+
+    #[test]
+    fn outage_needs_a_majority_that_waits_and_no_proof_against_it() {
+        assert_eq!(verdict(&view(|it| at(it, 1).waited_ms = Some(4_000))), None);
+        assert_eq!(verdict(&view(|it| at(it, 2).path_works = Some(true))), None);
+    }
+}
