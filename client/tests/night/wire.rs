@@ -322,6 +322,32 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     );
 }
 
+/// The first node has not seen the report that is corrected.
+#[tokio::test(flavor = "multi_thread")]
+async fn correction_names_the_newest_report_although_one_node_has_old_data() {
+    let [old, night] = [(); 2].map(|()| Arc::new(Mutex::new(night())));
+    let authority = authority(&night.lock().unwrap());
+    let no_outcome = Manner::Claiming(proto::v1::SubmitResponse::default());
+    let stale = start(&old, &authority, no_outcome);
+    let current = [(); 2].map(|()| start(&night, &authority, Manner::Honest));
+    let folder = tempfile::tempdir().unwrap();
+    let code = night.lock().unwrap().made.fingerprint.to_string();
+    let send = |command: &str, people: i64, nodes: &str| {
+        let mut night = night.lock().unwrap();
+        prepare(folder.path(), &mut night, &authority, people);
+        drop(night);
+        let words = format!(
+            "{command} sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
+             --fingerprint {code}"
+        );
+        answer_in(folder.path(), &words.split(' ').collect::<Vec<_>>())
+    };
+    let nodes = format!("{},{}", current[0].address, current[1].address);
+    assert_eq!(send("submit", 24, &nodes).0, 0);
+    let (exit, sent) = send("correct", 18, &format!("{},{nodes}", stale.address));
+    assert_eq!((exit, &sent["effect"]), (0, &"recorded".into()), "{sent}");
+}
+
 /// The text of a node's refusal is shown on one line and without control characters.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_nodes_words_steer_no_terminal() {

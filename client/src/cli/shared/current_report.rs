@@ -1,6 +1,7 @@
-//! Fetches a unit's current report from a node.
+//! Fetches a unit's current report from the nodes.
 
 use caucus::{Difference, Rules, Unit, UnitId, Worksheet};
+use client_core::answer::Trouble;
 use client_core::connection::{Connections, Error};
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
@@ -10,7 +11,7 @@ use super::args::LARGEST;
 use super::describe::{self, row};
 use super::{Exit, Failure, Outcome, Wording, findings, trust, warn};
 
-/// A unit's current report and the figures that count for it, as a node reports them. A false answer can only make an
+/// A unit's current report and the figures that count for it, as the nodes report them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
 #[derive(Debug, Clone)]
 pub(crate) struct CurrentReport {
@@ -105,13 +106,30 @@ async fn trace(
         local,
         ..v1::GetUnitRequest::default()
     };
-    let trace = connections.any(|channel| async {
+    let ask = |channel| async {
         v1::trace_client::TraceClient::new(channel)
             .max_decoding_message_size(LARGEST)
             .get_unit(connections.request(request.clone()))
             .await
+    };
+    if local {
+        return connections.any(ask).await;
+    }
+    // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
+    let (mut answers, nodes) = (Vec::new(), connections.addresses().count());
+    let asked = connections.any_that(ask, |trace| {
+        answers.push(trace);
+        let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());
+        (answers.len() > nodes / 2)
+            .then_some(())
+            .ok_or_else(too_few)
     });
-    trace.await
+    let asked = asked.await;
+    let newest = answers.into_iter().max_by_key(|trace| {
+        let head = trace.head.as_ref().map(|head| head.leaf_index);
+        (trace.tree_size, head)
+    });
+    newest.map_or_else(|| asked.map(|()| v1::UnitTrace::default()), Ok)
 }
 
 fn contradiction(why: &str) -> Failure {
