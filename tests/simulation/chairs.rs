@@ -337,6 +337,9 @@ impl Crowd {
     }
 }
 
+/// The number of the [`repeater`] in the history. It also counts an outcome that comes without a receipt.
+pub const REPEATER: u64 = 99;
+
 /// A client that sends notes again that others have sent, immediately or much later.
 pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(crowd.seed * 37);
@@ -368,14 +371,19 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
                 if let Some(Err(why)) = believed {
                     crowd.promises.lock().unwrap().broken(number, why);
                 }
-                crowd.wrote(99, invoked, number, WriteOutcome::At(leaf.index.get()));
+                crowd.wrote(
+                    REPEATER,
+                    invoked,
+                    number,
+                    WriteOutcome::At(leaf.index.get()),
+                );
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
-                crowd.wrote(99, invoked, number, WriteOutcome::Refused);
+                crowd.wrote(REPEATER, invoked, number, WriteOutcome::Refused);
                 let mut seen = crowd.seen.lock().unwrap();
                 seen.refused.push((number, refusal.message));
             }
-            Err(_) => crowd.wrote(99, invoked, number, WriteOutcome::Unknown),
+            Err(_) => crowd.wrote(REPEATER, invoked, number, WriteOutcome::Unknown),
         }
     }
     Ok(())

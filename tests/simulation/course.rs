@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use testkit::Random;
 use tests::history::{Op, OperationKind};
 
-use crate::chairs::Crowd;
+use crate::chairs::{Crowd, REPEATER};
 use crate::cluster::Cluster;
 use crate::harm::{self, Harm};
 use crate::nemesis::{self, Counts, Fault, Kind};
@@ -182,6 +182,15 @@ impl Course {
         if fault.kind == Kind::LargeLoss && !served.any(is_write) {
             self.violations.push(format!(
                 "one node lost large messages, and no note was acknowledged for {lasted} ms"
+            ));
+        }
+        // A receipt may be on its way when the fault begins.
+        let is_late = |op: &Op| op.returned > Some((fault.at + 500) * 1_000);
+        let is_receipt = |op: &Op| is_write(op) && op.client != REPEATER && is_late(op);
+        let has_open_notes = seen.receipted.len() + seen.refused.len() < crowd.stage.notes.len();
+        if fault.kind.idles() && has_open_notes && !seen.ops.iter().any(is_receipt) {
+            self.violations.push(format!(
+                "the leader did no work, and no chair got a receipt for {lasted} ms"
             ));
         }
     }

@@ -15,7 +15,7 @@ use node::cosigning::cosigner::{self, Answer, Cosigner};
 use note::{Checkpoint, SignatureLine, SignedCheckpoint, UnixSeconds};
 use receipt::UnverifiedReceipt;
 use replica::trace::Event;
-use replica::{Error, Observer, Replica, Role, codec};
+use replica::{Error, Observer, Receipts, Replica, Role, codec};
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
 use witness::gate::Asked;
@@ -137,6 +137,10 @@ impl Desk {
         let command = codec::decode(command).map_err(|error| Error::Invalid {
             what: error.to_string(),
         })?;
+        if self.place.no_proposals.load(Relaxed) && self.replica.status().role == Role::Leader {
+            let what = "this leader proposes nothing";
+            return Err(Error::Unavailable { what });
+        }
         self.replica.propose(command).await
     }
 
@@ -146,7 +150,12 @@ impl Desk {
         let command = self.stage.command(at, note);
         let outcome = match self.record(command).await {
             Ok(outcome) => outcome,
-            Err(response) => return response,
+            Err(response) => {
+                if !mutant("wait-not-told") {
+                    self.replica.note_unanswered_report();
+                }
+                return response;
+            }
         };
         let patience = Duration::from_millis(patience_ms);
         let receipt = match outcome.leaf() {
@@ -359,6 +368,7 @@ impl Desk {
             // The size is compared first, because a status is assembled from all metrics and costs
             // more.
             if size > self.newest()
+                && !self.place.no_rounds.load(Relaxed)
                 && self.replica.status().role == Role::Leader
                 && !self.round(size).await
             {
@@ -439,6 +449,20 @@ impl Desk {
             }
         };
         (ordinal, SignatureLine::parse(&response.line).ok())
+    }
+}
+
+impl Receipts for Desk {
+    fn checkpoint_size(&self) -> Option<u64> {
+        Some(self.newest().get())
+    }
+
+    fn can_lead(&self) -> bool {
+        true
+    }
+
+    async fn test_leader(&self) -> bool {
+        self.record(replica::test_entry()).await.is_ok()
     }
 }
 

@@ -21,6 +21,10 @@ pub enum Harm {
     WrongClock(u64, i64),
     /// Large messages to and from the node are lost.
     LargeLoss(u64),
+    /// The node starts no cosigning round.
+    NoRounds(u64),
+    /// The node proposes no note.
+    NoProposals(u64),
 }
 
 /// Imposes exactly these conditions, and removes all others.
@@ -34,6 +38,11 @@ pub fn impose(cluster: &mut Cluster, harms: &[Harm]) {
         }
         cluster.disk(node).slow(1);
         cluster.place(node).skew.store(0, Relaxed);
+        let (place, has) = (cluster.place(node), |harm| harms.contains(&harm));
+        place.no_rounds.store(has(Harm::NoRounds(node)), Relaxed);
+        place
+            .no_proposals
+            .store(has(Harm::NoProposals(node)), Relaxed);
         if !harms.contains(&Harm::StaysDown(node)) {
             cluster.restart(node);
         }
@@ -43,7 +52,7 @@ pub fn impose(cluster: &mut Cluster, harms: &[Harm]) {
         harms.iter().partition(|harm| matches!(harm, Harm::Cut(..)));
     for harm in others.into_iter().chain(cuts) {
         match harm {
-            Harm::StaysDown(_) => {}
+            Harm::StaysDown(_) | Harm::NoRounds(_) | Harm::NoProposals(_) => {}
             Harm::Cut(from, to) => cluster.sim.partition_oneway(host(from), host(to)),
             Harm::Delay(one, other) => cluster.sim.hold(host(one), host(other)),
             Harm::SlowDisk(node) => cluster.disk(node).slow(30),

@@ -104,6 +104,10 @@ async fn run_node(
     *place.running.lock().unwrap() = Some(replica.clone());
     tokio::spawn(obey(place.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&desk).rounds());
+    if !mutant("leader-not-judged") {
+        let (replica, desk) = (replica.clone(), Arc::clone(&desk));
+        tokio::spawn(async move { replica.judge_leader(&*desk).await });
+    }
     tokio::spawn(desk.serve());
     tokio::spawn(states::compare(place.clone(), replica.clone(), stage.hosts));
     tokio::spawn(net::serve(replica.clone()));

@@ -15,7 +15,7 @@ use crate::seeds;
 use crate::swarm::first_kind;
 
 /// Each defect, with a description.
-pub const MUTANTS: [(&str, &str); 16] = [
+pub const MUTANTS: [(&str, &str); 18] = [
     (
         "callback-before-fsync",
         "the log reports a flush before it is complete",
@@ -68,6 +68,14 @@ pub const MUTANTS: [(&str, &str); 16] = [
         "the leader does not learn that a follower's log is torn",
     ),
     ("small-probes", "probes pass a link that loses reports"),
+    (
+        "leader-not-judged",
+        "no node notices that checkpoints have stopped",
+    ),
+    (
+        "wait-not-told",
+        "a node keeps to itself that the leader has not answered",
+    ),
 ];
 
 /// If a defect is not found within this many seeds, the test fails.
@@ -95,6 +103,8 @@ fn needed_fault(mutant: &str) -> Option<Kind> {
         "no-probe" => Some(Kind::Bridge),
         "tear-not-reported" => Some(Kind::TornLog),
         "small-probes" => Some(Kind::LargeLoss),
+        "leader-not-judged" => Some(Kind::NoRounds),
+        "wait-not-told" => Some(Kind::NoProposals),
         _ => None,
     }
 }

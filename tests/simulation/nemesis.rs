@@ -62,11 +62,15 @@ pub enum Kind {
     ReplaceLive,
     /// Large messages to and from one node are lost. It is the leader at least half of the time.
     LargeLoss,
+    /// The leader passes its probes, and starts no cosigning round.
+    NoRounds,
+    /// The leader passes its probes, and proposes no note.
+    NoProposals,
 }
 
 impl Kind {
     /// All kinds.
-    pub const ALL: [Self; 23] = [
+    pub const ALL: [Self; 25] = [
         Self::CrashLeader,
         Self::CrashFollower,
         Self::CrashAll,
@@ -90,6 +94,8 @@ impl Kind {
         Self::ReplaceDead,
         Self::ReplaceLive,
         Self::LargeLoss,
+        Self::NoRounds,
+        Self::NoProposals,
     ];
 
     /// Whether it begins the replacement of a node.
@@ -104,7 +110,12 @@ impl Kind {
 
     /// Whether the cluster's service is checked during it, if it is the only fault (`course.rs`).
     pub const fn is_judged_alone(self) -> bool {
-        matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
+        self.idles() || matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
+    }
+
+    /// Whether only the missing checkpoints show it.
+    pub const fn idles(self) -> bool {
+        matches!(self, Self::NoRounds | Self::NoProposals)
     }
 
     /// The name in the figures.
@@ -133,6 +144,8 @@ impl Kind {
             Self::ReplaceDead => "replace_dead",
             Self::ReplaceLive => "replace_live",
             Self::LargeLoss => "large_loss",
+            Self::NoRounds => "no_rounds",
+            Self::NoProposals => "no_proposals",
         }
     }
 
@@ -141,6 +154,7 @@ impl Kind {
         match self {
             Self::Bounce => (5, 20),
             Self::Bridge | Self::LargeLoss => (2_500, 3_000),
+            Self::NoRounds | Self::NoProposals => (4_000, 4_500),
             Self::IsolateFollower => (400, 1_400),
             Self::DamagedSnapshot => (1_000, 1_800),
             Self::CrashLeader
@@ -221,6 +235,8 @@ pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Random) -> Opti
             vec![Harm::Delay(one, other)]
         }
         Kind::LargeLoss => vec![Harm::LargeLoss(cluster.pair(generator)?.0)],
+        Kind::NoRounds => vec![Harm::NoRounds(cluster.leader()?)],
+        Kind::NoProposals => vec![Harm::NoProposals(cluster.leader()?)],
         Kind::SlowDisk => vec![Harm::SlowDisk(cluster.anyone(generator)?)],
         Kind::DiskError => {
             let node = cluster.anyone(generator)?;
@@ -326,7 +342,7 @@ pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
         Kind::SlowDisk => sum(|place| place.disk.slow_fsyncs()),
         Kind::DiskError => sum(|place| place.disk.failures()),
         Kind::Wipe => sum(|place| place.turned_away.load(Relaxed)),
-        Kind::HandOver => events("leads"),
+        Kind::HandOver | Kind::NoRounds | Kind::NoProposals => events("leads"),
         Kind::Snapshot => events("snapshot"),
         Kind::ClockStep => sum(|place| place.skewed.load(Relaxed)),
         Kind::DamagedSnapshot => sum(|place| place.damaged.load(Relaxed)),

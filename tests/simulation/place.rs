@@ -1,6 +1,6 @@
 //! One node's host: the parts that survive its crashes, and counters for the checks.
 
-use std::sync::atomic::{AtomicI64, AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 
 use node::cosigning::cosigner::SealedFile;
@@ -78,6 +78,10 @@ pub struct Place {
     pub orders: Arc<(Mutex<Vec<Order>>, tokio::sync::Notify)>,
     /// Error of its clock in seconds.
     pub skew: Arc<AtomicI64>,
+    /// Whether it starts no cosigning round.
+    pub no_rounds: Arc<AtomicBool>,
+    /// Whether it proposes no note.
+    pub no_proposals: Arc<AtomicBool>,
     /// Size and root of every tree that it has cosigned.
     pub signed: Arc<Mutex<Vec<(u64, Vec<u8>)>>>,
     /// Number of starts that were refused because its disk is not the admitted one.
@@ -118,6 +122,8 @@ impl Place {
             ended: Arc::default(),
             orders: Arc::default(),
             skew: Arc::default(),
+            no_rounds: Arc::default(),
+            no_proposals: Arc::default(),
             signed: Arc::default(),
             turned_away: Arc::default(),
             fetched: Arc::default(),

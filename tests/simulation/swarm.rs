@@ -117,7 +117,10 @@ pub fn plan(seed: u64) -> Plan {
         config.snapshot_every = 5;
     }
     let needs_probes = kinds.contains(&Kind::LargeLoss) || kinds.contains(&Kind::TornLog);
-    if first == Kind::Bridge && !needs_probes {
+    if kinds.iter().any(|kind| kind.idles()) {
+        // A leader gets four periods for a checkpoint.
+        config.probe_period = Duration::from_millis(200);
+    } else if first == Kind::Bridge && !needs_probes {
         // No link breaks in time, so the leader's silence alone must end the blockade.
         config.probe_period = Duration::from_secs(5);
     }
