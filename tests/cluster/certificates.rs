@@ -156,6 +156,25 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     stage.report(2).await.unwrap();
 }
 
+/// The node's own certificate is valid. The one of its issuer, which follows it in the file, has expired.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn expired_certificate_in_a_chain_is_named() {
+    let stage = Stage::open(2).await.unwrap();
+    let election = &stage.cluster.made.plan.election;
+    let expired = Authority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
+    let file = stage.cluster.folder(2).unwrap().join("api.crt");
+    let own = std::fs::read_to_string(&file).unwrap();
+    std::fs::write(file, format!("{own}{}", expired.pair().certificate)).unwrap();
+    let named = async || {
+        let status = stage.cluster.tally().line("--json status");
+        let status = status.run_async().await;
+        let check = &status.json["nodes"][1]["checks"][0];
+        (check["cause"] == "certificate_expired").then(|| (status.code, check["node"].clone()))
+    };
+    let named = stage.cluster.wait("the check", PATIENCE, named).await;
+    assert_eq!(named.unwrap(), (5, "n2".into()));
+}
+
 async fn restart(stage: &mut Stage, ordinal: u64) {
     let ended = stage.cluster.stop(ordinal).await.unwrap();
     assert!(ended.success());

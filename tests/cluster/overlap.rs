@@ -8,9 +8,12 @@ mod checks;
 mod deadline;
 mod draw;
 mod half_dead;
+mod hidden;
+mod inside;
 mod lab;
 mod machine;
 mod packets;
+mod search;
 mod traffic;
 
 use std::time::Duration;

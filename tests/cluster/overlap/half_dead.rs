@@ -112,7 +112,7 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
 }
 
 /// The term and the ordinal of the newest leader. The traces also cover a node that takes no connections.
-fn last_election(lab: &Lab) -> anyhow::Result<(u64, u64)> {
+pub(super) fn last_election(lab: &Lab) -> anyhow::Result<(u64, u64)> {
     let mut elections = Vec::new();
     for node in lab.machines.keys().copied() {
         elections.extend(terms_led(lab, node)?.into_iter().map(|term| (term, node)));

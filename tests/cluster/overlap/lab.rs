@@ -1,6 +1,6 @@
 //! A cluster in a simulated network, with traffic. A test begins faults and repairs them.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::Arc;
@@ -14,7 +14,9 @@ use futures::future::try_join_all;
 use proto::v1::NodeStatus;
 use receipt::Manifest;
 use receipt::leaf::{Role, StatedReason};
+use testkit::Program;
 use tests::net::Network;
+use tests::net::filter::Filter;
 use tests::net::link::Link;
 use tests::spares::{Spares, next_version, prepared};
 use tests::stage::Stage;
@@ -26,6 +28,7 @@ use super::draw::{Fault, Kind};
 use super::machine::{Machine, compile_libraries};
 use super::traffic::{CHAIRS, Traffic};
 use crate::membership::controls;
+use crate::ports::get;
 
 /// The fields are dropped in this order, so the nodes end before their folders and their network are removed.
 pub(super) struct Lab {
@@ -33,13 +36,15 @@ pub(super) struct Lab {
     pub(super) machines: BTreeMap<u64, Machine>,
     pub(super) traffic: Traffic,
     /// Connections to all machines.
-    connections: Connections,
+    pub(super) connections: Connections,
     pub(super) stage: Stage,
     network: Arc<Network>,
     /// The version in force. Its nodes are the members.
     manifest: RefCell<Manifest>,
     /// The replacement that has begun and is not finished.
     replacement: RefCell<Option<Replacement>>,
+    /// Set if a node was made to show a wrong tree. Its reads and its trace then break the rules.
+    pub(super) has_wrong_tree: Cell<bool>,
 }
 
 /// The calls that the checks have covered.
@@ -94,6 +99,7 @@ impl Lab {
             stage,
             network,
             replacement: RefCell::default(),
+            has_wrong_tree: Cell::default(),
         };
         Ok((lab, spares))
     }
@@ -114,14 +120,16 @@ impl Lab {
         let members = self.healthy().await?;
         let fingerprint = self.stage.cluster.made.fingerprint;
         let log = checks::same_log(&self.connections, &members, fingerprint).await?;
-        checks::linearizable(&history, &log)?;
         let mut lines = Vec::new();
         try_join_all(self.machines.values().map(Machine::kill)).await?;
         for machine in self.machines.values() {
             machine.check_output()?;
             lines.extend(machine.trace()?);
         }
-        checks::traces(lines, members.len())?;
+        if !self.has_wrong_tree.get() {
+            checks::linearizable(&history, &log)?;
+            checks::traces(lines, members.len())?;
+        }
         Ok(Counts {
             receipts: history.ids.len(),
             reads: history.reads,
@@ -149,7 +157,7 @@ impl Lab {
         Ok(())
     }
 
-    fn members(&self) -> Vec<u64> {
+    pub(super) fn members(&self) -> Vec<u64> {
         let manifest = self.manifest.borrow();
         manifest.nodes.iter().map(|line| line.ordinal).collect()
     }
@@ -239,6 +247,35 @@ impl Lab {
             }
         }
         Ok(())
+    }
+
+    /// The program `tally` with `--json`, for the members.
+    pub(super) fn tally(&self) -> anyhow::Result<Program> {
+        let address = |node| Ok(self.network.addresses(node)?[0].to_string());
+        let nodes = self.members().into_iter().map(address);
+        let nodes = nodes.collect::<anyhow::Result<Vec<_>>>()?.join(",");
+        let tally = self.stage.cluster.tally().variable("TALLY_NODES", nodes);
+        Ok(tally.word("--json"))
+    }
+
+    /// Asks the operations port of a node, and returns the status code.
+    pub(super) async fn ask(&self, node: u64, path: &str) -> anyhow::Result<u16> {
+        Ok(get(self.network.addresses(node)?[2], path).await?.0)
+    }
+
+    /// From now on no new connection to or from `node` opens. Those that are open go on.
+    pub(super) fn block_new_connections(&self, node: u64) {
+        for other in self.members() {
+            for (from, to) in [(node, other), (other, node)] {
+                self.network.add_filter(Filter {
+                    from,
+                    to,
+                    server: None,
+                    longer_than: 0,
+                    only_opening: true,
+                });
+            }
+        }
     }
 
     /// Ends all faults, and waits for receipts and a healthy cluster. Returns the longest time without a receipt.

@@ -8,12 +8,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use rustix::process::Signal;
+use rustix::process::{Pid, Signal, kill_process};
 use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
 use tests::trace::Line;
 use tokio::time::sleep;
 
+use super::inside::Inside;
 use crate::switched::compile;
 
 /// The sources in `faults/` of the libraries that every node preloads.
@@ -28,7 +29,10 @@ const LOG_TORN: i32 = 75;
 const CLOCK_AHEAD_SECONDS: u64 = 0;
 const FLUSH_MS: u64 = 8;
 const FLUSHES_FAIL: u64 = 16;
-const NO_FAULTS: [u8; 24] = [0; 24];
+const STOPPED_THREAD: u64 = 24;
+const HANGING_CALLS: u64 = 32;
+const HANGING_PATH: u64 = 40;
+const NO_FAULTS: [u8; 296] = [0; 296];
 
 /// A record of RocksDB's write-ahead log: a checksum, a length, a type, and bytes that do not fit the checksum. RocksDB
 /// would silently drop a record that is only too short.
@@ -180,6 +184,25 @@ impl Machine {
 
     pub(super) fn shift_clock(&self, hours: i64) -> anyhow::Result<()> {
         self.set(CLOCK_AHEAD_SECONDS, hours * 3_600)
+    }
+
+    /// Lets these calls wait, on every file whose path contains `path`.
+    pub(super) fn hang(&self, calls: i64, path: &str) -> anyhow::Result<()> {
+        self.settings.write_all_at(path.as_bytes(), HANGING_PATH)?;
+        self.set(HANGING_CALLS, calls)
+    }
+
+    /// Stops one thread. Linux prefers the thread whose id a signal is sent to.
+    pub(super) fn stop_thread(&self, thread: i32) -> anyhow::Result<()> {
+        self.set(STOPPED_THREAD, thread.into())?;
+        let thread = Pid::from_raw(thread).context("a thread's id")?;
+        Ok(kill_process(thread, Signal::USR2)?)
+    }
+
+    /// The running process, to look into.
+    pub(super) fn inside(&self) -> anyhow::Result<Inside> {
+        let id = self.process.borrow().as_ref().and_then(NodeProcess::id);
+        Ok(Inside::new(id.context("the node does not run")?))
     }
 
     /// Ends every fault, and starts the node if it does not run.

@@ -91,6 +91,7 @@ impl Packets {
                     to,
                     server,
                     longer_than: self.longer_than,
+                    only_opening: false,
                 }));
             }
         }

@@ -12,6 +12,8 @@ use crate::catalog::Test;
 
 /// The test takes long, or needs programs that only this mode builds.
 pub(crate) const OPS: &str = "runs with ./ops/test --only ops";
+/// The test takes long, and checks times. That mode sets `TALLY_FAULTS_TIMED`.
+const CLUSTER: &str = "runs with ./ops/test --only cluster";
 /// The test is the long form of another one.
 const NIGHTLY: &str = "runs with ./ops/test --nightly";
 
@@ -101,13 +103,16 @@ impl Environment {
         let id = &test.id;
         for reason in test.reasons() {
             ensure!(
-                [OPS, NIGHTLY].contains(&reason) || remedy(reason).is_some(),
+                [OPS, CLUSTER, NIGHTLY].contains(&reason) || remedy(reason).is_some(),
                 "no mode runs {id}: its #[ignore] must give a reason from {}, not `{reason}`",
                 file!()
             );
         }
-        let is_other_mode = |reason: &&str| {
-            (*reason == OPS && !self.is_ops) || (*reason == NIGHTLY && !self.is_nightly)
+        let is_other_mode = |reason: &&str| match *reason {
+            OPS => !self.is_ops,
+            CLUSTER => env::var_os("TALLY_FAULTS_TIMED").is_none() && !self.is_nightly,
+            NIGHTLY => !self.is_nightly,
+            _ => false,
         };
         if let Some(mode) = test.reasons().find(is_other_mode) {
             return Ok(Some(mode));

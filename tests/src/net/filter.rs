@@ -6,6 +6,9 @@
 /// The protocol number of TCP in an IPv4 header.
 const TCP: u8 = 6;
 
+/// The flags of the first packet of a TCP connection.
+const SYN: u8 = 2;
+
 /// Drops some of the packets that one party sends to another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Filter {
@@ -17,6 +20,8 @@ pub struct Filter {
     pub server: Option<Server>,
     /// Only packets of more bytes than this are dropped. The headers count.
     pub longer_than: usize,
+    /// If set, only packets that open a TCP connection are dropped.
+    pub only_opening: bool,
 }
 
 /// The end of a connection that has accepted it.
@@ -36,12 +41,14 @@ pub(super) struct Header {
     /// The source port and the destination port, if it is a TCP packet.
     ports: Option<[u16; 2]>,
     length: usize,
+    is_opening: bool,
 }
 
 impl Filter {
     pub(super) fn drops(&self, header: Header) -> bool {
         (header.from, header.to) == (self.from, self.to)
             && header.length > self.longer_than
+            && (header.is_opening || !self.only_opening)
             && self.server.is_none_or(|server| header.has_end(server))
     }
 }
@@ -54,6 +61,7 @@ impl Header {
             to,
             ports: tcp_ports(packet),
             length: packet.len(),
+            is_opening: tcp_segment(packet).and_then(|it| it.get(13)) == Some(&SYN),
         }
     }
 
@@ -65,10 +73,15 @@ impl Header {
 }
 
 fn tcp_ports(packet: &[u8]) -> Option<[u16; 2]> {
+    let (source, rest) = tcp_segment(packet)?.split_first_chunk()?;
+    Some([*source, *rest.first_chunk()?].map(u16::from_be_bytes))
+}
+
+fn tcp_segment(packet: &[u8]) -> Option<&[u8]> {
     let header_bytes = usize::from(packet.first()? & 0x0f) * 4;
-    let (source, rest) = packet.get(header_bytes..)?.split_first_chunk()?;
-    let ports = [*source, *rest.first_chunk()?].map(u16::from_be_bytes);
-    (*packet.get(9)? == TCP).then_some(ports)
+    packet
+        .get(header_bytes..)
+        .filter(|_| packet.get(9) == Some(&TCP))
 }
 
 #[cfg(test)]
@@ -80,6 +93,7 @@ mod tests {
         to: 2,
         server: None,
         longer_than: 0,
+        only_opening: false,
     };
 
     fn packet(from: (u64, u16), to: (u64, u16), length: usize) -> Header {

@@ -108,12 +108,28 @@ impl<'a> Shift<'a> {
             let listener = self.sign_in(3 - card).await;
             let (unit, call) = self.take_call(&typist).await;
             self.lead_with(next_leader).await;
+            self.check_status().await;
             let note = self.second_entry(card, unit);
             self.finish_call(call, &typist, &listener, &note).await;
             self.sheets += 1;
             assert!(tally.wait_for(GOES_ON, NEVER).await, "chairs are stuck");
         }
         self.check_every_node().await;
+    }
+
+    /// Current nodes test the path of a report under either leader, and released ones change no exit code.
+    async fn check_status(&self) {
+        let cluster = &self.stage.cluster;
+        let passed = cluster.wait("a status without problems", NEVER, async || {
+            let status = cluster.tally().line("--json status").run_async().await;
+            (status.code == 0).then_some(status)
+        });
+        let status = passed.await.unwrap();
+        for node in status.list("nodes") {
+            let is_named = status.list("not_checked").contains(&node["node"]);
+            assert_eq!(node["path_works"] == true, !is_named, "{status:?}");
+        }
+        assert_eq!(status.json["nodes"][0]["path_works"], true);
     }
 
     /// Repeats the order, because on a busy machine another node may be elected in the meantime.

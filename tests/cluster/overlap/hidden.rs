@@ -1,0 +1,80 @@
+//! Fixed cases of faults under which the probes pass.
+
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+use receipt::leaf::Role;
+use serde_json::json;
+use tests::stage::PATIENT_RAFT;
+use tokio::time::{Instant, sleep};
+
+use super::deadline::{self, STUCK};
+use super::draw::{Fault, Kind};
+use super::half_dead::last_election;
+use super::lab::Lab;
+
+/// The exit code of `tally` for a cluster with a problem.
+const UNHEALTHY: i32 = 5;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn livez_fails_while_consensus_hangs() {
+    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
+        let node = lab.healthy().await?[1];
+        ensure!(lab.ask(node, "/livez").await? == 200);
+        let machine = &lab.machines[&node];
+        let threads = machine.inside()?.threads()?;
+        machine.stop_thread(threads.get("consensus").context("its thread")?[0])?;
+        let fails = async || (lab.ask(node, "/livez").await.ok()? == 503).then_some(());
+        lab.stage.cluster.wait("`/livez`", STUCK, fails).await?;
+        lab.repair().await?;
+        ensure!(lab.ask(node, "/livez").await? == 200);
+        Ok(())
+    });
+    run.await.unwrap();
+}
+
+/// A new leader would need new connections to that follower.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn follower_without_new_connections_forbids_other_maintenance() {
+    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
+        let places = lab.healthy().await?;
+        let (leader, faulty) = (format!("n{}", places[0]), format!("n{}", places[1]));
+        lab.block_new_connections(places[1]);
+        let status = lab.tally()?.word("status").run_async().await;
+        let is_alone = status.json["restartable"] == json!([faulty]);
+        ensure!(status.code == UNHEALTHY && is_alone, "{status:?}");
+
+        let key = lab.stage.folder().join("drain.key");
+        std::fs::write(&key, lab.stage.people(Role::Admin)?[0].to_secret_text())?;
+        let drain = lab.tally()?.words(["cluster", "drain", &leader, "--key"]);
+        let drain = drain.word(&key).run_async().await;
+        ensure!(drain.code == UNHEALTHY, "{drain:?}");
+        ensure!(lab.healthy().await? == places);
+        lab.repair().await.map(drop)
+    });
+    run.await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn flushes_of_a_second_on_all_nodes_keep_the_leader() {
+    let (settings, seconds) = if deadline::is_timed() {
+        ("", 60)
+    } else {
+        (PATIENT_RAFT, 12)
+    };
+    let run = Lab::run(3, 0, settings, async |lab| {
+        let places = lab.healthy().await?;
+        let (before, kind, begun) = (last_election(lab)?, Kind::SlowDisks(1_000), Instant::now());
+        lab.begin(Fault { place: 0, kind }, &places).await?;
+        sleep(Duration::from_secs(seconds)).await;
+        lab.traffic.longest_gap_since(begun).await?;
+        lab.repair().await?;
+        let after = last_election(lab)?;
+        ensure!(before == after, "from {before:?} to {after:?}");
+        Ok(())
+    });
+    run.await.unwrap();
+}

@@ -1,0 +1,276 @@
+//! Searches for a fault of one node that stops receipts. The faults come from the running node: its threads, its open
+//! files and its connections. Under each fault the test also restarts the nodes that `tally status` calls safe.
+//!
+//! `TALLY_SEARCH` selects the faults whose description contains its text.
+
+use std::time::Duration;
+
+use anyhow::{Context, anyhow, ensure};
+use receipt::OrderVerb;
+use serde_json::Value;
+use testkit::Random;
+use tests::audit::Log;
+use tests::figures::Figures;
+use tests::load::Times;
+use tokio::time::{Instant, sleep};
+
+use super::deadline::{self, STUCK};
+use super::draw::{Fault, Kind};
+use super::inside::Opener;
+use super::lab::Lab;
+use crate::membership::controls;
+
+/// The places of [`Lab::healthy`].
+const LEADER: usize = 0;
+const FOLLOWER: usize = 1;
+
+/// The bits of `hanging_calls` in `faults/machine.c`.
+const CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("flushes", 4)];
+
+/// The faults of one cluster. A node checks every leaf when it starts, so restarts become slow in a long log.
+const FAULTS_PER_CLUSTER: usize = 12;
+
+/// How long a fault gets to show, before the test asks for receipts.
+const ONSET: Duration = Duration::from_secs(1);
+
+/// A fault of one node.
+#[derive(Debug, Clone)]
+enum Harm {
+    /// The thread with this name stops, the oldest one first.
+    Thread(String, usize),
+    /// These calls hang on the files with this part of a path.
+    Hang((&'static str, i64), String),
+    /// No new connection to or from the node opens, and one with each other node is reset, the busiest one first.
+    Reset(Opener, usize),
+    /// An administrator gives this order for the node.
+    Order(OrderVerb),
+    /// A bit flips in the tree in the node's memory.
+    WrongTree,
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn search_draws_find_no_fault_that_stops_receipts() {
+    let mut random = Random::new(super::variable("TALLY_FAULTS_SEED", 1));
+    let mut cases = find_cases(3, LEADER).await;
+    cases.retain(|harm| !matches!(harm, Harm::WrongTree));
+    let draw = |_| random.pick(&cases).unwrap().clone();
+    let mut draws: Vec<Harm> = (0..2).map(draw).collect();
+    draws.push(Harm::WrongTree);
+    search("search_draws", 3, LEADER, &draws).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+async fn search_of_the_leader_of_three() {
+    search_all("search_leader_of_three", 3, LEADER).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+async fn search_of_a_follower_of_three() {
+    search_all("search_follower_of_three", 3, FOLLOWER).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+async fn search_of_the_leader_of_five() {
+    search_all("search_leader_of_five", 5, LEADER).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces; runs with ./ops/test --only cluster"]
+async fn search_of_a_follower_of_five() {
+    search_all("search_follower_of_five", 5, FOLLOWER).await;
+}
+
+async fn search_all(scenario: &'static str, nodes: u64, place: usize) {
+    let mut cases = find_cases(nodes, place).await;
+    let wanted = std::env::var("TALLY_SEARCH").unwrap_or_default();
+    let is_wanted = |harm: &Harm| wanted.split(',').any(|it| format!("{harm:?}").contains(it));
+    cases.retain(is_wanted);
+    assert!(!cases.is_empty(), "no fault has `{wanted}`");
+    search(scenario, nodes, place, &cases).await;
+}
+
+/// Tries every fault, also after one has failed, and names all that have.
+async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[Harm]) {
+    let (mut gaps, mut failures, mut next) = (Times::default(), Vec::new(), 0);
+    while next < cases.len() {
+        let batch = cases[next..].iter().take(FAULTS_PER_CLUSTER);
+        let spares = batch.clone().any(|harm| matches!(harm, Harm::WrongTree));
+        let first = next;
+        let run = Lab::run(nodes, spares.into(), "", async |lab| {
+            for harm in batch {
+                next += 1;
+                let gap = Box::pin(try_harm(lab, harm, place)).await;
+                let gap = gap.with_context(|| format!("{harm:?}"))?;
+                println!("{harm:?}: longest gap {gap:.1?}");
+                gaps.push(gap);
+            }
+            Ok(())
+        });
+        if let Err(error) = Box::pin(run).await {
+            println!("FAILED: {error:#}");
+            assert!(next > first, "the cluster does not start");
+            failures.push(format!("{error:#}"));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+    Figures::of(scenario)
+        .count("faults", gaps.count())
+        .time("longest_gap", gaps.percentile(100))
+        .print();
+}
+
+/// Starts a cluster, and lists what can fail in the node at this place.
+async fn find_cases(nodes: u64, place: usize) -> Vec<Harm> {
+    let mut cases = Vec::new();
+    let run = Lab::run(nodes, 0, "", async |lab| {
+        let node = lab.healthy().await?[place];
+        let inside = lab.machines[&node].inside()?;
+        // A node opens some files only for a moment. It keeps them open while its flushes are slow.
+        lab.machines[&node].slow_disk(20)?;
+        let files = inside.kinds_of_files().await?;
+        for expected in ["/data/log/", "/data/cosigner.state", "/node.log"] {
+            ensure!(files.contains(expected), "no {expected} in {files:?}");
+        }
+        for path in files.into_iter().chain(["/data/".to_owned()]) {
+            cases.extend(CALLS.map(|calls| Harm::Hang(calls, path.clone())));
+        }
+        for (name, ids) in inside.threads()? {
+            cases.extend((0..ids.len()).map(|rank| Harm::Thread(name.clone(), rank)));
+        }
+        for opener in [Opener::ThisNode, Opener::OtherNode] {
+            let most = inside.connections(opener).await?.iter().map(Vec::len).max();
+            let ranks = 0..most.context("no connection")?;
+            cases.extend(ranks.map(|rank| Harm::Reset(opener, rank)));
+        }
+        Ok(())
+    });
+    Box::pin(run).await.unwrap();
+    let orders = [OrderVerb::Drain, OrderVerb::Resume, OrderVerb::Transfer];
+    cases.extend(orders.map(|verb| Harm::Order(verb(0))));
+    cases.push(Harm::WrongTree);
+    cases
+}
+
+/// Returns the longest time without a receipt.
+async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Duration> {
+    let places = lab.healthy().await?;
+    let node = places[place];
+    begin(lab, harm, node).await?;
+    let begun = Instant::now();
+    sleep(ONSET).await;
+    let gap = lab.traffic.longest_gap_since(begun).await;
+    gap.context("under the fault")?;
+    let mut safe = restartable(lab).await?;
+    if matches!(harm, Harm::Order(OrderVerb::Drain(_))) {
+        // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
+        safe = lab.members();
+    }
+    // The leader comes last. The faulty node stays, because its restart would end the fault.
+    safe.retain(|other| *other != node);
+    let ends = [safe.first(), safe.last().filter(|_| safe.len() > 1)];
+    for other in ends.into_iter().flatten() {
+        let restarted = restart(lab, *other, begun).await;
+        restarted
+            .with_context(|| format!("n{node} is faulty, and n{other} was safe to restart"))?;
+    }
+    let gap = lab.traffic.longest_gap_since(begun).await?;
+    if matches!(harm, Harm::WrongTree) {
+        let kind = Kind::Replace;
+        lab.begin(Fault { place, kind }, &places).await?;
+    } else if matches!(harm, Harm::Order(_)) {
+        let controls = controls(&lab.stage, &lab.connections, 0);
+        controls.resume(&format!("n{node}")).await?;
+    }
+    Ok(gap.max(lab.repair().await?))
+}
+
+async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
+    let (machine, inside) = (&lab.machines[&node], lab.machines[&node].inside()?);
+    match harm {
+        Harm::Thread(name, rank) => {
+            let threads = inside.threads()?.remove(name).context("no such thread")?;
+            // Threads that wait for work come and go.
+            let thread = threads[rank % threads.len()];
+            machine.stop_thread(thread)?;
+            let is_stopped = async || inside.is_stopped(thread).then_some(());
+            let cluster = &lab.stage.cluster;
+            cluster.wait("the thread to stop", STUCK, is_stopped).await
+        }
+        Harm::Hang((_, calls), path) => machine.hang(*calls, path),
+        Harm::Reset(opener, rank) => {
+            let connections = inside.connections(*opener).await?;
+            lab.block_new_connections(node);
+            let mut chosen = connections.iter().filter_map(|of_node| of_node.get(*rank));
+            chosen.try_for_each(|connection| inside.reset(connection))
+        }
+        Harm::Order(verb) => order(lab, verb, &format!("n{node}")).await,
+        Harm::WrongTree => {
+            lab.has_wrong_tree.set(true);
+            let places = inside.flip_bit(first_subtree(lab).await?.as_bytes())?;
+            ensure!(places > 0, "the node's memory lacks the hash");
+            Ok(())
+        }
+    }
+}
+
+/// A new kind of order does not compile until it is tried here, or is known to leave no state in a running node.
+async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
+    let controls = controls(&lab.stage, &lab.connections, 0);
+    match verb {
+        OrderVerb::Drain(_) => drop(controls.drain(id).await?),
+        OrderVerb::Resume(_) => {
+            controls.drain(id).await?;
+            controls.resume(id).await?;
+        }
+        OrderVerb::Transfer(_) => controls.transfer(id).await?,
+        // These follow a manifest or a stop. `Harm::WrongTree` ends with a replacement, which changes the members.
+        OrderVerb::Found(_)
+        | OrderVerb::Add { .. }
+        | OrderVerb::Voters(_)
+        | OrderVerb::Leave(_)
+        | OrderVerb::ResumeCosigning(_) => anyhow::bail!("`{verb}` is not tried"),
+    }
+    Ok(())
+}
+
+/// The root of the largest complete subtree. Every root depends on it until the tree has doubled, which is not soon.
+async fn first_subtree(lab: &Lab) -> anyhow::Result<merkle::Hash> {
+    loop {
+        let entries = auditor::log::fetch::fetch_log(&lab.connections, 0).await;
+        let mut entries = entries.map_err(|trouble| anyhow!("{trouble}"))?;
+        let size = 1 << entries.len().ilog2();
+        if entries.len() + 30 < 2 * size {
+            entries.truncate(size);
+            return Ok(Log::new(entries).root);
+        }
+        sleep(Duration::from_millis(200)).await;
+    }
+}
+
+/// The nodes that `tally status` calls safe to restart.
+async fn restartable(lab: &Lab) -> anyhow::Result<Vec<u64>> {
+    let status = lab.tally()?.word("status").run_async().await;
+    let ids = status.list("restartable").iter().filter_map(Value::as_str);
+    ids.map(|id| Ok(id.trim_start_matches('n').parse()?))
+        .collect()
+}
+
+/// Stops a node as systemd does, demands receipts without it, and waits until it is back.
+async fn restart(lab: &Lab, node: u64, since: Instant) -> anyhow::Result<()> {
+    let machine = &lab.machines[&node];
+    machine.stop()?;
+    sleep(ONSET).await;
+    lab.traffic.longest_gap_since(since).await?;
+    machine.kill().await?;
+    machine.start();
+    let is_ready = async || (lab.ask(node, "/readyz").await.ok()? == 200).then_some(());
+    let patience = deadline::longest_gap();
+    lab.stage
+        .cluster
+        .wait("its return", patience, is_ready)
+        .await
+}
