@@ -96,6 +96,7 @@ async fn run(core: &Arc<Core>) -> PathTest {
 }
 
 async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
+    core.disk.log.test_mark();
     let recording = until(deadline, || async {
         submission::record_test(core).await.is_ok()
     });

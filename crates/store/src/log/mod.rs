@@ -29,6 +29,7 @@ mod wal;
 mod writer;
 
 use std::ops::Range;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 use std::time::Duration;
@@ -354,6 +355,11 @@ impl LogDb {
     /// the disk: a truncation lowers it before the call returns.
     pub fn flushed_end(&self) -> u64 {
         self.shared.flushed_end()
+    }
+
+    /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
+    pub fn test_mark(&self) {
+        self.shared.is_tested.store(true, Ordering::Relaxed);
     }
 
     /// Why the writer stopped, if it has.

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -110,6 +110,8 @@ pub(super) struct SharedQueue {
     /// The queue has become shorter, or the log has stopped.
     room: Condvar,
     flushed_end: AtomicU64,
+    /// Whether a test of the disk waits for the next group.
+    pub(super) is_tested: AtomicBool,
 }
 
 struct State {
@@ -148,6 +150,7 @@ impl SharedQueue {
     pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
         let tail = LogCache::new(contents);
         Self {
+            is_tested: AtomicBool::new(false),
             flushed_end: AtomicU64::new(tail.flushed_end()),
             state: Mutex::new(State {
                 queue: VecDeque::new(),

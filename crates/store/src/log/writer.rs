@@ -3,6 +3,7 @@
 
 use std::error::Error as StdError;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use rocksdb::WriteBatch;
@@ -154,6 +155,14 @@ impl Writer {
     }
 
     fn write(&mut self, group: &[AcceptedOperation]) -> Result<Group, Error> {
+        // Tests must not take the time of a disk that is slow already.
+        if self.shared.is_tested.swap(false, Ordering::Relaxed)
+            && self.marked_at.elapsed() >= MARK_INTERVAL
+            && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
+        {
+            self.mark_behind = true;
+            self.raise_mark()?;
+        }
         self.lower_mark(group)?;
         let mut batch = WriteBatch::default();
         // First in the batch, so that the start after a power cut can read it even if the rest was
