@@ -27,7 +27,7 @@ pub(crate) struct Report {
 /// What a node says about the work on reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct WorkReport {
-    /// Whether a report that it has sent to the leader has got no answer.
+    /// Whether a report waits there for the leader's answer or for a checkpoint.
     pub(crate) is_waiting: bool,
     /// The leader under which it has waited too long for a checkpoint.
     pub(crate) accused: Option<u64>,

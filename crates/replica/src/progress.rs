@@ -1,8 +1,8 @@
 //! Judges the leader by one measure: while reports wait, checkpoints must come.
 //!
-//! Every node sees the recorded reports that lack a checkpoint. Only one node sees a report that the leader has not
-//! answered, so it says so in its probes, and all nodes then test the leader themselves. A node that has waited too long
-//! accuses the leader in its probes. If a majority does, [`LinkMap`](crate::LinkMap) counts that leader as deposed.
+//! A node waits while a recorded report lacks a checkpoint, or while the leader has not answered one. Other nodes may not
+//! see that report, so it says so in its probes, and they then test the leader themselves. A node that has waited too
+//! long accuses the leader in its probes. If a majority does, [`LinkMap`](crate::LinkMap) counts that leader as deposed.
 
 mod complaint;
 #[cfg(test)]
@@ -37,7 +37,7 @@ pub trait Receipts: Sync {
     /// Whether this node could use the lead.
     fn can_lead(&self) -> bool;
 
-    /// Sends [`test_entry`] to the leader in the same way as a report, and returns whether an outcome came.
+    /// Sends [`test_entry`] to the leader in the same way as a report, and returns whether this node has applied it.
     fn test_leader(&self) -> impl Future<Output = bool> + Send;
 }
 
@@ -142,10 +142,12 @@ impl<S: State> Replica<S> {
             *waits.complaint() = complaint;
             let needs_test = complaint.waiting_since.is_some() && !leaves_wait;
             waits.needs_test.store(needs_test, Relaxed);
+            // A node that has stopped cosigning may lack checkpoints for good.
+            let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
             links.set_work(WorkReport {
-                is_waiting: is_waiting && !has_progress,
+                is_waiting: (is_waiting && !has_progress) || (leaves_wait && is_late && can_lead),
                 accused: complaint.accused,
-                is_unfit: stalled_looks > LOOKS || !receipts.can_lead(),
+                is_unfit: stalled_looks > LOOKS || !can_lead,
             });
             sleep(period / LOOKS).await;
         }

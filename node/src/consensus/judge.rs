@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replica::Receipts;
 
-use super::step_down;
+use super::{barrier, step_down};
 use crate::{Core, submission};
 
 /// Judges the leader for as long as the node runs.
@@ -25,6 +25,6 @@ impl Receipts for NodeReceipts<'_> {
     }
 
     async fn test_leader(&self) -> bool {
-        submission::record_test(self.0).await.is_ok()
+        submission::record_test(self.0).await.is_ok() && barrier::pass(self.0).await.is_ok()
     }
 }

@@ -280,7 +280,7 @@ pub struct LinkReport {
     /// The members that have reported a torn log or a stalled disk to this node.
     #[prost(uint64, repeated, tag = "7")]
     pub unable: ::prost::alloc::vec::Vec<u64>,
-    /// Whether a report that it has sent to the leader has got no answer. The other nodes then test the leader.
+    /// Whether a report waits there for the leader's answer or for a checkpoint. The other nodes then test the leader.
     #[prost(bool, tag = "8")]
     pub waiting: bool,
     /// The leader under which it has waited too long for a checkpoint; zero if there is none.

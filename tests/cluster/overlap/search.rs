@@ -40,8 +40,9 @@ enum Harm {
     Thread(String, usize),
     /// These calls hang on the files with this part of a path.
     Hang((&'static str, i64), String),
-    /// No new connection to or from the node opens, and one with each other node is reset, the busiest one first.
-    Reset(Opener, usize),
+    /// No new connection to or from the node opens, and one with each other node is reset, the busiest one first. The
+    /// last number is added to that rank from node to node.
+    Reset(Opener, usize, usize),
     /// An administrator gives this order for the node.
     Order(OrderVerb),
     /// A bit flips in the tree in the node's memory.
@@ -144,7 +145,7 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<Harm> {
         for opener in [Opener::ThisNode, Opener::OtherNode] {
             let most = inside.connections(opener).await?.iter().map(Vec::len).max();
             let ranks = 0..most.context("no connection")?;
-            cases.extend(ranks.map(|rank| Harm::Reset(opener, rank)));
+            cases.extend(ranks.flat_map(|rank| [0, 1].map(|step| Harm::Reset(opener, rank, step))));
         }
         Ok(())
     });
@@ -201,10 +202,11 @@ async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
             cluster.wait("the thread to stop", STUCK, is_stopped).await
         }
         Harm::Hang((_, calls), path) => machine.hang(*calls, path),
-        Harm::Reset(opener, rank) => {
+        Harm::Reset(opener, rank, step) => {
             let connections = inside.connections(*opener).await?;
             lab.block_new_connections(node);
-            let mut chosen = connections.iter().filter_map(|of_node| of_node.get(*rank));
+            let nodes = connections.iter().enumerate();
+            let mut chosen = nodes.map(|(place, all)| &all[(rank + place * step) % all.len()]);
             chosen.try_for_each(|connection| inside.reset(connection))
         }
         Harm::Order(verb) => order(lab, verb, &format!("n{node}")).await,

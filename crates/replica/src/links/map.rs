@@ -86,7 +86,7 @@ impl LinkMap {
         !self.work(node).is_unfit
     }
 
-    /// Whether any node has a report that the leader has not answered.
+    /// Whether a report waits at any node.
     pub(crate) fn has_waiting_node(&self) -> bool {
         self.reports.values().any(|it| it.work.is_waiting)
     }
