@@ -15,6 +15,9 @@ pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, v
 /// How long a request for the status may take.
 pub(crate) const STATUS: Duration = Duration::from_secs(3);
 
+/// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
+const TESTED_STATUS: Duration = Duration::from_secs(5);
+
 /// One look at all nodes.
 #[derive(Debug)]
 pub struct View {
@@ -124,7 +127,8 @@ async fn ask_all(
         let mut client = v1::status_client::StatusClient::new(channel);
         client.get_status(request).await
     };
-    let answers = connections.all(STATUS, ask).await.into_iter();
+    let patience = test_age_seconds.map_or(STATUS, |_| TESTED_STATUS);
+    let answers = connections.all(patience, ask).await.into_iter();
     answers
         .map(|(address, answer)| (address, answer.map(connection::read_status)))
         .collect()
