@@ -159,12 +159,14 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
 /// The node's own certificate is valid. The one of its issuer, which follows it in the file, has expired.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn expired_certificate_in_a_chain_is_named() {
-    let stage = Stage::open(2).await.unwrap();
+    let mut stage = Stage::open(2).await.unwrap();
     let election = &stage.cluster.made.plan.election;
     let expired = Authority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
     let file = stage.cluster.folder(2).unwrap().join("api.crt");
     let own = std::fs::read_to_string(&file).unwrap();
     std::fs::write(file, format!("{own}{}", expired.pair().certificate)).unwrap();
+    // A running node would keep its last certificate.
+    restart(&mut stage, 2).await;
     let named = async || {
         let status = stage.cluster.tally().line("--json status");
         let status = status.run_async().await;

@@ -345,7 +345,7 @@ async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     let nodes = format!("{},{}", current[0].address, current[1].address);
     assert_eq!(send("submit", 24, &nodes).0, 0);
     let (exit, sent) = send("correct", 18, &format!("{},{nodes}", stale.address));
-    assert_eq!((exit, &sent["effect"]), (0, &"recorded".into()), "{sent}");
+    assert_eq!((exit, &sent["effect"]), (0, &"corrected".into()), "{sent}");
 }
 
 /// The text of a node's refusal is shown on one line and without control characters.

@@ -62,7 +62,7 @@ impl StatusService for Service {
 }
 
 fn add_test(status: &mut NodeStatus, mut test: PathTest) {
-    status.path_works = Some(test.fault.is_none());
+    status.path_works = Some(test.fault.is_none() && status.cosigning_stopped.is_empty());
     for member in &mut status.members {
         let error = test.connection_errors.remove(&member.ordinal);
         member.connection_error = error.unwrap_or_default();

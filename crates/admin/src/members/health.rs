@@ -157,6 +157,10 @@ pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     if is_unlinked {
         own.retain(|fault| fault.cause != Cause::SignsLate);
     }
+    // A node with another tree accepts no checkpoint, although the others give receipts.
+    if own.iter().any(|it| it.cause == Cause::CosigningStopped) {
+        own.retain(|fault| fault.cause != Cause::ReceiptsPending);
+    }
     if leaderless || is_unlinked {
         own.retain(|fault| !WITHOUT_LEADER.contains(&fault.cause));
     } else if own.len() > 1 {

@@ -30,13 +30,16 @@ pub fn faults(view: &View) -> Vec<String> {
     faults
 }
 
-/// The pairs of running nodes whose probes pass on an old connection, although no new one can be opened.
+/// The pairs of running nodes whose probes pass on an old connection, although no new one can be opened. An
+/// expired certificate is its node's own fault, and is not repeated here.
 pub fn connection_faults(view: &View) -> Vec<String> {
+    let is_valid = |status| faults::find(status, &[Cause::CertificateExpired]).is_none();
     let mut faults = Vec::new();
     for status in view.seen().map(|seen| seen.says) {
         for member in status.members.iter().filter(|member| !member.unreached) {
             let (from, to, why) = (&status.node, &member.name, &member.connection_error);
-            if !why.is_empty() && view.node(to).is_ok() {
+            let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.says));
+            if !why.is_empty() && is_unexplained && is_valid(status) {
                 faults.push(format!("{from} can open no new connection to {to}: {why}"));
             }
         }

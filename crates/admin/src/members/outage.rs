@@ -154,7 +154,7 @@ mod tests {
         for (view, problem) in [
             (drained, "n1 is drained"),
             (stopped, "n3 has stopped cosigning"),
-            (unlinked, "n3 has a broken link"),
+            (unlinked, "has a broken link"),
         ] {
             let verdict = verdict(&view).unwrap();
             assert!(

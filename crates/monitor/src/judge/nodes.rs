@@ -20,7 +20,7 @@ use crate::words::{counted, plain_cause, span, time};
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
 const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
 
-/// Faults that all nodes have together. Each is listed once, and blames no node.
+/// Faults that several nodes may have together. Each is then listed once, and blames no node.
 const SHARED: [Cause; 4] = [
     Cause::Uncommitted,
     Cause::AwaitsInit,
@@ -249,6 +249,10 @@ fn silent(
 
 /// The nodes' one list of checks.
 fn own_faults(view: &View, findings: &mut Findings) {
+    let is_shared = |cause| {
+        let has = |it: &view::Seen<'_>| faults::find(it.says, &[cause]).is_some();
+        SHARED.contains(&cause) && view.seen().filter(has).count() > 1
+    };
     let is_leaderless = health::leaderless(view).is_some();
     let mut listed = BTreeSet::new();
     for says in view.seen().map(|seen| seen.says) {
@@ -266,7 +270,7 @@ fn own_faults(view: &View, findings: &mut Findings) {
                 let says =
                     format!("{node} has lost contact with the leader or with the other nodes");
                 findings.add_about(Some(node), "TallyLinkBroken", &says);
-            } else if !SHARED.contains(&fault.cause) {
+            } else if !is_shared(fault.cause) {
                 let says = format!("{node} fails its check \"{check}\": {why}");
                 findings.add_about(Some(node), runbook, &says);
             } else if listed.insert(fault.cause) {

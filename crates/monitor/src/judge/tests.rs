@@ -205,7 +205,7 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     let page = crate::page::health(Some((&health, std::time::Duration::ZERO)));
     assert!(
         page.into_string()
-            .contains("TallyReceiptsPending.md?node=n1")
+            .contains("/TallyReceiptsPending.md?node=n1")
     );
 }
 
