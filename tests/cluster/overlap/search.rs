@@ -14,7 +14,7 @@ use tests::figures::Figures;
 use tests::load::Times;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::{self, STUCK};
+use super::deadline::STUCK;
 use super::draw::{Fault, Kind};
 use super::inside::Opener;
 use super::lab::Lab;
@@ -165,18 +165,26 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
     sleep(ONSET).await;
     let gap = lab.traffic.longest_gap_since(begun).await;
     gap.context("under the fault")?;
-    let mut safe = restartable(lab).await?;
-    if matches!(harm, Harm::Order(OrderVerb::Drain(_))) {
-        // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
-        safe = lab.members();
-    }
-    // The leader comes last. The faulty node stays, because its restart would end the fault.
-    safe.retain(|other| *other != node);
-    let ends = [safe.first(), safe.last().filter(|_| safe.len() > 1)];
-    for other in ends.into_iter().flatten() {
-        let restarted = restart(lab, *other, begun).await;
-        restarted
+    // The faulty node stays, because its restart would end the fault.
+    let mut restarted = vec![node];
+    for _ in 0..2 {
+        let mut safe = match harm {
+            // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
+            Harm::Order(OrderVerb::Drain(_)) => lab.members(),
+            _ => restartable(lab).await?,
+        };
+        safe.retain(|other| !restarted.contains(other));
+        // First a follower, then the leader, which is listed last.
+        let Some(other) = safe
+            .pop_if(|_| restarted.len() > 1)
+            .or(safe.first().copied())
+        else {
+            break;
+        };
+        restart(lab, other, harm, begun)
+            .await
             .with_context(|| format!("n{node} is faulty, and n{other} was safe to restart"))?;
+        restarted.push(other);
     }
     let gap = lab.traffic.longest_gap_since(begun).await?;
     if matches!(harm, Harm::WrongTree) {
@@ -262,17 +270,18 @@ async fn restartable(lab: &Lab) -> anyhow::Result<Vec<u64>> {
 }
 
 /// Stops a node as systemd does, demands receipts without it, and waits until it is back.
-async fn restart(lab: &Lab, node: u64, since: Instant) -> anyhow::Result<()> {
+async fn restart(lab: &Lab, node: u64, harm: &Harm, since: Instant) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
     machine.stop()?;
     sleep(ONSET).await;
     lab.traffic.longest_gap_since(since).await?;
     machine.kill().await?;
     machine.start();
-    let is_ready = async || (lab.ask(node, "/readyz").await.ok()? == 200).then_some(());
-    let patience = deadline::longest_gap();
-    lab.stage
-        .cluster
-        .wait("its return", patience, is_ready)
-        .await
+    // A leader that opens no new connection does not reach it again.
+    let path = match harm {
+        Harm::Reset(..) => "/livez",
+        _ => "/readyz",
+    };
+    let is_back = async || (lab.ask(node, path).await.ok()? == 200).then_some(());
+    lab.stage.cluster.wait("its return", STUCK, is_back).await
 }
