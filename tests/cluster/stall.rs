@@ -128,7 +128,7 @@ async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
 /// The state keeps some hundred reports in memory. After that the leader cannot apply entries without its disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --nightly"]
-async fn stalled_leader_that_cannot_apply_hands_over() {
+async fn stalled_leader_that_cannot_apply_is_replaced() {
     let night = StalledNight::open(Stage::prepare(1_700, 3).unwrap()).await;
     let victim = night.stall(true, "cosigner.state").await;
     let chairs = (0..16).map(async |_| {

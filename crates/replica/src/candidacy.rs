@@ -30,9 +30,15 @@ pub(crate) struct Candidacy {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
+#[expect(
+    clippy::struct_excessive_bools,
+    reason = "each reason comes and goes by itself"
+)]
 struct Reasons {
     is_torn: bool,
     is_drained: bool,
+    /// A drained node stands nevertheless while reports wait, because it may be the only one with the whole log.
+    is_needed: bool,
     is_saving: bool,
     /// The term of the last saved vote, and when it was on disk.
     saved: Option<(u64, Instant)>,
@@ -55,6 +61,17 @@ impl Candidacy {
 
     pub(crate) fn set_drained(&self, is_drained: bool) {
         self.reasons.send_modify(|it| it.is_drained = is_drained);
+    }
+
+    pub(crate) fn set_needed(&self, is_needed: bool) {
+        let change =
+            |it: &mut Reasons| std::mem::replace(&mut it.is_needed, is_needed) != is_needed;
+        self.reasons.send_if_modified(change);
+    }
+
+    #[cfg(test)]
+    pub(crate) fn bar(&self) {
+        self.reasons.send_modify(|it| it.is_torn = true);
     }
 
     /// Records that a torn log is complete again.
@@ -89,7 +106,7 @@ impl Candidacy {
             let now = *reasons.borrow_and_update();
             let resumes = now.saved.map(|(_, at)| at + now.pause);
             let resumes = resumes.filter(|resumes| *resumes > Instant::now());
-            let is_barred = now.is_torn || now.is_drained || now.is_saving;
+            let is_barred = now.is_torn || (now.is_drained && !now.is_needed) || now.is_saving;
             raft.runtime_config().elect(!is_barred && resumes.is_none());
             // This cannot fail, because `self` owns the sender.
             let changed = async { drop(reasons.changed().await) };

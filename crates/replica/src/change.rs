@@ -93,7 +93,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Sets whether this node stands for election when it has no leader. Turn this off before you
-    /// stop the node. It is then not handed the lead either.
+    /// stop the node. It is then not handed the lead either, and stands only if reports wait.
     pub fn stand_for_election(&self, stands: bool) {
         self.inner.candidacy.set_drained(!stands);
         self.inner.links.set_drained(!stands);

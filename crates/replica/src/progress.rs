@@ -142,6 +142,7 @@ impl<S: State> Replica<S> {
             *waits.complaint() = complaint;
             let needs_test = complaint.waiting_since.is_some() && !leaves_wait;
             waits.needs_test.store(needs_test, Relaxed);
+            self.inner.candidacy.set_needed(self.waited() >= period * 2);
             // A node that has stopped cosigning may lack checkpoints for good.
             let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
             links.set_work(WorkReport {

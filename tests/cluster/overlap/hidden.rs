@@ -12,6 +12,7 @@ use super::deadline::{self, STUCK};
 use super::draw::{Fault, Kind};
 use super::half_dead::last_election;
 use super::lab::Lab;
+use crate::membership::controls;
 
 /// The exit code of `tally` for a cluster with a problem.
 const UNHEALTHY: i32 = 5;
@@ -52,6 +53,34 @@ async fn follower_without_new_connections_forbids_other_maintenance() {
         let drain = drain.word(&key).run_async().await;
         ensure!(drain.code == UNHEALTHY, "{drain:?}");
         ensure!(lab.healthy().await? == places);
+        lab.repair().await.map(drop)
+    });
+    run.await.unwrap();
+}
+
+/// The other follower lacks entries, so it cannot win.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
+    let run = Lab::run(3, 0, "", async |lab| {
+        let [leader, drained, behind] = lab.healthy().await?[..] else {
+            anyhow::bail!("there are three nodes");
+        };
+        let controls = controls(&lab.stage, &lab.connections, 0);
+        controls.drain(&format!("n{drained}")).await?;
+        lab.machines[&behind].kill().await?;
+        lab.traffic.longest_gap_since(Instant::now()).await?;
+        lab.machines[&leader].kill().await?;
+        lab.machines[&behind].start();
+        let answers = async || lab.ask(behind, "/livez").await.ok();
+        lab.stage.cluster.wait("its start", STUCK, answers).await?;
+        lab.traffic.longest_gap_since(Instant::now()).await?;
+        let leads = async || (last_election(lab).ok()?.1 == behind).then_some(());
+        lab.stage
+            .cluster
+            .wait("the hand-over", STUCK, leads)
+            .await?;
+        controls.resume(&format!("n{drained}")).await?;
         lab.repair().await.map(drop)
     });
     run.await.unwrap();

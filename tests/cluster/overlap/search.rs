@@ -168,16 +168,17 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
     // The faulty node stays, because its restart would end the fault.
     let mut restarted = vec![node];
     for _ in 0..2 {
-        let mut safe = match harm {
-            // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
-            Harm::Order(OrderVerb::Drain(_)) => lab.members(),
-            _ => restartable(lab).await?,
+        // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
+        let mut safe = if matches!(harm, Harm::Order(OrderVerb::Drain(_))) {
+            lab.members()
+        } else {
+            restartable(lab).await?
         };
         safe.retain(|other| !restarted.contains(other));
         // First a follower, then the leader, which is listed last.
         let Some(other) = safe
             .pop_if(|_| restarted.len() > 1)
-            .or(safe.first().copied())
+            .or_else(|| safe.first().copied())
         else {
             break;
         };
@@ -278,10 +279,8 @@ async fn restart(lab: &Lab, node: u64, harm: &Harm, since: Instant) -> anyhow::R
     machine.kill().await?;
     machine.start();
     // A leader that opens no new connection does not reach it again.
-    let path = match harm {
-        Harm::Reset(..) => "/livez",
-        _ => "/readyz",
-    };
+    let is_unreached = matches!(harm, Harm::Reset(..));
+    let path = if is_unreached { "/livez" } else { "/readyz" };
     let is_back = async || (lab.ask(node, path).await.ok()? == 200).then_some(());
     lab.stage.cluster.wait("its return", STUCK, is_back).await
 }

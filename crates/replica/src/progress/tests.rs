@@ -125,11 +125,24 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
     let (nodes, _night) = start(&[1], &[1, 2, 3]).await;
     // The others say that they are fit, but never stand.
     for node in &nodes[1..] {
-        node.inner.candidacy.set_drained(true);
+        node.inner.candidacy.bar();
     }
     nodes[1].note_unanswered_report();
     sleep(Duration::from_secs(7)).await;
     assert!(nodes[0].propose(test_entry()).await.is_err());
     sleep(Duration::from_secs(8)).await;
     nodes[0].propose(test_entry()).await.unwrap();
+}
+
+#[tokio::test(start_paused = true)]
+async fn judge_leader_lets_a_drained_node_stand_only_while_reports_wait() {
+    let (nodes, _night) = start(&[1], &[2, 3]).await;
+    nodes[1].stand_for_election(false);
+    nodes[2].inner.candidacy.bar();
+    nodes[0].shutdown().await;
+    assert_eq!(changes(&nodes[2], 30).await, [0; 0]);
+    nodes[2].note_unanswered_report();
+    let changes = changes(&nodes[2], 30).await;
+    assert!(matches!(changes[..], [3..=4]), "{changes:?}");
+    assert_eq!(nodes[2].status().leader, Some(2));
 }
