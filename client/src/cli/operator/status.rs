@@ -127,7 +127,7 @@ impl Cluster {
         let drained = self.view.seen().filter(|seen| seen.says.draining);
         lines.extend(drained.map(|seen| {
             let node = &seen.says.node;
-            format!("{node} is drained; `tally cluster resume {node}` ends that")
+            format!("{node} is drained; `tally cluster resume {node} --key ADMIN.key` ends that")
         }));
         lines.push(restartable_in_words(&self.restartable));
         lines.join("\n")

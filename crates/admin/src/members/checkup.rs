@@ -62,6 +62,7 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     let mut checks: Vec<Check> = outage.iter().map(receipts).collect();
     checks.push(nodes(view));
     checks.extend(broken_links(view));
+    checks.extend(drained(view));
     // These two would advise against the verdict.
     if outage.as_ref().and_then(Outage::node_to_stop).is_none() {
         checks.extend([leader(view), margin(view)]);
@@ -83,6 +84,14 @@ fn receipts(outage: &Outage) -> Check {
     let wrong = (Verdict::Failed, vec![outage.to_string()]);
     let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
     check("receipts", "", wrong, remedy)
+}
+
+fn drained(view: &View) -> Option<Check> {
+    let drained = view.seen().filter(|it| it.says.draining);
+    let sentences = drained.map(|it| format!("{} is drained, and takes no reports", it.says.node));
+    let wrong = (Verdict::Warning, sentences.collect::<Vec<_>>());
+    let remedy = "after the maintenance, run `tally cluster resume ID --key ADMIN.key`";
+    (!wrong.1.is_empty()).then(|| check("drained", "", wrong, remedy))
 }
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
@@ -133,6 +142,15 @@ pub fn restartable(view: &View) -> Vec<String> {
     free.into_iter().map(|member| member.name.clone()).collect()
 }
 
+/// The nodes that a check covers.
+fn every_node(view: &View) -> &'static str {
+    if view.seen().count() < view.nodes.len() {
+        "every node that answers"
+    } else {
+        "every node"
+    }
+}
+
 /// Makes a check, which has passed if nothing is `wrong`.
 pub(super) fn check(
     check: &'static str,
@@ -162,7 +180,7 @@ fn nodes(view: &View) -> Check {
         format!("all {} nodes answer", view.nodes.len()),
         (Verdict::Failed, health::silent(view).collect()),
         "start the nodes that are down; the last line on a node's standard error says why it stopped. \
-         If the node runs, check the firewall for its public port (7100), and the MTU of its network",
+         If the node runs, check the firewall for its public port (usually 7100), and the MTU of its network",
     )
 }
 
@@ -211,20 +229,22 @@ fn margin(view: &View) -> Check {
     let voters = || leader.says.members.iter().filter(|member| member.voter);
     let answering = voters().filter(|it| view::answers(leader.says, it) && !it.unreached);
     let answering: Vec<&str> = answering.map(|member| member.name.as_str()).collect();
-    let there = links::linked(view, &answering).len();
+    let (there, linked) = (answering.len(), links::linked(view, &answering).len());
     let (all, needed) = (voters().count(), voters().count() / 2 + 1);
     let effect = if there < needed || health::blackout(view).is_some() {
         "reporting has stopped"
+    } else if linked < there {
+        "a link is broken, so one more failure may stop reporting"
     } else {
         "one more failure stops reporting"
     };
-    let wrong = (there <= needed)
+    let wrong = (linked <= needed)
         .then(|| format!("{there} of {all} voters answer, and {needed} are needed: {effect}"));
     check(
         "margin",
         format!("{there} of {all} voters answer, and {needed} are needed"),
         (Verdict::Failed, wrong.into_iter().collect()),
-        "restore the missing node, or replace it with `tally cluster replace`; restart no other node until then",
+        "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then",
     )
 }
 
@@ -278,7 +298,7 @@ fn room(view: &View) -> Check {
     });
     check(
         "room",
-        "every node has room on its disk",
+        format!("{} has room on its disk", every_node(view)),
         (Verdict::Failed, little.collect()),
         "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not",
     )
@@ -327,7 +347,7 @@ fn versions(view: &View) -> Check {
     let wrong = (versions.len() > 1).then(|| format!("the nodes run different versions: {all}"));
     check(
         "versions",
-        format!("every node runs version {all}"),
+        format!("{} runs version {all}", every_node(view)),
         (Verdict::Warning, wrong.into_iter().collect()),
         "finish the upgrade, or undo it, before the night: `tally cluster restart`",
     )

@@ -32,10 +32,12 @@ pub fn headlines(view: &View) -> Vec<String> {
     verdict.chain(symptom.filter(|_| !is_explained)).collect()
 }
 
-/// The id of the node that most nodes name as their leader. It may not answer, or have lost its majority.
+/// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
 pub fn named_leader(view: &View) -> Option<&str> {
     let statuses = || view.seen().map(|seen| seen.says);
     let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    // A node goes on naming a dead leader until there is another.
+    let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
     let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
     let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;
     Some(&leader.name)

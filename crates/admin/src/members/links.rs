@@ -11,7 +11,7 @@ use proto::v1::node_status::Member;
 use super::{View, faults};
 
 /// What to do about broken links.
-pub const REMEDY: &str = "check the firewall for the peer port (7101), and the MTU between these machines; \
+pub const REMEDY: &str = "check the firewall for the peer port (usually 7101), and the MTU between these machines; \
                           ops/runbooks/TallyLinkBroken.md has the commands";
 
 /// The broken links, one sentence for each node that is cut off and for each node that reports one.

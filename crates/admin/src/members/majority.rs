@@ -44,9 +44,6 @@ impl Voters {
 
     /// The voters that could give receipts if `leader` stopped, by the member list of `status`.
     pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
-        let mut others = view.seen().filter(|it| leader != Some(&it.says.node));
-        let can_elect =
-            others.any(|it| !it.says.draining && view::voters(status).contains(&it.says.ordinal));
         Self::judge(view, status, |member| {
             let Ok(node) = view.node(&member.name) else {
                 return Some(SILENT);
@@ -54,8 +51,7 @@ impl Voters {
             let is_leader = leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
             let own = cut_off.or_else(|| own_problem(node.says));
-            let own = own.or_else(|| is_leader.then_some("leads without a receipt"));
-            own.or_else(|| (!can_elect).then_some("is drained"))
+            own.or_else(|| is_leader.then_some("leads without a receipt"))
         })
     }
 

@@ -150,9 +150,7 @@ mod tests {
     fn outage_spares_the_leader_if_the_others_cannot_do_without_it() {
         let stopped = view(|it| at(it, 3).cosigning_stopped = "another tree".to_owned());
         let unlinked = view(|it| at(it, 1).members[2].connection_error = "expired".to_owned());
-        let drained = view(|it| [1, 3].map(|node| at(it, node).draining = true)[0]);
         for (view, problem) in [
-            (drained, "n1 is drained"),
             (stopped, "n3 has stopped cosigning"),
             (unlinked, "has a broken link"),
         ] {
@@ -163,6 +161,18 @@ mod tests {
             );
             assert!(!checkup::restartable(&view).contains(&"n2".to_owned()));
         }
+    }
+
+    #[test]
+    fn outage_blames_no_leader_that_is_down() {
+        let view = view(|it| {
+            it[1] = None;
+            for status in it.iter_mut().flatten() {
+                status.members[1].unreached = true;
+            }
+        });
+        let expected = "No receipt for 32 s. The nodes elect no leader.";
+        assert_eq!(verdict(&view).as_deref(), Some(expected));
     }
 
     #[test]

@@ -12,6 +12,7 @@ use client_core::shell;
 use tokio::process::Command;
 
 use super::Error;
+use super::checkup;
 use super::orders::Controls;
 use super::view::{self, Seen, View};
 
@@ -78,7 +79,12 @@ impl Controls<'_> {
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
         if others == OtherNodes::Healthy {
-            let look = async || all_healthy(&View::tested(self.connections).await).then_some(());
+            let look = async || {
+                // The one node that is faulty need not be healthy before its own restart.
+                let view = &View::tested(self.connections).await;
+                let is_cure = restart.only.len() == 1 && checkup::restartable(view) == restart.only;
+                (is_cure || all_healthy(view)).then_some(())
+            };
             self.wait_for(what, restart.patience, look).await?;
         }
         let view = self.led().await?;

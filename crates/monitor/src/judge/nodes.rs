@@ -108,8 +108,10 @@ pub(super) fn leader(view: &View) -> String {
 /// The result of the nodes' own test. A node that fails it is among the problems already.
 pub(super) fn path(view: &View) -> Row {
     const NAME: &str = "Path of a report";
-    let with = |result| {
-        let nodes = view.seen().filter(|it| it.says.path_works == Some(result));
+    let with = |result: bool| {
+        // A test may be some seconds old, so it is no proof for a node that has failed since.
+        let nodes = view.seen().filter(|it| it.says.ready || !result);
+        let nodes = nodes.filter(|it| it.says.path_works == Some(result));
         let names: Vec<&str> = nodes.map(|it| it.says.node.as_str()).collect();
         names.join(", ")
     };

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use admin::members::View;
+use admin::members::checkup;
 use admin::members::majority::{Loss, Voters};
 use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
@@ -55,9 +56,12 @@ impl Restart {
         } else {
             OtherNodes::Healthy
         };
-        let voters = Voters::of(&View::of(&open.connections).await);
-        let problems = voters.map(|voters| voters.problems()).unwrap_or_default();
-        if others == OtherNodes::Healthy && !problems.is_empty() {
+        let view = View::tested(&open.connections).await;
+        let problems = Voters::of(&view)
+            .map(|it| it.problems())
+            .unwrap_or_default();
+        let is_cure = self.only.len() == 1 && checkup::restartable(&view) == self.only;
+        if others == OtherNodes::Healthy && !problems.is_empty() && !is_cure {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
         }

@@ -229,7 +229,9 @@ impl Rules {
         }
         Some(match self.way_back_seconds {
             _ if level >= known => {
-                format!("rule level {level}; the previous release cannot be installed again")
+                format!(
+                    "rule level {level}; a release that lacks this level cannot be installed again"
+                )
             }
             Some(seconds) => format!(
                 "rule level {level}; level {known} starts in {seconds} s, and the previous release can be installed again until then"
