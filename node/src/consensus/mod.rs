@@ -3,7 +3,6 @@
 pub(crate) mod barrier;
 pub(crate) mod cluster_clock;
 pub(crate) mod incarnations;
-pub(crate) mod judge;
 pub(crate) mod peer_calls;
 pub(crate) mod step_down;
 pub(crate) mod threads;

@@ -1,5 +1,5 @@
 //! Hands over leadership if this node knows that it cannot use it. For all other faults, the other nodes replace the
-//! leader without its help (`judge.rs`).
+//! leader without its help (`operations/judge.rs`).
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -36,7 +36,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 /// Why this node could not use the lead.
-pub(super) fn obstacle(core: &Core) -> Option<&'static str> {
+pub(crate) fn obstacle(core: &Core) -> Option<&'static str> {
     if core.admission.draining() {
         Some("this node is drained")
     } else if core.admission.lacks_room() {

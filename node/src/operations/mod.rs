@@ -1,6 +1,7 @@
 //! The listener for metrics and health checks: HTTP, with TLS and a token if configured. All requests are read-only.
 
 pub(crate) mod gauges;
+pub(crate) mod judge;
 pub(crate) mod last_minute;
 pub(crate) mod observations;
 pub(crate) mod path_test;

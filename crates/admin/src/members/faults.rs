@@ -35,7 +35,16 @@ impl<'a> Fault<'a> {
 /// The faults of a node of any release. Failed checks come before warnings.
 pub fn of(status: &NodeStatus) -> Vec<Fault<'_>> {
     if status.checks.is_empty() {
-        return sentences::faults(status).collect();
+        let problems = status.problems.iter().map(|it| (it, Severity::Failed));
+        let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
+        let faults = problems.chain(warnings).map(|(sentence, severity)| Fault {
+            name: sentences::name(sentence),
+            cause: sentences::cause(sentence),
+            severity,
+            node: &status.node,
+            sentence,
+        });
+        return faults.collect();
     }
     let faults = status.checks.iter().map(|check| Fault {
         name: &check.name,

@@ -12,6 +12,7 @@ use proto::v1::node_status::Member;
 use super::faults::{self, Fault};
 use super::outage::Outage;
 use super::view::{self, Seen, View};
+pub use super::wait::named_leader;
 use super::{links, sentences};
 
 /// The faults that follow on a node that has no leader or no link to it.
@@ -30,17 +31,6 @@ pub fn headlines(view: &View) -> Vec<String> {
     let symptom = leaderless(view).or_else(|| blackout(view));
     let verdict = outage.map(|outage| outage.to_string()).into_iter();
     verdict.chain(symptom.filter(|_| !is_explained)).collect()
-}
-
-/// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
-pub fn named_leader(view: &View) -> Option<&str> {
-    let statuses = || view.seen().map(|seen| seen.says);
-    let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
-    // A node goes on naming a dead leader until there is another.
-    let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
-    let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
-    let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;
-    Some(&leader.name)
 }
 
 /// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.

@@ -4,8 +4,8 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::outage::Outage;
 use super::view::{self, View};
+use super::wait::Wait;
 use super::{faults, links};
 
 const SILENT: &str = "is not responding";
@@ -35,20 +35,22 @@ pub enum Loss {
 impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
-        if let Some(outage) = Outage::of(view).filter(|it| it.node_to_stop().is_some()) {
-            return Some(outage.voters);
+        let wait = Wait::of(view).filter(|wait| wait.leader.is_some());
+        let others = wait.map(|wait| Self::without_leader(view, &wait));
+        if others.as_ref().is_some_and(Self::are_majority) {
+            return others;
         }
         let leader = view.leader().ok()?.says;
         Some(Self::judge(view, leader, |it| problem(view, leader, it)))
     }
 
-    /// The voters that could give receipts if `leader` stopped, by the member list of `status`.
-    pub(super) fn without_leader(view: &View, status: &NodeStatus, leader: Option<&str>) -> Self {
-        Self::judge(view, status, |member| {
+    /// The voters that could give receipts if the leader stopped.
+    pub(super) fn without_leader(view: &View, wait: &Wait<'_>) -> Self {
+        Self::judge(view, wait.status, |member| {
             let Ok(node) = view.node(&member.name) else {
                 return Some(SILENT);
             };
-            let is_leader = leader == Some(member.name.as_str());
+            let is_leader = wait.leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
             let own = cut_off.or_else(|| own_problem(node.says));
             own.or_else(|| is_leader.then_some("leads without a receipt"))

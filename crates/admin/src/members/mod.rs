@@ -6,6 +6,7 @@
 //! faults     the checks that a node has not passed, as data
 //! sentences  the same for nodes of earlier releases, which send only sentences
 //! health     which of these faults are causes, and what they mean for the cluster
+//! wait       whether a majority waits for receipts
 //! outage     the verdict while no receipts come, with the node to stop
 //! links      which node or link is to blame for failing probes
 //! signing    which of these faults keep a node from signing
@@ -35,6 +36,7 @@ pub mod restart;
 mod sentences;
 pub mod signing;
 pub mod view;
+mod wait;
 
 use std::time::Duration;
 

@@ -2,14 +2,9 @@
 
 use std::fmt;
 
-use proto::v1::NodeStatus;
-
+use super::View;
 use super::majority::Voters;
-use super::view::{self, View};
-use super::{health, sentences};
-
-/// The nodes replace a leader after four seconds, so a longer wait needs a person.
-const LONG_SECONDS: u64 = 5;
+use super::wait::Wait;
 
 /// The runbook of an outage.
 pub const RUNBOOK: &str = "TallyReceiptsPending";
@@ -20,30 +15,16 @@ pub struct Outage {
     seconds: u64,
     leader: Option<String>,
     /// The voters, of which the leader never counts as healthy.
-    pub(super) voters: Voters,
+    voters: Voters,
 }
 
 impl Outage {
     /// `None` if no reports wait, and if only a minority says that they do.
     pub fn of(view: &View) -> Option<Self> {
-        let statuses = || view.seen().map(|seen| seen.says);
-        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_SECONDS;
-        if statuses().any(|it| it.path_works == Some(true) && !waits(&it)) {
-            return None;
-        }
-        let newest = statuses().filter(waits).max_by_key(|it| it.term)?;
-        let leader = health::named_leader(view);
-        let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
-        let is_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
-        let waiting = statuses().filter(waits).count() + usize::from(is_silent);
-        (waiting > view::voters(newest).len() / 2).then(|| Self {
-            seconds: statuses()
-                .filter(waits)
-                .map(waited_seconds)
-                .min()
-                .unwrap_or(0),
-            leader: leader.map(str::to_owned),
-            voters: Voters::without_leader(view, newest, leader),
+        Wait::of(view).map(|wait| Self {
+            seconds: wait.seconds,
+            leader: wait.leader.map(str::to_owned),
+            voters: Voters::without_leader(view, &wait),
         })
     }
 
@@ -74,20 +55,15 @@ impl fmt::Display for Outage {
     }
 }
 
-fn waited_seconds(status: &NodeStatus) -> u64 {
-    let own = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
-    own.or_else(|| sentences::waited_seconds(status))
-        .unwrap_or(0)
-}
-
 #[cfg(test)]
 mod tests {
     use client_core::answer::Trouble;
     use note::UnixSeconds;
+    use proto::v1::NodeStatus;
     use proto::v1::node_status::Member;
 
     use super::*;
-    use crate::members::checkup;
+    use crate::members::{checkup, health};
 
     const STOP: &str = "No receipt for 32 s. n2 leads and gets no work done. Stop n2.";
 

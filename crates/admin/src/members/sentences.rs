@@ -1,9 +1,7 @@
 //! Reads the sentences of nodes up to release 1.1, which send no codes. No other code about health reads a sentence.
 
-use proto::health::{Cause, Severity};
+use proto::health::Cause;
 use proto::v1::NodeStatus;
-
-use super::faults::Fault;
 
 /// A check's name, a part of its sentence, and the cause. The first match counts.
 const CAUSES: [(&str, &str, Cause); 27] = [
@@ -36,18 +34,6 @@ const CAUSES: [(&str, &str, Cause); 27] = [
     ("linearizable_read", "", Cause::Unconfirmed),
 ];
 
-pub(super) fn faults(status: &NodeStatus) -> impl Iterator<Item = Fault<'_>> {
-    let problems = status.problems.iter().map(|it| (it, Severity::Failed));
-    let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
-    problems.chain(warnings).map(|(sentence, severity)| Fault {
-        name: name(sentence),
-        cause: cause(sentence),
-        severity,
-        node: &status.node,
-        sentence,
-    })
-}
-
 pub(super) fn cause(sentence: &str) -> Cause {
     let mut known = CAUSES.iter();
     let found = known.find(|(check, part, _)| *check == name(sentence) && sentence.contains(part));
@@ -56,11 +42,12 @@ pub(super) fn cause(sentence: &str) -> Cause {
 
 /// For how many seconds recorded reports have waited. Such a node says so only after ten.
 pub(super) fn waited_seconds(status: &NodeStatus) -> Option<u64> {
-    let pending = faults(status).find(|it| it.cause == Cause::ReceiptsPending)?;
-    let (_, rest) = pending.sentence.split_once("have waited ")?;
+    let mut warnings = status.warnings.iter();
+    let pending = warnings.find(|it| cause(it) == Cause::ReceiptsPending)?;
+    let (_, rest) = pending.split_once("have waited ")?;
     rest.split(' ').next()?.parse().ok()
 }
 
-fn name(sentence: &str) -> &str {
+pub(super) fn name(sentence: &str) -> &str {
     sentence.split_once(": ").map_or("", |(name, _)| name)
 }

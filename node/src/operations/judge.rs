@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replica::Receipts;
 
-use super::{barrier, step_down};
+use crate::consensus::{barrier, step_down};
 use crate::{Core, submission};
 
 /// Judges the leader for as long as the node runs.

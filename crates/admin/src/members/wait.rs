@@ -1,0 +1,56 @@
+//! Finds out whether a majority of the nodes waits for receipts, and under which leader.
+
+use proto::v1::NodeStatus;
+
+use super::sentences;
+use super::view::{self, View};
+
+/// The nodes replace a leader after four seconds, so a longer wait needs a person.
+const LONG_SECONDS: u64 = 5;
+
+/// A long wait of a majority.
+pub(super) struct Wait<'v> {
+    pub(super) seconds: u64,
+    pub(super) leader: Option<&'v str>,
+    /// The status of the waiting node with the highest term.
+    pub(super) status: &'v NodeStatus,
+}
+
+impl<'v> Wait<'v> {
+    /// `None` if no reports wait, and if only a minority says that they do.
+    pub(super) fn of(view: &'v View) -> Option<Self> {
+        let statuses = || view.seen().map(|seen| seen.says);
+        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_SECONDS;
+        if statuses().any(|it| it.path_works == Some(true) && !waits(&it)) {
+            return None;
+        }
+        let status = statuses().filter(waits).max_by_key(|it| it.term)?;
+        let seconds = statuses().filter(waits).map(waited_seconds).min()?;
+        let leader = named_leader(view);
+        let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
+        let is_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
+        let waiting = statuses().filter(waits).count() + usize::from(is_silent);
+        (waiting > view::voters(status).len() / 2).then_some(Self {
+            seconds,
+            leader,
+            status,
+        })
+    }
+}
+
+/// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
+pub fn named_leader(view: &View) -> Option<&str> {
+    let statuses = || view.seen().map(|seen| seen.says);
+    let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    // A node goes on naming a dead leader until there is another.
+    let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
+    let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
+    let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;
+    Some(&leader.name)
+}
+
+fn waited_seconds(status: &NodeStatus) -> u64 {
+    let own = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
+    own.or_else(|| sentences::waited_seconds(status))
+        .unwrap_or(0)
+}
