@@ -70,13 +70,18 @@ impl StalledNight {
         victim
     }
 
-    /// Checks that the stalled node answers and shows the stall. Then gives its disk back.
-    async fn recover(&self, victim: u64) {
+    /// Checks that the stalled node answers and shows the stall. Then gives its disk back. `/livez` may fail only
+    /// if the stall can reach the state.
+    async fn recover(&self, victim: u64, reaches_state: bool) {
         let stage = &self.switched.stage;
         let (cluster, operations) = (&stage.cluster, stage.cluster.operations(victim).unwrap());
         let livez = reqwest::get(format!("http://{operations}/livez"));
         let livez = tokio::time::timeout(END, livez).await;
-        assert_eq!(livez.expect("`/livez` hangs").unwrap().status(), 200);
+        let status = livez.expect("`/livez` hangs").unwrap().status();
+        assert!(
+            status == 200 || (reaches_state && status == 503),
+            "{status}"
+        );
         let shown = cluster.wait("the stall's metric", END, async || {
             let seconds = metric(stage, victim, "tally_disk_stall_seconds").await;
             (seconds.unwrap() >= ALERT).then_some(())
@@ -100,7 +105,7 @@ impl StalledNight {
         if is_nightly() {
             sleep_until(begun + Duration::from_secs(10)).await;
         }
-        self.recover(victim).await;
+        self.recover(victim, file.starts_with("/data/s")).await;
         let quick = took.iter().filter(|took| **took <= QUICK).count();
         let who = if leads { "leader" } else { "follower" };
         Figures::of("stall")
@@ -141,7 +146,7 @@ async fn stalled_leader_that_cannot_apply_is_replaced() {
     let took = join_all(chairs).await.into_iter().flatten();
     let (leader, _) = night.switched.stage.cluster.leadership().await.unwrap();
     assert_ne!(leader, victim);
-    night.recover(victim).await;
+    night.recover(victim, true).await;
     Figures::of("stall: a busy leader")
         .times("receipt", &took.collect::<Times>())
         .print();

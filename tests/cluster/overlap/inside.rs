@@ -104,12 +104,11 @@ impl Inside {
             let (start, end) = range.split_once('-').context("a range")?;
             let start = u64::from_str_radix(start, 16)?;
             let mut bytes = vec![0; usize::try_from(u64::from_str_radix(end, 16)? - start)?];
-            // A range may have been freed meanwhile.
+            // A range may be freed at any time, so reads and writes may fail.
             drop(memory.read_exact_at(&mut bytes, start));
             for (offset, window) in (start..).zip(bytes.windows(value.len())) {
                 if window[0] == value[0] && window == value {
-                    memory.write_all_at(&[value[0] ^ 1], offset)?;
-                    places += 1;
+                    places += usize::from(memory.write_all_at(&[value[0] ^ 1], offset).is_ok());
                 }
             }
         }
