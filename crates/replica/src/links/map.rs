@@ -29,8 +29,10 @@ impl LinkMap {
         };
         map.working = map.working_among(|_| true);
         let deposed = map.voters().find(|node| {
-            let accusers = map.working_among(|voter| map.work(voter).accused == Some(*node));
-            accusers.into_iter().any(|accuser| map.is_fit(accuser))
+            // A voter without a link to the leader cannot help it, and may not know who leads.
+            let accuses = |voter| map.work(voter).accused == Some(*node);
+            let against = map.working_among(|it| accuses(it) || !map.is_whole(it, *node));
+            against.iter().any(|it| accuses(*it)) && against.iter().any(|it| map.is_fit(*it))
         });
         Self { deposed, ..map }
     }
@@ -216,6 +218,20 @@ mod tests {
         assert_eq!(deposed(&[2], &[], &[]), None);
         assert_eq!(deposed(&[2, 3], &[2, 3], &[]), None);
         assert_eq!(deposed(&[2, 3], &[], &[(2, 3)]), None);
+    }
+
+    #[test]
+    fn deposed_counts_voters_without_a_link_to_the_accused() {
+        let deposed = |accusers: &[u64]| {
+            let failing = [(1, 5), (5, 1), (2, 5), (5, 2)];
+            let mut reports = map(5, &[1, 2, 3, 4, 5], &failing, &[]).reports;
+            for (node, report) in &mut reports {
+                report.work.accused = accusers.contains(node).then_some(5);
+            }
+            LinkMap::new(vec![(1..=5).collect()], reports).deposed
+        };
+        assert_eq!(deposed(&[3, 4]), Some(5));
+        assert_eq!(deposed(&[]), None);
     }
 
     #[test]
