@@ -183,7 +183,7 @@ function card() {
 /** It kills a node, so it comes last. */
 async function health() {
   const page = await open(browser, kept.health, { size: { ...LAPTOP, height: 840 } });
-  await page.getByText("Leads").waitFor();
+  await page.locator("#leader").waitFor();
   process.kill(kept.processes[2], "SIGKILL");
   await page.getByText("does not open on n3").waitFor();
   await take(page, "health");
