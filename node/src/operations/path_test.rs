@@ -64,15 +64,15 @@ pub(crate) fn newest(core: &Arc<Core>, largest_age: Duration) -> BoxFuture<'_, O
         if !votes || !core.gives_receipts() {
             return None;
         }
-        let asked = Instant::now();
+        let call_time = Instant::now();
         let mut last = core.path_tests.last.lock().await;
         let (began, result) = &mut *last;
         let is_current = |test: &PathTest| {
             let has_passed = test.fault.is_none() && test.connection_errors.is_empty();
-            test.ended >= asked || (has_passed && test.ended.elapsed() < largest_age)
+            test.ended >= call_time || (has_passed && test.ended.elapsed() < largest_age)
         };
         if !result.as_ref().is_some_and(is_current) {
-            sleep_until(began.map_or(asked, |began| began + PACE)).await;
+            sleep_until(began.map_or(call_time, |began| began + PACE)).await;
             *began = Some(Instant::now());
             *result = Some(run(core).await);
         }

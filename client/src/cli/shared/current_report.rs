@@ -117,19 +117,19 @@ async fn trace(
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
     let (mut answers, nodes) = (Vec::new(), connections.addresses().count());
-    let asked = connections.any_that(ask, |trace| {
+    let asking = connections.any_that(ask, |trace| {
         answers.push(trace);
         let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());
         (answers.len() > nodes / 2)
             .then_some(())
             .ok_or_else(too_few)
     });
-    let asked = asked.await;
+    let outcome = asking.await;
     let newest = answers.into_iter().max_by_key(|trace| {
         let head = trace.head.as_ref().map(|head| head.leaf_index);
         (trace.tree_size, head)
     });
-    newest.map_or_else(|| asked.map(|()| v1::UnitTrace::default()), Ok)
+    newest.map_or_else(|| outcome.map(|()| v1::UnitTrace::default()), Ok)
 }
 
 fn contradiction(why: &str) -> Failure {

@@ -24,7 +24,7 @@ const WITHOUT_LEADER: [Cause; 5] = [
     Cause::TestUnrecorded,
 ];
 
-/// What is wrong with the whole cluster, before the faults of its nodes. The verdict of an outage comes first.
+/// The faults of the whole cluster, which precede those of its nodes. The verdict of an outage comes first.
 pub fn headlines(view: &View) -> Vec<String> {
     let outage = Outage::of(view);
     let is_explained = outage.as_ref().and_then(Outage::node_to_stop).is_some();

@@ -42,7 +42,7 @@ impl<'v> Wait<'v> {
 pub fn named_leader(view: &View) -> Option<&str> {
     let statuses = || view.seen().map(|seen| seen.says);
     let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
-    // A node goes on naming a dead leader until there is another.
+    // A node still names a dead leader until another one is elected.
     let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
     let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
     let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;

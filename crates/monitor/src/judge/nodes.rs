@@ -273,8 +273,8 @@ fn own_faults(view: &View, findings: &mut Findings) {
                     format!("{node} has lost contact with the leader or with the other nodes");
                 findings.add_about(Some(node), "TallyLinkBroken", &says);
             } else if !is_shared(fault.cause) {
-                let says = format!("{node} fails its check \"{check}\": {why}");
-                findings.add_about(Some(node), runbook, &says);
+                let sentence = format!("{node} fails its check \"{check}\": {why}");
+                findings.add_about(Some(node), runbook, &sentence);
             } else if listed.insert(fault.cause) {
                 findings.add(runbook, &format!("the check \"{check}\" fails: {why}"));
             }

@@ -82,7 +82,7 @@ pub(super) async fn confirm_drain(
     let noun = voters_word(output);
     let what = format!("without {id} the healthy {noun} are no majority; {id} takes part again");
     let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.words_about(noun));
-    let now = "fix what `tally status` names first; --force goes on, and stops reporting";
+    let now = "first fix the faults in `tally status`; --force drains it, and can stop reporting";
     Err(Failure::new(Exit::Unhealthy, what).why(why).now(now))
 }
 
