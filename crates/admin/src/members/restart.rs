@@ -28,6 +28,13 @@ pub struct Restart {
     pub patience: Duration,
 }
 
+impl Restart {
+    /// Whether it restarts only the one node that may be restarted. That node need not be healthy first.
+    pub fn cures(&self, view: &View) -> bool {
+        self.only.len() == 1 && checkup::restartable(view) == self.only
+    }
+}
+
 /// The earlier name of [`RestartStep`].
 #[deprecated = "it is called `RestartStep`"]
 pub type Step = RestartStep;
@@ -80,10 +87,8 @@ impl Controls<'_> {
         let what = "every node to be healthy before the first is restarted";
         if others == OtherNodes::Healthy {
             let look = async || {
-                // The one node that is faulty need not be healthy before its own restart.
                 let view = &View::tested(self.connections).await;
-                let is_cure = restart.only.len() == 1 && checkup::restartable(view) == restart.only;
-                (is_cure || all_healthy(view)).then_some(())
+                (restart.cures(view) || all_healthy(view)).then_some(())
             };
             self.wait_for(what, restart.patience, look).await?;
         }

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use admin::members::View;
-use admin::members::checkup;
 use admin::members::majority::{Loss, Voters};
 use admin::members::restart::{self, OtherNodes, RestartStep};
 use clap::Args;
@@ -60,16 +59,15 @@ impl Restart {
         let problems = Voters::of(&view)
             .map(|it| it.problems())
             .unwrap_or_default();
-        let is_cure = self.only.len() == 1 && checkup::restartable(&view) == self.only;
-        if others == OtherNodes::Healthy && !problems.is_empty() && !is_cure {
-            let problems = problems.join("; ");
-            output.say(&format!("{problems}; waiting until every node is healthy"));
-        }
         let plan = restart::Restart {
             command: self.command,
             only: self.only,
             patience: Duration::from_secs(self.patience),
         };
+        if others == OtherNodes::Healthy && !problems.is_empty() && !plan.cures(&view) {
+            let problems = problems.join("; ");
+            output.say(&format!("{problems}; waiting until every node is healthy"));
+        }
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = open.controls()?;
