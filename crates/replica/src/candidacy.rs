@@ -37,7 +37,7 @@ pub(crate) struct Candidacy {
 struct Reasons {
     is_torn: bool,
     is_drained: bool,
-    /// A drained node stands nevertheless while reports wait, because it may be the only one with the whole log.
+    /// A drained node stands nevertheless while reports wait or no node leads. It may be the only one with the whole log.
     is_needed: bool,
     is_saving: bool,
     /// The term of the last saved vote, and when it was on disk.

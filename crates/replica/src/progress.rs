@@ -112,12 +112,15 @@ impl<S: State> Replica<S> {
         let (waits, links) = (&self.inner.waits, &self.inner.links);
         let period = self.inner.config.probe_period;
         let (mut last_checkpoint, mut last_applied, mut stalled_looks) = (None, None, 0_u32);
+        let mut leaderless_looks = 0_u32;
         loop {
             let (map, checkpoint) = (links.map(), receipts.checkpoint_size());
             let (own, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
             stalled_looks = stalled_looks.saturating_add(1) * u32::from(is_stalled);
+            let is_leaderless = leader.is_none_or(|leader| !map.is_whole(own, leader));
+            leaderless_looks = leaderless_looks.saturating_add(1) * u32::from(is_leaderless);
             let leaves_wait = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
@@ -142,7 +145,8 @@ impl<S: State> Replica<S> {
             *waits.complaint() = complaint;
             let needs_test = complaint.waiting_since.is_some() && !leaves_wait;
             waits.needs_test.store(needs_test, Relaxed);
-            self.inner.candidacy.set_needed(self.waited() >= period * 2);
+            let is_needed = self.waited() >= period * 2 || leaderless_looks > LOOKS * 2;
+            self.inner.candidacy.set_needed(is_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
             let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
             links.set_work(WorkReport {

@@ -118,3 +118,21 @@ async fn an_order_against_the_manifest_or_too_late_is_refused() {
     assert_eq!(code(&stale), "overtaken");
     assert_eq!(voters(connections).await, [1, 2, 3].into());
 }
+
+/// No report waits, because `tally submit` first reads the unit's current report, and that needs a leader.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn drained_node_with_the_longest_log_ends_a_time_without_a_leader() {
+    let stage = Stage::open(2).await.unwrap();
+    let cluster = &stage.cluster;
+    let leader = cluster.leader().await.unwrap();
+    let (drained, behind) = (leader % 3 + 1, (leader + 1) % 3 + 1);
+    let controls = controls(&stage, &cluster.connections, 0);
+    controls.drain(&format!("n{drained}")).await.unwrap();
+    cluster.kill(behind).await.unwrap();
+    stage.report(0).await.unwrap();
+    cluster.kill(leader).await.unwrap();
+    cluster.start_node(behind).unwrap();
+    let has_results = async || cluster.results_now(behind).await.ok();
+    let results = cluster.wait("a leader", Duration::from_secs(40), has_results);
+    assert_eq!(results.await.unwrap().tree_size, 2);
+}

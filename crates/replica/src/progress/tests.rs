@@ -135,7 +135,7 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
 }
 
 #[tokio::test(start_paused = true)]
-async fn judge_leader_lets_a_drained_node_stand_only_while_reports_wait() {
+async fn judge_leader_lets_a_drained_node_stand_while_reports_wait() {
     let (nodes, _night) = start(&[1], &[2, 3]).await;
     nodes[1].stand_for_election(false);
     nodes[2].inner.candidacy.bar();
