@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use admin::members::{View, health};
 use anyhow::{Context, ensure};
 use receipt::leaf::Role;
 use serde_json::json;
@@ -104,6 +105,24 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader() {
         let after = last_election(lab)?;
         ensure!(before == after, "from {before:?} to {after:?}");
         Ok(())
+    });
+    run.await.unwrap();
+}
+
+/// The nodes would repeat the result of the first test, which is only a moment old.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn test_before_a_failure_proves_nothing_after_it() {
+    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
+        let places = lab.healthy().await?;
+        let passes = |view: &View| view.seen().any(|it| it.says.path_works == Some(true));
+        ensure!(passes(&View::tested(&lab.connections).await));
+        lab.machines[&places[0]].kill().await?;
+        lab.machines[&places[1]].kill().await?;
+        let view = View::tested_within(&lab.connections, 60).await;
+        ensure!(!passes(&view), "{view:?}");
+        ensure!(health::leads_silently(&view).is_none(), "{view:?}");
+        lab.repair().await.map(drop)
     });
     run.await.unwrap();
 }

@@ -80,9 +80,8 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     if view.leader().is_ok_and(|leader| has_leader(leader.says)) {
         return None;
     }
-    let followers = view
-        .seen()
-        .filter(|seen| seen.says.has_leader == Some(true) && seen.says.ready);
+    let is_led = |it: &NodeStatus| it.has_leader == Some(true) && it.path_works != Some(false);
+    let followers = view.seen().filter(|it| is_led(it.says) && it.says.ready);
     let mut leaders = followers.filter_map(|seen| view::member(seen.says, seen.says.leader));
     let is_silent = |leader: &&Member| {
         let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());

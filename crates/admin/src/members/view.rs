@@ -5,8 +5,10 @@ use std::time::Duration;
 use client_core::answer::Trouble;
 use client_core::clock::Clock;
 use client_core::connection::{self, Connections, NodeAddress};
+use futures::future::join_all;
 use proto::health::TEST_AGE;
 use proto::v1::{self, NodeStatus};
+use tonic::transport::Channel;
 
 use super::{Error, look_until};
 
@@ -52,9 +54,21 @@ impl View {
 
     /// Like [`Self::tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
     pub async fn tested_within(connections: &Connections, seconds: u64) -> View {
-        View {
-            nodes: ask_all(connections, Some(seconds)).await,
+        let mut nodes = ask_all(connections, Some(seconds)).await;
+        if nodes.iter().any(|(_, answer)| answer.is_err()) {
+            // A test may have passed just before that node failed.
+            let tests = nodes
+                .iter_mut()
+                .enumerate()
+                .map(async |(index, (_, answer))| {
+                    if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
+                        let again = connections.one(index, TESTED_STATUS, |it| ask(it, Some(0)));
+                        *answer = again.await.map(connection::read_status);
+                    }
+                });
+            join_all(tests).await;
         }
+        View { nodes }
     }
 
     /// The nodes that answered.
@@ -119,19 +133,24 @@ async fn ask_all(
     connections: &Connections,
     test_age_seconds: Option<u64>,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
-    let ask = |channel| async move {
-        let mut request = tonic::Request::new(v1::GetStatusRequest {});
-        if let Some(seconds) = test_age_seconds {
-            request.metadata_mut().insert(TEST_AGE, seconds.into());
-        }
-        let mut client = v1::status_client::StatusClient::new(channel);
-        client.get_status(request).await
-    };
     let patience = test_age_seconds.map_or(STATUS, |_| TESTED_STATUS);
-    let answers = connections.all(patience, ask).await.into_iter();
+    let answers = connections.all(patience, |channel| ask(channel, test_age_seconds));
+    let answers = answers.await.into_iter();
     answers
         .map(|(address, answer)| (address, answer.map(connection::read_status)))
         .collect()
+}
+
+async fn ask(
+    channel: Channel,
+    test_age_seconds: Option<u64>,
+) -> Result<tonic::Response<NodeStatus>, tonic::Status> {
+    let mut request = tonic::Request::new(v1::GetStatusRequest {});
+    if let Some(seconds) = test_age_seconds {
+        request.metadata_mut().insert(TEST_AGE, seconds.into());
+    }
+    let mut client = v1::status_client::StatusClient::new(channel);
+    client.get_status(request).await
 }
 
 #[cfg(test)]

@@ -11,7 +11,7 @@ use maud::{DOCTYPE, Markup, html};
 use crate::health::{Badge, Health, NodeCard, Problem, Progress, Row, State};
 use crate::text::{AROUND, HEADQUARTERS, PROGRESS, RECEIPTS, UNKNOWN, WAIT};
 
-/// An older look is not shown. A look takes up to eight seconds if names and machines do not answer.
+/// An older look is not shown. A look takes up to ten seconds if names and machines do not answer.
 pub(crate) const CURRENT: Duration = Duration::from_secs(15);
 
 pub(crate) const STYLE: &str = concat!(
