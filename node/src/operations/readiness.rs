@@ -128,7 +128,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
             NodeCheck::TakingSubmissions,
             core.admission.draining() && !core.draining.is_cancelled(),
             Cause::Drained,
-            "drained by an administrator; it may be stopped",
+            "drained by an administrator",
         ),
         check(NodeCheck::Store, store(core)),
         check(
