@@ -4,7 +4,9 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::time::Duration;
 
+use admin::members::look_until;
 use caucus::{Kind, Roster, Rules, Unit, Worksheet};
 use clap::Args;
 use client_core::Client;
@@ -25,6 +27,9 @@ use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report,
     listener, trust,
 };
+
+/// How long the canary waits for a node that knows its last report. No node answers during an election.
+const ELECTION: Duration = Duration::from_secs(2);
 
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
 #[derive(Debug, Args)]
@@ -166,7 +171,8 @@ impl Reporter<'_> {
     async fn report(&self) -> Outcome<ReceiptedReport> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
-        let standing = current_report::find(self.client.connections(), &self.unit.id).await?;
+        let find = async || current_report::find(self.client.connections(), &self.unit.id).await;
+        let standing = look_until(&self.clock, ELECTION, find).await?;
         if let Some(standing) = &standing
             && !standing.worksheet.is_zero()
         {
