@@ -44,9 +44,12 @@ impl<S: State> Replica<S> {
         let problem = obstacle(&links, status.ordinal, target).map(str::to_owned);
         match problem.or_else(|| (!self.is_quick(&links, target)).then(slow)) {
             None => self.hand_over(target, status.term).await,
-            Some(problem) => Err(Error::Invalid {
-                what: format!("node {target} does not take over: {problem}"),
-            }),
+            Some(problem) => {
+                let member = status.members.nodes.get(&target);
+                let name = member.map_or_else(|| format!("node {target}"), |it| it.name.clone());
+                let what = format!("{name} does not take over: {problem}");
+                Err(Error::Invalid { what })
+            }
         }
     }
 
@@ -114,7 +117,7 @@ impl<S: State> Replica<S> {
 /// Why `target` cannot take over from `leader`.
 fn obstacle(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
     if links.is_cut_off(target) || links.fails(leader, target) {
-        Some("its links to the other nodes are broken")
+        Some("it does not respond, or its links to the other nodes are broken")
     } else if !links.is_able(target) {
         Some("its disk has stalled, or it is recovering its log")
     } else if !links.is_fit(target) {

@@ -146,7 +146,7 @@ pub(crate) fn ended(healthy: bool, view: &View) -> Exit {
 /// Lists the nodes that may be restarted now.
 pub(crate) fn restartable_in_words(nodes: &[String]) -> String {
     if nodes.is_empty() {
-        return "no node may be restarted now".to_owned();
+        return "no node that responds may be restarted now".to_owned();
     }
     format!("may be restarted now, one at a time: {}", nodes.join(", "))
 }

@@ -90,7 +90,7 @@ pub enum Error {
     #[error("a node's answer is empty; it runs another version")]
     Empty,
     /// None of the addresses leads to this node.
-    #[error("no address leads to node `{0}`")]
+    #[error("node `{0}` answers at none of the addresses")]
     NoSuchNode(String),
     /// No manifest of the election has a node of this id or ordinal.
     #[error("the election's manifests name no node `{0}`")]
