@@ -20,6 +20,8 @@ use crate::switched::compile;
 /// The sources in `faults/` of the libraries that every node preloads.
 const LIBRARIES: [&str; 2] = ["machine", "stall"];
 
+/// The exit code of a node that finds its own state inconsistent.
+const FAILED: i32 = 70;
 /// The exit code of a node whose disk has failed.
 const DISK_FAILED: i32 = 74;
 /// The exit code of a node with a torn log that reaches too few others.
@@ -52,6 +54,7 @@ pub(super) struct Machine {
     /// The exit code that the latest fault may cause.
     expected_exit: Cell<Option<i32>>,
     power_cuts: Cell<usize>,
+    has_flipped_bit: Cell<bool>,
 }
 
 /// Compiles the libraries for all machines into `folder`.
@@ -91,6 +94,7 @@ impl Machine {
             is_starved: Cell::default(),
             expected_exit: Cell::default(),
             power_cuts: Cell::default(),
+            has_flipped_bit: Cell::default(),
         };
         machine.settings.write_all_at(&NO_FAULTS, 0)?;
         fs::write(machine.folder.join("trace.jsonl"), "")?;
@@ -199,6 +203,16 @@ impl Machine {
         Ok(kill_process(thread, Signal::USR2)?)
     }
 
+    /// Flips a bit of `hash` in the node's memory. A development build compares its cached rows with their bytes, and
+    /// ends if only one of them has changed.
+    pub(super) fn flip_bit(&self, hash: &[u8; 32]) -> anyhow::Result<()> {
+        self.has_flipped_bit.set(true);
+        self.expected_exit.set(Some(FAILED));
+        let places = self.inside()?.flip_bit(hash)?;
+        ensure!(places > 0, "the node's memory lacks the hash");
+        Ok(())
+    }
+
     /// The running process, to look into.
     pub(super) fn inside(&self) -> anyhow::Result<Inside> {
         let id = self.process.borrow().as_ref().and_then(NodeProcess::id);
@@ -234,7 +248,10 @@ impl Machine {
     pub(super) fn check_output(&self) -> anyhow::Result<()> {
         let log = self.folder.join("node.log");
         let (output, log) = (fs::read_to_string(&log)?, log.display());
-        ensure!(!output.contains("panicked"), "`{log}` has a panic");
+        let is_excused =
+            |line: &str| self.has_flipped_bit.get() && line.contains("ledger/src/value.rs");
+        let mut panics = output.lines().filter(|line| line.contains("panicked at"));
+        ensure!(panics.all(is_excused), "`{log}` has a panic");
         let noticed = output.matches("a power cut tore the log").count();
         let cuts = self.power_cuts.get();
         ensure!(noticed >= cuts, "`{log}` has {noticed} of {cuts} torn logs");

@@ -221,9 +221,7 @@ async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
         Harm::Order(verb) => order(lab, verb, &format!("n{node}")).await,
         Harm::WrongTree => {
             lab.has_wrong_tree.set(true);
-            let places = inside.flip_bit(first_subtree(lab).await?.as_bytes())?;
-            ensure!(places > 0, "the node's memory lacks the hash");
-            Ok(())
+            machine.flip_bit(first_subtree(lab).await?.as_bytes())
         }
     }
 }
