@@ -50,9 +50,10 @@ use crate::consensus::peer_calls::PeerCalls;
 use crate::cosigning::active_manifest::{ActiveManifest, ActiveManifests};
 use crate::cosigning::completions::Completions;
 use crate::cosigning::evidence::Evidence;
+use crate::cosigning::old_copy::PeerRecords;
 use crate::cosigning::stop::{CosigningStop, StopKind};
 use crate::cosigning::vetting::VettedDatabase;
-use crate::directory::open::Disk;
+use crate::directory::disk::Disk;
 use crate::front::Admission;
 use crate::front::request_id::RequestIds;
 use crate::identity::whoami::Whoami;
@@ -67,7 +68,7 @@ use crate::process::fatal_error::FatalError;
 use crate::process::lock;
 use crate::process::start_error::in_full;
 use crate::process::throttle::Throttle;
-use crate::submission::{AwaitedReceipts, NextBatch};
+use crate::submission::{AwaitedReceipts, NextBatch, RefillGate};
 
 pub use process::start_error::StartError;
 pub use start::{Addresses, Node, Parts, RunningNode, check};
@@ -120,6 +121,8 @@ pub(crate) struct Core {
     pub(crate) manifests: ActiveManifests,
     pub(crate) vetted: VettedDatabase,
     pub(crate) peers: PeerCalls,
+    pub(crate) peer_records: PeerRecords,
+    pub(crate) refill: RefillGate,
     /// When this process started, in Unix milliseconds: tells its runs apart.
     pub(crate) run: u64,
     pub(crate) request_ids: RequestIds,
@@ -221,6 +224,8 @@ impl Core {
             evidence,
             manifests: ActiveManifests::default(),
             peers,
+            peer_records: PeerRecords::default(),
+            refill: RefillGate::default(),
             way_back: Duration::from_secs(config.upgrade.way_back_seconds),
             required_level: AtomicU32::new(0),
             orders: SeenOrders::default(),

@@ -20,6 +20,10 @@ caucus::words! {
         Stopping "stopping",
         /// An administrator has drained the node.
         Drained "drained",
+        /// A recovery has not sent all lost notes yet.
+        Refilling "refilling",
+        /// Files that the node needs for its next start were deleted.
+        FilesDeleted "files_deleted",
         /// A write has failed.
         DiskFailed "disk_failed",
         /// The disk has too little room for reports.

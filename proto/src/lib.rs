@@ -21,6 +21,9 @@ pub mod warning;
 
 pub use generated::{log, raft, v1};
 
+/// The header or metadata by which a node that lacks a leaf says that the current log of a majority lacks it too.
+pub const CONFIRMED: &str = "tally-confirmed";
+
 /// The descriptors of all services, for gRPC server reflection.
 pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("gen/descriptors.bin");
 

@@ -204,7 +204,7 @@ async fn the_public_bundle_is_no_credential() {
         let request = v1::InitRequest {
             bundle: bundle.clone(),
             members: members.collect(),
-            order: bytes::Bytes::new(),
+            ..v1::InitRequest::default()
         };
         assert_eq!(
             refusal(election.admit(request.clone()).await),

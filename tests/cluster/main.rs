@@ -66,6 +66,8 @@ mod refusals;
 #[cfg(test)]
 mod released_node;
 #[cfg(test)]
+mod restored;
+#[cfg(test)]
 mod rule_level;
 #[cfg(test)]
 mod short_disk_errors;

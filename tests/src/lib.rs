@@ -21,6 +21,7 @@ pub mod nightly;
 pub mod package;
 pub mod process;
 pub mod program;
+pub mod snapshots;
 pub mod spares;
 pub mod stage;
 pub mod succession;

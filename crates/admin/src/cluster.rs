@@ -8,6 +8,7 @@ use client_core::answer::Trouble;
 use client_core::bundle;
 use client_core::clock::Clock;
 use client_core::connection::{self, Connections, NodeAddress};
+use merkle::LeafHash;
 use note::SignerKey;
 use proto::v1;
 use receipt::founders::{Founder, founders_hash};
@@ -99,6 +100,23 @@ impl Start<'_> {
         until_started(connections, size, clock).await
     }
 
+    /// Tells the nodes of a recovering version to take only these notes. An empty list lets them take all again.
+    pub async fn expect_only(
+        &self,
+        manifest: &Manifest,
+        notes: &[LeafHash],
+        clock: &impl Clock,
+    ) -> Result<(), Error> {
+        let members = members_of(self.connections, &manifest.nodes, clock).await?;
+        let hashes = notes.iter().map(|hash| hash.as_bytes().to_vec().into());
+        let leaf_hashes = hashes.collect();
+        let request = v1::InitRequest {
+            refill: Some(v1::Refill { leaf_hashes }),
+            ..self.request(members, clock)?
+        };
+        admit_all(self.connections, &request).await
+    }
+
     /// The request that starts a node with these members. The order in it is signed now.
     pub fn request(
         &self,
@@ -118,6 +136,7 @@ impl Start<'_> {
             bundle: Some(bundle::to_wire(self.bundle)),
             members,
             order: order.bytes().to_vec().into(),
+            refill: None,
         })
     }
 }

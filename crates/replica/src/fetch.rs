@@ -86,6 +86,14 @@ pub fn other_members<L: Log>(log: &L, own: u64) -> Result<Option<Vec<(u64, PeerN
     ))
 }
 
+/// The index of the last entry that the log or the state has; zero if there is none.
+pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
+    let logged = log.bounds().map_err(Error::fatal)?.last;
+    let applied = machine::position(state).map_err(Error::fatal)?.last_log_id;
+    let last = logged.map(|it| it.index).max(applied.map(|it| it.index));
+    Ok(last.unwrap_or(0))
+}
+
 fn not_from(peer: u64, node: &PeerNode, why: &str) {
     let address = &node.peer_address;
     tracing::warn!(peer, address, why, "no snapshot from this member");

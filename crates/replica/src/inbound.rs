@@ -173,20 +173,16 @@ impl<S: State> Inbound<S> {
             return stream::iter([refused]).boxed();
         }
         let refused = Arc::new(Mutex::new(None));
-        let (refusal, inbound) = (Arc::clone(&refused), self.clone());
+        let (refusal, inbound) = (Arc::clone(&refused), Arc::new(self.clone()));
         let checked = requests
-            .map(move |request| {
-                let Ok(request) = request else {
-                    // The connection has ended, which the caller notices itself.
-                    return None;
-                };
-                let request = check_append(from, request);
-                match request.and_then(|it| inbound.check_links(&it.vote).map(|()| it)) {
-                    Ok(request) => Some(request),
-                    Err(why) => {
-                        *refusal.lock().unwrap_or_else(PoisonError::into_inner) = Some(why);
-                        None
-                    }
+            .then(move |request| {
+                let (refusal, inbound) = (Arc::clone(&refusal), Arc::clone(&inbound));
+                // An error means that the connection has ended, which the caller notices itself.
+                let request = request.ok();
+                async move {
+                    let checked = inbound.check(from, request?).await;
+                    let mut refusal = refusal.lock().unwrap_or_else(PoisonError::into_inner);
+                    checked.map_err(|why| *refusal = Some(why)).ok()
                 }
             })
             .take_while(|request| futures::future::ready(request.is_some()))
@@ -201,6 +197,36 @@ impl<S: State> Inbound<S> {
         self.answers(checked)
             .chain(last.filter_map(futures::future::ready))
             .boxed()
+    }
+
+    /// Also refuses a leader whose log contradicts a committed entry. Only nodes that were restored from old copies can
+    /// elect such a leader, and this node may then have the last copy of what they have lost.
+    async fn check(
+        &self,
+        from: u64,
+        request: raft::AppendRequest,
+    ) -> Result<AppendEntries, RefusedMessage> {
+        let request = check_append(from, request)?;
+        self.check_links(&request.vote)?;
+        let committed = self.raft.metrics().borrow_watched().local_committed;
+        let is_replaced = request.vote.leader_id < self.own_vote().leader_id;
+        let Some(committed) = committed.filter(|_| !is_replaced) else {
+            return Ok(request);
+        };
+        let entries = request.entries.iter().map(|entry| entry.log_id);
+        let named = request.prev_log_id.into_iter().chain(entries);
+        let older = named.filter(|it| it.index <= committed.index && *it != committed);
+        let older: Vec<LogId> = older.collect();
+        if older.is_empty() {
+            return Ok(request);
+        }
+        let agrees = self.raft.with_raft_state(move |state| {
+            let is_own = |it: &LogId| state.log_ids.get(it.index).is_none_or(|own| own == *it);
+            older.iter().all(is_own)
+        });
+        let agrees = agrees.await.map_err(|_| RefusedMessage::Stopped)?;
+        let other = RefusedMessage::Invalid("entries that contradict committed ones");
+        agrees.then_some(request).ok_or(other)
     }
 
     /// openraft's answers to `requests`.

@@ -62,7 +62,7 @@ pub mod trace;
 pub use change::Former;
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
-pub use fetch::{fetch_missing_state, other_members};
+pub use fetch::{fetch_missing_state, last_stored, other_members};
 pub use inbound::Inbound;
 pub use links::LinkMap;
 pub use membership::Members;

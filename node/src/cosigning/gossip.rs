@@ -21,6 +21,7 @@ use witness::gossip::{Comparison, Stand, StateComparison};
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{KeepError, KeepResult};
 use crate::cosigning::heads;
+use crate::cosigning::old_copy;
 use crate::cosigning::state_digests;
 use crate::cosigning::state_digests::EqualAt;
 use crate::cosigning::stop::StopKind;
@@ -37,6 +38,8 @@ pub(crate) async fn run(core: Arc<Core>) {
     loop {
         tick.tick().await;
         complete_deferred(&core);
+        core.replica
+            .read_status(|it| core.peer_records.hear_stored(it));
         round(&core).await;
         // If the state cannot be read, the read itself ends the node.
         drop(rule_level::raise_when_due(&core).await);
@@ -72,6 +75,14 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, EqualAt> {
                 Ok(told) => {
                     core.observed().answered(core.uptime());
                     hear_presence(&core, peer, &told);
+                    let is_new = !core.observed().was_confirmed();
+                    let disk = &core.disk;
+                    if is_new
+                        && let Some(reason) =
+                            old_copy::evidence(&disk.cosigner, &disk.log, &disk.state, &told)
+                    {
+                        shut_out(&core, &reason);
+                    }
                     let equal = core.read_here(|core, tables| compare(core, tables, peer, told));
                     // If the state cannot be read, the read itself ends the node.
                     Some((peer, equal.ok()?))
@@ -115,7 +126,7 @@ fn news(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault>
         work: true,
         excluded: is_excluded(core),
         rule_level: RuleLevel::NEWEST.get(),
-        compared: Vec::new(),
+        ..GossipResponse::default()
     })
 }
 
@@ -136,13 +147,25 @@ pub(crate) fn answer(
         work: request.work,
         excluded: request.excluded,
         rule_level: request.rule_level,
-        compared: Vec::new(),
+        ..GossipResponse::default()
     };
+    let is_starting = told.digests.is_none();
+    core.replica
+        .read_status(|it| core.peer_records.hear_stored(it));
     core.observed().called(core.uptime());
     hear_presence(core, from, &told);
     core.read_tables(ReadFor::Node, move |core, tables| {
         compare(core, tables, from, told)?;
         let mut news = news(core, tables)?;
+        let view = &View::new(tables);
+        if is_starting
+            && let Some(active) = core.manifests.at(view, view.tree_size()?)?
+            && let Some(line) = active.node(from)
+        {
+            let checkpoints = &core.disk.checkpoints;
+            core.peer_records.search(from, &line.cosigner, checkpoints);
+        }
+        core.peer_records.tell(from, &mut news);
         if compare_at.is_empty() {
             // The request comes from an earlier release.
             news.digests = news.digests.as_ref().map(state_digests::of_leaves);
@@ -265,11 +288,7 @@ fn learn<T: Tables>(
     }
     let remembered = core.disk.cosigner.last_size();
     if remembered < size && active.bears(&signed, core.disk.cosigner.verifier()) {
-        // A node writes to disk what it signs before it signs it. Its directory must therefore be an old copy.
-        let reason =
-            format!("it has signed a tree of {size} leaves and remembers one of {remembered}");
-        core.stop_cosigning(StopKind::MemoryLost, &reason);
-        core.fatal.set(core.disk.admitted.shut_out(&reason));
+        shut_out(core, &old_copy::forgotten(size, remembered));
         return Ok(true);
     }
     let own = heads::own_root(view, size)?;
@@ -280,6 +299,12 @@ fn learn<T: Tables>(
         keep(core, view, &active, signed)?;
     }
     Ok(true)
+}
+
+/// Ends this node for good, because its directory is an old copy.
+fn shut_out(core: &Core, reason: &str) {
+    core.stop_cosigning(StopKind::MemoryLost, reason);
+    core.fatal.set(core.disk.admitted.shut_out(reason));
 }
 
 /// Publishes a checkpoint that satisfies the receipt policy. Returns whether it was new.
@@ -357,6 +382,7 @@ fn compare_signed<T: Tables>(
         );
         return Ok(None);
     }
+    core.peer_records.hear_signed(from, &signed);
     let heard = heads::weigh(core, view, &signed)?;
     Ok(heard.and_then(|heard| heard.own))
 }

@@ -136,7 +136,7 @@ fn act(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, heard: &He
     if own.is_some_and(|own| core.gossip().is_equivocator(own)) {
         core.stop_cosigning(
             StopKind::KeyMisused,
-            "this node's own key has signed two histories: it is in other hands",
+            "this node's own key has signed two histories: a snapshot was restored, or the key is in other hands",
         );
     }
     if heard.own != Some(Comparison::Differs) {

@@ -15,6 +15,7 @@ pub mod cosigner;
 pub(crate) mod evidence;
 pub(crate) mod gossip;
 pub(crate) mod heads;
+pub(crate) mod old_copy;
 pub(crate) mod order;
 pub(crate) mod publish;
 pub(crate) mod receipts;

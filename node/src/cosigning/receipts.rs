@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use ledger::{Fault, Tables, View};
-use merkle::{ConsistencyProof, LeafIndex, ProveError, TreeSize};
+use merkle::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 use receipt::{ReceiptLevel, UnverifiedReceipt};
 
+use crate::consensus::barrier;
 use crate::{Core, ReadError, ReadFor};
 
 /// The result of looking for a leaf's receipt.
@@ -22,6 +23,29 @@ pub(crate) enum ReceiptLookup {
     Pending,
     /// This node has no such leaf.
     Unknown,
+}
+
+/// Where the log has a leaf.
+#[derive(Debug, Clone, Copy)]
+pub(crate) enum LeafPlace {
+    At(LeafIndex),
+    /// The current log of a majority lacks it.
+    Absent,
+    /// This node lacks it, and may be behind.
+    NotHere,
+}
+
+/// Looks a leaf up by its hash. A caller with a receipt takes [`LeafPlace::Absent`] for a loss.
+pub(crate) async fn place_of(core: &Arc<Core>, hash: LeafHash) -> Result<LeafPlace, ReadError> {
+    let read = || core.read_as(ReadFor::Chair, move |_, view| view.leaf_by_hash(&hash));
+    if let Some(index) = read().await? {
+        return Ok(LeafPlace::At(index));
+    }
+    let is_whole = core.gives_receipts() && !core.refill.is_closed();
+    if !is_whole || barrier::pass(core).await.is_err() {
+        return Ok(LeafPlace::NotHere);
+    }
+    Ok(read().await?.map_or(LeafPlace::Absent, LeafPlace::At))
 }
 
 /// The receipt of a leaf, if this node can build it now. It uses the first published checkpoint that covers the leaf at

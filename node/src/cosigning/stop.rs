@@ -30,6 +30,8 @@ caucus::words! {
         KeyMisused "key-misused",
         /// This node has signed a larger tree than its files record.
         MemoryLost "memory-lost",
+        /// Files of the data directory were deleted, so what this node stores would not survive a restart.
+        FilesDeleted "files-deleted",
         /// The state that another node sent is invalid.
         SnapshotWrong "snapshot-wrong",
         /// A recovery has replaced the log.
@@ -80,18 +82,25 @@ impl StopKind {
                  are equal; if they still differ, replace the node (`tally cluster replace`)"
             }
             Self::OtherTree => {
-                "keep the files in `evidence`, find out with `tally status` which node has another tree than the \
-                 others, and replace that node (`tally cluster replace`)"
+                "keep the files in `evidence`. If a machine was restored from a snapshot, this node may have the last \
+                 copy of lost reports: follow ops/runbooks/TallyLogLost.md. Otherwise find out with `tally status` \
+                 which node has another tree than the others, and replace that node (`tally cluster replace`)"
             }
             Self::TwoCheckpoints => {
-                "keep the files in `evidence`: the nodes whose keys signed both checkpoints must be replaced (`tally \
-                 cluster replace`)"
+                "keep the files in `evidence`. If a machine was restored from a snapshot, follow \
+                 ops/runbooks/TallyLogLost.md. Otherwise the nodes whose keys signed both checkpoints must be replaced \
+                 (`tally cluster replace`)"
             }
             Self::TreeRewritten => {
                 "replace this node (`tally cluster replace`): its data were changed or come from an old copy"
             }
             Self::KeyMisused => {
-                "replace this node (`tally cluster replace`): another person has its cosigner key"
+                "if a machine was restored from a snapshot, follow ops/runbooks/TallyLogLost.md. Otherwise replace \
+                 this node (`tally cluster replace`): another person has its cosigner key"
+            }
+            Self::FilesDeleted => {
+                "do not restart it: save a backup (`tally backup save`), stop what deletes the files, and replace this \
+                 node (`tally cluster replace`)"
             }
             Self::MemoryLost => {
                 "replace this node (`tally cluster replace`): its data directory is an old copy"

@@ -5,12 +5,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bytes::Bytes;
 use futures::future::join_all;
 use ledger::{Broken, Fault, RuleLevel, Table, View};
 use merkle::TreeSize;
 use note::{UnixSeconds, b64};
-use proto::raft::GossipRequest;
+use proto::raft::{GossipRequest, GossipResponse};
 use replica::grpc::GrpcTransport;
 use replica::rocks::{RocksLog, RocksState};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
@@ -23,7 +22,9 @@ use crate::config::Config;
 use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
+use crate::cosigning::old_copy;
 use crate::directory::admitted::AdmissionState;
+use crate::directory::disk::Disk;
 use crate::directory::retired::RetirementMark;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, PublicKeys, Whoami};
@@ -31,30 +32,6 @@ use crate::orders::administrators;
 use crate::orders::build_freeze::{KeptFreeze, SignedFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::StartError;
-
-/// The open data directory.
-#[derive(Debug)]
-pub(crate) struct Disk {
-    pub(crate) directory: DataDir,
-    /// Whether the directory takes part in the cluster.
-    pub(crate) admitted: Arc<AdmissionState>,
-    /// Whether the log was replaced by a recovery.
-    pub(crate) retired: RetirementMark,
-    /// The freeze that limits which builds may take part.
-    pub(crate) freeze: KeptFreeze,
-    pub(crate) log: Arc<LogDb>,
-    pub(crate) state: Arc<RocksState>,
-    /// The public halves of this node's keys.
-    pub(crate) public: PublicKeys,
-    pub(crate) cosigner: Cosigner,
-    pub(crate) checkpoints: Checkpoints,
-    /// Photographs of sheets.
-    pub(crate) images: HashedFiles,
-    pub(crate) log_key: note::SignerKey,
-    pub(crate) incarnation: Incarnation,
-    /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).
-    pub(crate) fatal: Arc<FatalError>,
-}
 
 /// Opens the data directory, and refuses one of another node. A new directory gets the name `incarnation`.
 pub(crate) fn open(
@@ -179,7 +156,7 @@ fn can_be_made_again(damage: &StartError) -> bool {
 const PATIENCE: Duration = Duration::from_mins(1);
 const PAUSE: Duration = Duration::from_millis(500);
 
-/// How long another member may take to answer which builds may take part.
+/// How long another member may take to answer at the start.
 const ASKED: Duration = Duration::from_secs(2);
 
 /// Fetches from another member the state that the log can no longer rebuild, and checks its consistency. Most starts do
@@ -210,9 +187,9 @@ pub(crate) async fn complete(
     }
 }
 
-/// Checks whether this build may take part. It also asks the other members, because this node may have been stopped
-/// when a freeze was set or lifted.
-pub(crate) async fn admit_build(
+/// Checks whether this directory and this build may take part. The other members know if the directory is an old copy,
+/// and this node may have been stopped when a freeze was set or lifted.
+pub(crate) async fn ask_members(
     whoami: &Whoami,
     opened: &Disk,
     transport: &GrpcTransport,
@@ -222,9 +199,14 @@ pub(crate) async fn admit_build(
     let others = replica::other_members(&log, whoami.ordinal);
     let others = others.map_err(|error| StartError::Replica(error.to_string()))?;
     let others = others.into_iter().flatten();
-    let asked = others.map(|(peer, node)| ask_for_freeze(peer, node, transport, now));
-    for freeze in join_all(asked).await.into_iter().flatten() {
-        if let Ok(signed) = SignedFreeze::parse(&freeze) {
+    let asked = others.map(|(peer, node)| ask(peer, node, transport, now));
+    for answer in join_all(asked).await.into_iter().flatten() {
+        if let Some(reason) =
+            old_copy::evidence(&opened.cosigner, &opened.log, &opened.state, &answer)
+        {
+            return Err(opened.admitted.shut_out(&reason));
+        }
+        if let Ok(signed) = SignedFreeze::parse(&answer.freeze) {
             let view = View::new(&*opened.state);
             let genuine = administrators::have_signed(&view, &signed.note);
             if genuine.map_err(StartError::Unreadable)? {
@@ -236,13 +218,13 @@ pub(crate) async fn admit_build(
     opened.freeze.admits(crate::build())
 }
 
-/// The freeze of another member. It is empty if that member has none, and `None` if the member does not answer.
-async fn ask_for_freeze(
+/// `None` if the member does not answer.
+async fn ask(
     peer: u64,
     node: PeerNode,
     transport: &GrpcTransport,
     now: UnixSeconds,
-) -> Option<Bytes> {
+) -> Option<GossipResponse> {
     let mut client = transport.peer_client(peer, &node).ok()?;
     let request = GossipRequest {
         clock_unix_seconds: now.get(),
@@ -251,8 +233,7 @@ async fn ask_for_freeze(
         ..GossipRequest::default()
     };
     let answer = tokio::time::timeout(ASKED, client.gossip(request)).await;
-    let answer = transport.answered(peer, &node, answer.ok()?).ok()?;
-    Some(answer.freeze)
+    transport.answered(peer, &node, answer.ok()?).ok()
 }
 
 /// Starts consensus on its own runtime. If a power failure has torn the log, it waits for the other members.

@@ -8,10 +8,10 @@ use axum::response::{IntoResponse as _, Response};
 /// How long a browser may remember the confirmation, in seconds.
 const REMEMBERED: HeaderValue = HeaderValue::from_static("600");
 
-/// The headers that such pages may read in addition to the usual ones: when to retry, what recording a report did, and
-/// how old figures are.
+/// The headers that such pages may read in addition to the usual ones: when to retry, what recording a report did,
+/// whether a majority lacks a leaf, and how old figures are.
 pub(super) const READABLE: HeaderValue = HeaderValue::from_static(
-    "retry-after, tally-effect, tally-leader-heard-ms-ago, tally-as-of, date, age",
+    "retry-after, tally-effect, tally-confirmed, tally-leader-heard-ms-ago, tally-as-of, date, age",
 );
 
 /// The address of the page that sent the request, if it is one of `pages` or comes from one of the nodes.

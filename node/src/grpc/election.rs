@@ -99,7 +99,9 @@ impl Election for Service {
 
     async fn admit(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let admitting = async {
-            let (bundle, members, order) = parts(request.into_inner())?;
+            let mut request = request.into_inner();
+            let refill = request.refill.take();
+            let (bundle, members, order) = parts(request)?;
             let examined = bundles::examine(&self.core, move |core| {
                 let (manifest, members) = if goes_on_elsewhere(core, &bundle)? {
                     let succession = recovery::check(core, bundle, members)?;
@@ -112,6 +114,11 @@ impl Election for Service {
                 Ok::<_, NotDone>(members)
             });
             examined.await?.admit(&self.core)?;
+            if let Some(refill) = refill {
+                let leaves = refill.leaf_hashes.iter().map(|hash| status::hash(hash));
+                let leaves = leaves.collect::<Result<_, _>>()?;
+                self.core.refill.set(leaves, self.core.has_begun()?);
+            }
             Ok(initialized(&self.core))
         };
         answered(admitting.await)

@@ -9,20 +9,17 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use crate::ReadFor;
-use crate::cosigning::receipts::{self, ReceiptLookup};
+use crate::cosigning::receipts::{self, LeafPlace, ReceiptLookup};
 use crate::front::access::Access;
 use crate::grpc::status;
 
 impl Service {
-    async fn index_of(&self, leaf: Leaf) -> Result<Option<LeafIndex>, Status> {
+    async fn place_of(&self, leaf: Leaf) -> Result<LeafPlace, Status> {
         match leaf {
-            Leaf::LeafIndex(index) => Ok(Some(LeafIndex::new(index))),
+            Leaf::LeafIndex(index) => Ok(LeafPlace::At(LeafIndex::new(index))),
             Leaf::LeafHash(bytes) => {
                 let hash = LeafHash::from_hash(status::hash(&bytes)?);
-                Ok(self
-                    .core
-                    .read_as(ReadFor::Chair, move |_, view| view.leaf_by_hash(&hash))
-                    .await?)
+                Ok(receipts::place_of(&self.core, hash).await?)
             }
             Leaf::Code(code) => {
                 let code = ShortCode::parse(&code)
@@ -32,8 +29,8 @@ impl Service {
                     .read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code))
                     .await?;
                 match leaves.as_slice() {
-                    [] => Ok(None),
-                    [leaf] => Ok(Some(leaf.index)),
+                    [] => Ok(LeafPlace::NotHere),
+                    [leaf] => Ok(LeafPlace::At(leaf.index)),
                     // The code has 80 bits of a hash, so two leaves with the same code do not occur by accident.
                     [_, _, ..] => Err(Status::failed_precondition(
                         "several leaves have this code; name the leaf by its hash",
@@ -46,7 +43,7 @@ impl Service {
                     .core
                     .read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash))
                     .await?;
-                Ok(leaf.map(|leaf| leaf.index))
+                Ok(leaf.map_or(LeafPlace::NotHere, |leaf| LeafPlace::At(leaf.index)))
             }
         }
     }
@@ -66,21 +63,30 @@ impl Receipts for Service {
             Err(_unknown) => return Err(status::invalid("there is no such level")),
         };
         let leaf = leaf.ok_or_else(|| status::invalid("the leaf is missing"))?;
-        let result = match self.index_of(leaf).await? {
-            None => get_receipt_response::Result::Unknown(v1::Unknown {}),
-            Some(index) => match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
-                ReceiptLookup::Receipt(receipt) => {
-                    access.check_leaf(&self.core, index)?;
-                    get_receipt_response::Result::Receipt(receipt)
+        let place = self.place_of(leaf).await?;
+        let result = match place {
+            LeafPlace::Absent | LeafPlace::NotHere => {
+                get_receipt_response::Result::Unknown(v1::Unknown {})
+            }
+            LeafPlace::At(index) => {
+                match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
+                    ReceiptLookup::Receipt(receipt) => {
+                        access.check_leaf(&self.core, index)?;
+                        get_receipt_response::Result::Receipt(receipt)
+                    }
+                    ReceiptLookup::Pending => get_receipt_response::Result::Pending(v1::Pending {
+                        leaf_index: index.get(),
+                    }),
+                    ReceiptLookup::Unknown => get_receipt_response::Result::Unknown(v1::Unknown {}),
                 }
-                ReceiptLookup::Pending => get_receipt_response::Result::Pending(v1::Pending {
-                    leaf_index: index.get(),
-                }),
-                ReceiptLookup::Unknown => get_receipt_response::Result::Unknown(v1::Unknown {}),
-            },
+            }
         };
-        Ok(Response::new(GetReceiptResponse {
+        let mut response = Response::new(GetReceiptResponse {
             result: Some(result),
-        }))
+        });
+        if matches!(place, LeafPlace::Absent) {
+            response.metadata_mut().insert(proto::CONFIRMED, 1.into());
+        }
+        Ok(response)
     }
 }

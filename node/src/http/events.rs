@@ -22,6 +22,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::page::PageCache;
 use super::results::shown;
 use crate::Core;
+use crate::consensus::barrier;
 use crate::figures::Detail;
 use crate::figures::contest_query::{ChosenContest, NamedContest};
 use crate::figures::newest::Newest;
@@ -84,14 +85,13 @@ pub(super) async fn page(
 fn stream(core: Arc<Core>, cache: Arc<EventCache>, topic: Topic, headers: &HeaderMap) -> Response {
     let last = headers.get("last-event-id");
     let last = last.and_then(|id| note::parse_decimal(id.to_str().ok()?));
-    // If this node has not caught up, or has another election, the stream starts with this node's current figures.
-    let sent = last.filter(|last| *last == core.applied_size().get());
     let follower = Follower {
         applied: core.replica.applied_watch(),
         topic,
         core,
         cache,
-        sent,
+        sent: last,
+        is_confirmed: false,
         next: Instant::now(),
     };
     let events = futures::stream::unfold(follower, Follower::next);
@@ -112,6 +112,8 @@ struct Follower {
     topic: Topic,
     /// The number of leaves of the last event.
     sent: Option<u64>,
+    /// Whether this node is known not to lag. If it then has fewer leaves than the client, it has another log.
+    is_confirmed: bool,
     /// The earliest time for the next event.
     next: Instant,
 }
@@ -134,15 +136,21 @@ impl Follower {
         let silent = Instant::now();
         loop {
             let size = self.applied.borrow_and_update().tree_size;
-            if self.sent.is_none_or(|sent| sent != size) {
+            let is_shorter = self.sent > Some(size);
+            if is_shorter && !self.is_confirmed {
+                self.is_confirmed = barrier::pass(&self.core).await.is_ok();
+                if self.is_confirmed {
+                    continue;
+                }
+            } else if self.sent != Some(size) {
                 sleep_until(self.next).await;
                 let event = self
                     .cache
                     .event(&self.core, self.topic.clone())
                     .await
                     .ok()?;
-                // The newest event may be a moment old and identical to the last one.
-                let is_new = self.sent != Some(event.size);
+                // The newest event may be a moment old, and no newer than the client's last one.
+                let is_new = is_shorter || self.sent < Some(event.size);
                 self.next = Instant::now().checked_add(if is_new { PACE } else { FRESH })?;
                 if is_new {
                     self.sent = Some(event.size);

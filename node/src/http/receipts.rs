@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
-use axum::response::Response;
+use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
 use caucus::Slot;
 use ledger::{AttestStanding, Head, LeafRef, UnitView};
@@ -16,13 +16,15 @@ use receipt::{ReceiptLevel, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
 
 use crate::cosigning::checkpoints::Grade;
-use crate::cosigning::receipts::{self, ReceiptLookup};
+use crate::cosigning::receipts::{self, LeafPlace, ReceiptLookup};
 use crate::figures::trace;
 use crate::front::access::Access;
 use crate::front::answer::{self, Form};
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
+
+const NOT_HERE: &str = "this node has no such leaf; if it was sent a moment ago, try again";
 
 /// `GET /v1/receipts/{leaf hash or code}?level=receipt|final`
 pub(super) async fn receipt(
@@ -37,7 +39,17 @@ pub(super) async fn receipt(
         Some(word) => ReceiptLevel::parse(word)
             .ok_or_else(|| Problem::bad("a level is `receipt` or `final`"))?,
     };
-    let leaf = find(&core, Handle::parse(&handle)?).await?;
+    let leaf = match Handle::parse(&handle)? {
+        Handle::Code(code) => find(&core, code).await?,
+        Handle::Hash(hash) => match receipts::place_of(&core, hash).await? {
+            LeafPlace::At(index) => LeafRef { index, hash },
+            LeafPlace::NotHere => return Err(Problem::not_found(NOT_HERE)),
+            LeafPlace::Absent => {
+                let problem = Problem::not_found("the log has no such leaf");
+                return Ok(([(proto::CONFIRMED, "1")], problem).into_response());
+            }
+        },
+    };
     access.check_leaf(&core, leaf.index)?;
     match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
         ReceiptLookup::Receipt(receipt) => written(&core, receipt, Form::asked(&headers)).await,
@@ -119,25 +131,12 @@ impl Handle {
     }
 }
 
-/// The only leaf that a handle names.
-async fn find(core: &Arc<Core>, handle: Handle) -> Result<LeafRef, Problem> {
-    let found = core
-        .read_as(ReadFor::Chair, move |_, view| match handle {
-            Handle::Code(code) => view.leaves_by_code(&code),
-            Handle::Hash(hash) => {
-                let index = view.leaf_by_hash(&hash)?;
-                Ok(index
-                    .map(|index| LeafRef { index, hash })
-                    .into_iter()
-                    .collect())
-            }
-        })
-        .await?;
-    match found.as_slice() {
+/// The only leaf with this code.
+async fn find(core: &Arc<Core>, code: ShortCode) -> Result<LeafRef, Problem> {
+    let found = core.read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code));
+    match found.await?.as_slice() {
         [leaf] => Ok(*leaf),
-        [] => Err(Problem::not_found(
-            "this node has no such leaf; if it was sent a moment ago, try again",
-        )),
+        [] => Err(Problem::not_found(NOT_HERE)),
         [..] => Err(Problem::new(
             StatusCode::CONFLICT,
             "several leaves have that code; use the leaf hash",
@@ -228,8 +227,6 @@ pub(super) async fn head(
 
 #[cfg(test)]
 mod tests {
-    use axum::response::IntoResponse as _;
-
     use super::*;
 
     #[test]

@@ -54,6 +54,8 @@ pub(crate) struct Observations {
     pub(crate) unflushed: Backlog,
     /// Since when units are under review although nobody at headquarters works on any of them.
     unreviewed: Option<Duration>,
+    /// Whether files that the next start needs were deleted.
+    pub(crate) has_deleted_files: bool,
     /// When a further precinct last reported.
     pub(crate) progress: LastChange,
     /// The outside witnesses, by their ids.
@@ -192,6 +194,11 @@ impl Observations {
     /// Records that a leader confirmed this node's state.
     pub(crate) fn confirm(&mut self, now: Duration) {
         self.confirmed = Some(now);
+    }
+
+    /// Whether a leader has confirmed this node's state since the start.
+    pub(crate) const fn was_confirmed(&self) -> bool {
+        self.confirmed.is_some()
     }
 
     /// The time since the last such confirmation, or since the start if there was none.

@@ -124,12 +124,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
             Cause::Stopping,
             "shutting down",
         ),
-        simple(
-            NodeCheck::TakingSubmissions,
-            core.admission.draining() && !core.draining.is_cancelled(),
-            Cause::Drained,
-            "drained by an administrator",
-        ),
+        check(NodeCheck::TakingSubmissions, taking_submissions(core)),
         check(NodeCheck::Store, store(core)),
         check(
             NodeCheck::Initialized,
@@ -200,6 +195,15 @@ pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
     checks.iter().map(line).collect()
 }
 
+fn taking_submissions(core: &Core) -> Readiness {
+    if core.refill.is_closed() {
+        let why = "takes only lost reports until `tally recover start` has ended; if it was interrupted, run it again";
+        return Readiness::Failed(Cause::Refilling, why.to_owned());
+    }
+    let is_drained = core.admission.draining() && !core.draining.is_cancelled();
+    Readiness::failed_if(is_drained, Cause::Drained, "drained by an administrator")
+}
+
 /// A node without a log is new or has lost its data directory. If it lost the directory, the other members still expect
 /// the earlier one.
 fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
@@ -221,7 +225,10 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn store(core: &Core) -> Readiness {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
-    if core.disk.log.stopped().is_some() {
+    if core.observed().has_deleted_files {
+        let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
+        Readiness::Failed(Cause::FilesDeleted, why.to_owned())
+    } else if core.disk.log.stopped().is_some() {
         Readiness::Failed(Cause::DiskFailed, "the disk failed".to_owned())
     } else if core.admission.lacks_room() {
         Readiness::Warning(

@@ -34,8 +34,8 @@ use crate::cosigning::gossip;
 use crate::cosigning::publish;
 use crate::cosigning::rounds;
 use crate::cosigning::witness::WitnessClient;
-use crate::directory::admitted;
-use crate::directory::open::{self, Disk};
+use crate::directory::disk::Disk;
+use crate::directory::{admitted, deleted_files, open};
 use crate::figures::issues::Issues;
 use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::Policies;
@@ -464,7 +464,7 @@ async fn core(
     let metrics = Arc::clone(&observer.metrics);
     let settings = settings(config, parts, &whoami, observer);
     let now = parts.clock.seconds();
-    open::admit_build(&whoami, &disk, &transport, now).await?;
+    open::ask_members(&whoami, &disk, &transport, now).await?;
     Box::pin(open::complete(
         config, &whoami, &settings, &disk, &transport,
     ))
@@ -545,6 +545,7 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("publish", publish::run(core()));
     tasks.spawn("flush", publish::flush(core()));
     tasks.spawn("gossip", gossip::run(core()));
+    tasks.spawn("files", deleted_files::watch(core()));
     tasks.spawn("images", images::run(core()));
     tasks.spawn("erase", erase::run(core()));
     tasks.spawn("observe", observe::run(core(), health.clone()));

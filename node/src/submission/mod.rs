@@ -17,6 +17,7 @@ mod leader;
 mod lost_cards;
 mod propose;
 mod receipt;
+mod refill;
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -35,6 +36,7 @@ pub(crate) use self::propose::{
     examine_ahead, open_for_notes, record_first, record_forwarded, record_test,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, hand_out};
+pub(crate) use self::refill::RefillGate;
 use crate::Core;
 use crate::front::Caller;
 
@@ -118,6 +120,10 @@ pub(crate) fn record<'a>(
     Box::pin(async move {
         let turn = core.admission.turn(caller).await;
         open_for_notes(core)?;
+        if !core.refill.admits(command.note_bytes()) {
+            let what = "the log is being recovered".to_owned();
+            return Err(NotRecorded::Unavailable { what, leader: None });
+        }
         let early = core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
         if let Some(refusal) = early.map_err(|fault| NotRecorded::Stopped(fault.to_string()))? {
             let head = None;

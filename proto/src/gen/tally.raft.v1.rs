@@ -463,6 +463,12 @@ pub struct GossipResponse {
     pub compared: ::prost::alloc::vec::Vec<Digests>,
     #[prost(bool, tag = "10")]
     pub excluded: bool,
+    /// The largest tree head with the caller's cosignature that the answering node knows; empty if it knows none.
+    #[prost(bytes = "bytes", tag = "11")]
+    pub caller_signed: ::prost::bytes::Bytes,
+    /// The last committed log entry that the caller has acknowledged to the answering node; zero if there is none.
+    #[prost(uint64, tag = "12")]
+    pub caller_stored: u64,
 }
 /// Two independent positions; zero means none.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

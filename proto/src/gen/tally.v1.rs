@@ -4111,6 +4111,16 @@ pub struct InitRequest {
     /// An order to found a cluster of exactly these members, signed by an administrator that the manifest names.
     #[prost(bytes = "bytes", tag = "3")]
     pub order: ::prost::bytes::Bytes,
+    /// Only for `Admit` in a recovery. If it is absent, the node keeps the list that it has.
+    #[prost(message, optional, tag = "4")]
+    pub refill: ::core::option::Option<Refill>,
+}
+/// The lost notes that a recovery sends again. A node takes no other note until it gets an empty list or restarts. It
+/// ignores a list once its log is open.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Refill {
+    #[prost(bytes = "bytes", repeated, tag = "1")]
+    pub leaf_hashes: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Member {

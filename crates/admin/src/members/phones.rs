@@ -10,6 +10,7 @@ use std::time::Duration;
 use certificate::{Unfit, as_browsers};
 use client_core::connection::NodeAddress;
 use futures::future::join_all;
+use note::UnixSeconds;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::net::{TcpStream, lookup_host};
@@ -58,6 +59,30 @@ pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
     ))
 }
 
+/// Reads when the certificates of servers end.
+#[derive(Debug)]
+pub struct CertificateReader(Option<Arc<ClientConfig>>);
+
+impl CertificateReader {
+    /// It trusts `authority`, in PEM, beside this machine's authorities.
+    pub fn new(authority: &[u8]) -> Self {
+        Self(
+            certificate::platform_config_with(authority)
+                .ok()
+                .map(Arc::new),
+        )
+    }
+
+    /// The last second in which the chain that a machine shows for `host` is valid. `None` without a valid chain.
+    pub async fn ends(&self, host: &str, machine: SocketAddr) -> Option<UnixSeconds> {
+        let host = host.trim_start_matches('[').trim_end_matches(']');
+        match check_certificate(host, machine, self.0.clone()?).await {
+            PhoneCheck::Accepted(ends) => ends,
+            PhoneCheck::Refused(_) | PhoneCheck::NoAnswer => None,
+        }
+    }
+}
+
 /// One sentence for each reason, with the servers that it applies to.
 fn refusals<'s>(
     looked: impl Iterator<Item = (String, &'s PhoneCheck)>,
@@ -68,7 +93,7 @@ fn refusals<'s>(
         let why = match look {
             PhoneCheck::Refused(why) => why.to_string(),
             PhoneCheck::NoAnswer if named => "it does not answer".to_owned(),
-            PhoneCheck::Accepted | PhoneCheck::NoAnswer => continue,
+            PhoneCheck::Accepted(_) | PhoneCheck::NoAnswer => continue,
         };
         let servers = by_reason.entry(why).or_default();
         servers.push(server);
@@ -101,7 +126,8 @@ fn shared_machines(names: &[Machines]) -> impl Iterator<Item = String> {
 }
 
 enum PhoneCheck {
-    Accepted,
+    /// With the last second in which its chain is valid.
+    Accepted(Option<UnixSeconds>),
     Refused(Unfit),
     NoAnswer,
 }
@@ -164,7 +190,10 @@ async fn check_certificate(
         TlsConnector::from(trust).connect(name, stream).await
     };
     match timeout(HANDSHAKE, shaking).await {
-        Ok(Ok(_)) => PhoneCheck::Accepted,
+        Ok(Ok(stream)) => {
+            let chain = stream.get_ref().1.peer_certificates();
+            PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_ends(chain).ok()))
+        }
         Ok(Err(error)) => refusal(&error).map_or(PhoneCheck::NoAnswer, |error| {
             PhoneCheck::Refused(Unfit::of(error, host))
         }),

@@ -1,7 +1,7 @@
 //! The log's RocksDB database: its two tables, reading, and adding operations to a batch. It has no threads and no
 //! rules.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 
@@ -10,6 +10,7 @@ use rocksdb::{ColumnFamily, DB, ReadOptions, WriteBatch};
 
 use super::{Entry, Purged, codec};
 use crate::error::{Error, REPLACE_NODE};
+use crate::files;
 use crate::options::{self, Memory, TornTailPolicy};
 use crate::rewrite::rewrite;
 use crate::stats::DatabaseStats;
@@ -71,6 +72,23 @@ impl LogDatabase {
 
     pub(super) fn path(&self) -> &Path {
         &self.path
+    }
+
+    /// The name of a file that the next start needs and that is gone. A compaction can make one answer wrong.
+    pub(super) fn missing_file(&self) -> Option<String> {
+        let tables = self.database.live_files().ok()?;
+        let files = files::list(&self.path).ok()?;
+        let names = files.iter().filter_map(|file| file.file_name()?.to_str());
+        let names: BTreeSet<&str> = names.collect();
+        let has = |pattern: &str| match pattern.split_once('*') {
+            Some((start, end)) => names
+                .iter()
+                .any(|it| it.starts_with(start) && it.ends_with(end)),
+            None => names.contains(pattern),
+        };
+        let tables = tables.iter().map(|it| it.name.trim_start_matches('/'));
+        let mut needed = ["CURRENT", "MANIFEST-*", "*.log"].into_iter().chain(tables);
+        needed.find(|it| !has(it)).map(|it| format!("log/{it}"))
     }
 
     /// RocksDB's count of changes, which never decreases unless changes were lost.

@@ -367,6 +367,11 @@ impl LogDb {
         self.shared.stopped()
     }
 
+    /// A file of the log that was deleted, by its path in the data directory. Believe only an answer that repeats.
+    pub fn missing_file(&self) -> Option<String> {
+        self.disk.missing_file()
+    }
+
     /// Sizes for metrics.
     pub fn stats(&self) -> DatabaseStats {
         self.disk.stats()

@@ -1,0 +1,103 @@
+//! Finds out from the other nodes whether a data directory is an old copy, such as a provider's snapshot.
+//!
+//! Each node remembers what the others have signed and stored, and tells them. A directory that has less has gone back.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use merkle::TreeSize;
+use note::{SignedCheckpoint, VerifierKey};
+use proto::raft::GossipResponse;
+use replica::ReplicaStatus;
+use replica::rocks::{RocksLog, RocksState};
+use store::{LogDb, Recovery};
+
+use crate::cosigning::checkpoints::Checkpoints;
+use crate::cosigning::cosigner::Cosigner;
+use crate::process::lock;
+
+/// How many published checkpoints are searched for the signature of a node that starts.
+const MOST_SEARCHED: usize = 10_000;
+
+/// What the other nodes had, by their ordinals. It outlasts a change of leader, but not this process.
+#[derive(Debug, Default)]
+pub(crate) struct PeerRecords(Mutex<BTreeMap<u64, PeerRecord>>);
+
+#[derive(Debug, Default)]
+struct PeerRecord {
+    /// The largest tree head with its cosignature.
+    signed: Option<SignedCheckpoint>,
+    /// The last committed entry that it has acknowledged. No leader removes such an entry.
+    stored: u64,
+}
+
+impl PeerRecords {
+    /// Records a tree head that `peer` has signed.
+    pub(crate) fn hear_signed(&self, peer: u64, signed: &SignedCheckpoint) {
+        let mut records = lock(&self.0);
+        let known = &mut records.entry(peer).or_default().signed;
+        if known.as_ref().map(|it| it.checkpoint().size) < Some(signed.checkpoint().size) {
+            *known = Some(signed.clone());
+        }
+    }
+
+    /// Records the newest published checkpoint with a line of `key`. This node may have restarted since it came.
+    pub(crate) fn search(&self, peer: u64, key: &VerifierKey, checkpoints: &Checkpoints) {
+        let below = |size: u64| {
+            let size = TreeSize::new(size.checked_sub(1)?);
+            checkpoints.newest_within(size).ok()?
+        };
+        let all = std::iter::successors(below(u64::MAX), |it| below(it.checkpoint().size.get()));
+        if let Some(signed) = all.take(MOST_SEARCHED).find(|it| it.line_of(key).is_some()) {
+            self.hear_signed(peer, &signed);
+        }
+    }
+
+    /// Records what the followers have acknowledged, if this node leads.
+    pub(crate) fn hear_stored(&self, status: &ReplicaStatus) {
+        let mut records = lock(&self.0);
+        for (peer, matched) in &status.matched {
+            let stored = &mut records.entry(*peer).or_default().stored;
+            *stored = status.committed.min(*matched).unwrap_or(0).max(*stored);
+        }
+    }
+
+    /// Adds the record of `peer` to the answer for it.
+    pub(crate) fn tell(&self, peer: u64, answer: &mut GossipResponse) {
+        if let Some(PeerRecord { signed, stored }) = lock(&self.0).get(&peer) {
+            let signed = signed.as_ref().map(SignedCheckpoint::to_bytes);
+            answer.caller_signed = signed.unwrap_or_default().into();
+            answer.caller_stored = *stored;
+        }
+    }
+}
+
+/// Why another node's answer shows that this directory is an old copy; `None` if it does not.
+///
+/// No signature proves what a node has stored. Ask only until a leader has confirmed this node's state, so that one
+/// faulty node cannot end a running one.
+pub(crate) fn evidence(
+    cosigner: &Cosigner,
+    log: &Arc<LogDb>,
+    state: &RocksState,
+    answer: &GossipResponse,
+) -> Option<String> {
+    let (key, remembered) = (cosigner.verifier(), cosigner.last_size());
+    if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
+        && let (head, Some(line)) = (signed.checkpoint(), signed.line_of(key))
+        && remembered < head.size
+        && key.signs_checkpoint(head, line)
+    {
+        return Some(forgotten(head.size, remembered));
+    }
+    // A torn log may lack acknowledged entries too, and gets them again before it votes.
+    let own = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
+    let told = answer.caller_stored;
+    (log.recovery() == Recovery::Clean && own < told)
+        .then(|| format!("it has acknowledged log entry {told}, and its log ends at {own}"))
+}
+
+/// The reason if a node has signed more than its files record. It writes to disk what it signs before it signs it.
+pub(crate) fn forgotten(signed: TreeSize, remembered: TreeSize) -> String {
+    format!("it has signed a tree of {signed} leaves and remembers one of {remembered}")
+}

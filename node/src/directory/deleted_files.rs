@@ -1,0 +1,38 @@
+//! Notices that files of the data directory were deleted. Writes to an open file still succeed then, but the next start
+//! finds nothing. The state and the published checkpoints are not watched, because a start makes them again.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use super::disk::Disk;
+use crate::Core;
+use crate::cosigning::stop::StopKind;
+use crate::process::blocking;
+use crate::process::tasks::every;
+
+const PERIOD: Duration = Duration::from_secs(1);
+
+/// Watches for as long as the node runs. The node then signs no more receipts, and keeps serving the log for a backup.
+pub(crate) async fn watch(core: Arc<Core>) {
+    let (mut tick, mut before) = (every(PERIOD), None);
+    loop {
+        tick.tick().await;
+        let own = Arc::clone(&core);
+        let missing = blocking::run(move || missing_file(&own.disk)).await;
+        let missing = missing.ok().flatten();
+        if let Some(file) = missing.as_ref().filter(|_| missing == before) {
+            core.observed().has_deleted_files = true;
+            let reason = format!("`{file}` was deleted from its data directory");
+            core.stop_cosigning(StopKind::FilesDeleted, &reason);
+        }
+        before = missing;
+    }
+}
+
+fn missing_file(disk: &Disk) -> Option<String> {
+    let admitted = disk.admitted.is().then_some("admitted");
+    let mut names = ["identity", "cosigner.state"].into_iter().chain(admitted);
+    let is_gone = |name: &&str| matches!(disk.directory.root().join(name).try_exists(), Ok(false));
+    let small = names.find(is_gone).map(str::to_owned);
+    small.or_else(|| disk.log.missing_file())
+}

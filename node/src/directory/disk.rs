@@ -1,0 +1,38 @@
+//! The open data directory.
+
+use std::sync::Arc;
+
+use replica::rocks::RocksState;
+use store::{DataDir, HashedFiles, Incarnation, LogDb};
+
+use super::admitted::AdmissionState;
+use super::retired::RetirementMark;
+use crate::cosigning::checkpoints::Checkpoints;
+use crate::cosigning::cosigner::Cosigner;
+use crate::identity::whoami::PublicKeys;
+use crate::orders::build_freeze::KeptFreeze;
+use crate::process::fatal_error::FatalError;
+
+/// The files and databases of a node.
+#[derive(Debug)]
+pub(crate) struct Disk {
+    pub(crate) directory: DataDir,
+    /// Whether the directory takes part in the cluster.
+    pub(crate) admitted: Arc<AdmissionState>,
+    /// Whether the log was replaced by a recovery.
+    pub(crate) retired: RetirementMark,
+    /// The freeze that limits which builds may take part.
+    pub(crate) freeze: KeptFreeze,
+    pub(crate) log: Arc<LogDb>,
+    pub(crate) state: Arc<RocksState>,
+    /// The public halves of this node's keys.
+    pub(crate) public: PublicKeys,
+    pub(crate) cosigner: Cosigner,
+    pub(crate) checkpoints: Checkpoints,
+    /// Photographs of sheets.
+    pub(crate) images: HashedFiles,
+    pub(crate) log_key: note::SignerKey,
+    pub(crate) incarnation: Incarnation,
+    /// The error that ends the node. The log needs it before there is a [`Core`](crate::Core).
+    pub(crate) fatal: Arc<FatalError>,
+}

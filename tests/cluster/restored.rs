@@ -1,0 +1,150 @@
+//! Nodes whose data went back or were deleted. `tests/night/two_histories.rs` has the way out.
+
+use std::time::Duration;
+
+use admin::members::{View, checkup, faults};
+use proto::health::Cause;
+use reqwest::StatusCode;
+use tests::process::NodeProcess;
+use tests::snapshots;
+use tests::stage::Stage;
+
+use crate::http_client::HttpClient;
+use crate::membership::controls;
+
+const PATIENCE: Duration = Duration::from_mins(1);
+
+/// The leader, and then the two followers.
+async fn places(stage: &Stage) -> [u64; 3] {
+    stage.cluster.settled(1).await.unwrap();
+    let leader = stage.cluster.leader().await.unwrap();
+    [leader, leader % 3 + 1, (leader + 1) % 3 + 1]
+}
+
+async fn assert_is_refused(stage: &Stage, node: u64, reason: &str) {
+    let cluster = &stage.cluster;
+    snapshots::put_back(&cluster.folder(node).unwrap()).unwrap();
+    cluster.start_node(node).unwrap();
+    let (status, printed) = cluster.ended(node).await.unwrap();
+    assert_eq!(status.code(), Some(78), "{printed}");
+    assert!(printed.contains(reason), "{printed}");
+}
+
+/// The newest checkpoint lacks its signature, and the other nodes have only their disks to know it by.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn old_copy_is_refused_after_the_others_have_restarted() {
+    let stage = Stage::open(3).await.unwrap();
+    let ([leader, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    cluster.snapshot(&[old]).unwrap();
+    cluster.stop(third).await.unwrap();
+    stage.report(0).await.unwrap();
+    cluster.kill(old).await.unwrap();
+    cluster.start_node(third).unwrap();
+    stage.report(1).await.unwrap();
+    cluster.stop(leader).await.unwrap();
+    cluster.start_node(leader).unwrap();
+    stage.report(2).await.unwrap();
+    assert_is_refused(&stage, old, "it has signed a tree of 2 leaves").await;
+}
+
+/// It has signed nothing since the copy. Only the earlier leader knows what it had stored.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn old_copy_is_refused_after_a_change_of_leader() {
+    let stage = Stage::open(1).await.unwrap();
+    let ([_, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    cluster.snapshot(&[old]).unwrap();
+    let is_tested = async || {
+        let view = View::tested_within(&cluster.connections, 0).await;
+        let passed = view.seen().filter(|it| it.says.path_works == Some(true));
+        (passed.count() == 3).then_some(())
+    };
+    cluster
+        .wait("test entries", PATIENCE, is_tested)
+        .await
+        .unwrap();
+    // The leader notes the acknowledgements once a second.
+    tokio::time::sleep(Duration::from_millis(1_500)).await;
+    cluster.kill(old).await.unwrap();
+    let controls = controls(&stage, &cluster.connections, 0);
+    controls.transfer(&format!("n{third}")).await.unwrap();
+    assert_is_refused(&stage, old, "this data directory is an old copy").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn node_with_the_lost_history_keeps_running_and_serves_it() {
+    let stage = Stage::open(6).await.unwrap();
+    let ([leader, old, third], cluster) = (places(&stage).await, &stage.cluster);
+    cluster.snapshot(&[old]).unwrap();
+    cluster.kill(third).await.unwrap();
+    for n in 0..3 {
+        stage.report(n).await.unwrap();
+    }
+    let lost = cluster.results(leader).await.unwrap();
+    cluster.stop(leader).await.unwrap();
+    cluster.restore(&[old]).await.unwrap();
+    cluster.start_node(third).unwrap();
+    stage.report(3).await.unwrap();
+    cluster.start_node(leader).unwrap();
+    let blames_a_snapshot = async || {
+        let statuses = cluster.statuses().await.into_iter().flatten();
+        let mut advice = statuses.map(|it| it.cosigning_advice);
+        advice.any(|it| it.contains("snapshot")).then_some(())
+    };
+    cluster
+        .wait("the advice", PATIENCE, blames_a_snapshot)
+        .await
+        .unwrap();
+    tokio::time::sleep(Duration::from_secs(3)).await;
+    assert_eq!(cluster.results(leader).await.unwrap().root, lost.root);
+    for node in [leader, old, third] {
+        let printed = cluster.process(node, NodeProcess::printed).unwrap();
+        assert!(!printed.contains("panicked"), "{printed}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
+    let stage = Stage::open(1).await.unwrap();
+    let ([leader, ..], cluster) = (places(&stage).await, &stage.cluster);
+    let id = format!("n{leader}");
+    for file in std::fs::read_dir(cluster.folder(leader).unwrap().join("data/log")).unwrap() {
+        let file = file.unwrap().path();
+        if file.extension().is_some_and(|ending| ending == "log") {
+            std::fs::remove_file(file).unwrap();
+        }
+    }
+    let has_handed_over = async || {
+        let view = View::tested(&cluster.connections).await;
+        faults::find(view.node(&id).ok()?.says, &[Cause::FilesDeleted])?;
+        (view.leader().ok()?.says.node != id).then_some(view)
+    };
+    let view = cluster
+        .wait("its check", PATIENCE, has_handed_over)
+        .await
+        .unwrap();
+    assert_eq!(checkup::restartable(&view), [""; 0]);
+    assert_eq!(
+        view.node(&id).unwrap().says.cosigning_stop_kind,
+        "files-deleted"
+    );
+    stage.report(0).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn missing_leaf_is_confirmed_only_with_a_majority() {
+    let stage = Stage::open(1).await.unwrap();
+    let [leader, one, other] = places(&stage).await;
+    let (client, path) = (
+        HttpClient::of(&stage, one),
+        format!("/v1/receipts/{}", "0".repeat(64)),
+    );
+    let answer = client.follow(&path, &[]).await;
+    assert_eq!(answer.status(), StatusCode::NOT_FOUND);
+    assert!(answer.headers().contains_key(proto::CONFIRMED));
+    for node in [leader, other] {
+        stage.cluster.kill(node).await.unwrap();
+    }
+    let answer = client.follow(&path, &[]).await;
+    assert_eq!(answer.status(), StatusCode::NOT_FOUND);
+    assert!(!answer.headers().contains_key(proto::CONFIRMED));
+}
