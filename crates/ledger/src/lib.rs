@@ -110,8 +110,8 @@ pub use value::{Shared, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, CountAgainView, Coverage, DisputeView,
     Exception, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark, Marks,
-    Membership, OpenUnit, Paper, PaperState, Reach, ReleasedResults, RivalView, UnitFinding,
-    UnitSummary, UnitView, View, VoucherView, Worth,
+    Membership, OpenUnit, Paper, PaperState, Reach, Recovery, ReleasedResults, RivalView,
+    UnitFinding, UnitSummary, UnitView, View, VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

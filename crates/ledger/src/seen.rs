@@ -177,7 +177,7 @@ fn records<T: Tables>(
     Ok(records)
 }
 
-fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
+pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     for (_, row) in rows::MANIFESTS.all(tables)?.into_iter().skip(1).rev() {
         let leaf = rows::content(tables, row.index)?;
         if leaf.manifest().is_some_and(|it| it.recovered.is_some()) {
@@ -188,6 +188,9 @@ fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
 }
 
 /// The time that a leaf's signers state. Totals have none.
-fn signed_at<T: Tables>(tables: &T, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
+pub(crate) fn signed_at<T: Tables>(
+    tables: &T,
+    leaf: LeafIndex,
+) -> Result<Option<UnixSeconds>, Fault> {
     Ok(rows::content(tables, leaf)?.header().map(|it| it.time))
 }

@@ -5,7 +5,7 @@ use client_core::clock::{in_words, zone_name};
 use export::canvass::Canvass;
 use export::{Night, Progress, Shown, Summary, with_commas};
 use jiff::tz::TimeZone;
-use ledger::{Fault, Memory, View};
+use ledger::{Fault, Memory, Recovery, View};
 use pdf::Paper;
 use pdf::statement::{Block, Statement};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
@@ -25,6 +25,8 @@ pub struct Document<'v> {
     parts: Vec<Part>,
     /// The comparison with the signed paper sheets.
     pub canvass: Canvass,
+    /// The newest recovery of the log. One after the certification may have lost a later one.
+    pub recovery: Option<Recovery>,
 }
 
 /// One count, with all reports.
@@ -63,6 +65,7 @@ impl<'v> Document<'v> {
             night,
             parts: parts.collect(),
             canvass,
+            recovery: view.recovery()?,
         }))
     }
 
@@ -71,16 +74,24 @@ impl<'v> Document<'v> {
         self.night.certification.is_some_and(|it| it.is_corrected)
     }
 
-    /// Whether and when the result was certified.
+    /// Whether and when the result was certified, and whether the log was recovered.
     pub fn status(&self) -> String {
-        match self.night.certification {
+        let status = match self.night.certification {
             None => "DRAFT: the publishers have not certified this result.".to_owned(),
             Some(_) if self.is_outdated() => {
                 "DRAFT: figures changed before the certification was recorded.".to_owned()
             }
             // The note has the time of its first signature.
             Some(it) => format!("Certified as of {}.", in_words(it.signed, self.zone)),
-        }
+        };
+        let Some(recovery) = self.recovery else {
+            return status;
+        };
+        format!(
+            "{status}\nThe log was recovered from a copy on {}. Reports, decisions and certifications that the copy \
+             lacked count only if they were sent or signed again.",
+            in_words(recovery.signed, self.zone)
+        )
     }
 
     /// The sections in their order. The last one names `paper` in the command that makes the file again.

@@ -3,7 +3,7 @@
 use caucus::UnitId;
 use export::canvass::Canvass;
 use export::{Official, Shown, Summary};
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, Recovery, Tables, View};
 use merkle::{Hash, LeafIndex, TreeSize};
 
 /// The part of a log that a statement covers.
@@ -21,6 +21,8 @@ pub struct Extent {
     pub has_later_records: bool,
     /// The canvass at the end of the log.
     pub canvass: Option<Canvass>,
+    /// The newest recovery of the log, before the certification or after it.
+    pub recovery: Option<Recovery>,
 }
 
 impl Extent {
@@ -46,6 +48,7 @@ impl Extent {
         Ok(Self {
             size,
             has_later_records,
+            recovery: view.recovery()?,
             root: view.root_at(size)?,
             official: summary.map_or(Official::Unofficial, |it| it.official()),
             is_embargoed: view.is_embargoed()?,

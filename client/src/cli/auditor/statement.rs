@@ -1,4 +1,4 @@
-//! `tally statement`: the certified result as a PDF that depends on no leaf after the certification.
+//! `tally statement`: the certified result as a PDF that depends on no later leaf, except for a recovery.
 
 use std::path::{Path, PathBuf};
 
@@ -54,8 +54,9 @@ impl Statement {
         let (extent, state) = self.source.read(output, replay).await?;
         let (view, zone) = (View::new(&state), self.zone().await);
         let document = Document::read(&view, &zone).or_fail(Exit::Failed, UNREADABLE)?;
-        let document =
+        let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
+        document.recovery = extent.recovery;
         let statement = document
             .statement(self.paper.into())
             .or_fail(Exit::Failed, UNREADABLE)?;

@@ -14,6 +14,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
   const { isPolling } = live;
   const tag = tagOf(totals, lags);
   const isOld = areOld({ seconds, isPolling });
+  const recovered = totals.recovered == null ? null : new Date(1000 * totals.recovered);
   return (
     <p class="state">
       <b class={`tag ${tag}`}>{totals.embargoed ? embargoWords.tag : (TAGS[tag] ?? words.tag.unofficial)}</b>
@@ -27,6 +28,7 @@ export function State({ totals, live, lags }: { totals: Totals; live: Live; lags
         </strong>
       )}
       {isOld && <span>{words.oldFiles}</span>}
+      {recovered !== null && <span>{words.recovered(time(recovered), day(recovered))}</span>}
       {lags.includes("missing") && (
         <strong class="old" role="status">
           ! {words.partMissing}

@@ -52,6 +52,9 @@ pub struct Totals {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
     certified: Option<Certified>,
+    /// When the log was last recovered from a copy, in Unix seconds; absent if it never was.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    recovered: Option<u64>,
     /// `unofficial`, `certified`, `corrected` since the certification, or certified but partly `withheld`.
     official: &'static str,
     /// Whether the groups are the answers to a question.
@@ -198,6 +201,7 @@ impl Totals {
                 time: it.signed.get(),
                 corrected: it.is_corrected,
             }),
+            recovered: view.recovery()?.map(|it| it.signed.get()),
             official: summary.official().as_str(),
             question: rules.is_question(),
             split: rules.is_split(),

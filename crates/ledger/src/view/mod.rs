@@ -10,6 +10,7 @@ mod findings;
 mod history;
 mod membership;
 mod paper;
+mod recovery;
 mod released;
 mod summary;
 mod unit;
@@ -39,6 +40,7 @@ pub use findings::{FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
 pub use paper::{Paper, PaperState};
+pub use recovery::Recovery;
 pub use released::{Coverage, GateView, ReleasedResults};
 pub use summary::UnitSummary;
 pub use unit::{

@@ -63,6 +63,8 @@ export const en = {
   afterCertifying: "after the certification",
   correctedSince: (day: string) => `The results were corrected after their certification on ${day}.`,
   certifiedButWithheld: "The full results were certified. This page is unofficial while any of them are withheld.",
+  recovered: (time: string, day: string) =>
+    `The log was recovered from a copy at ${time}, ${day}. What the copy lacked counts only if it was sent again.`,
   notCertified: "These results are not certified.",
   withheld: (name: string, units: number) =>
     name === ""

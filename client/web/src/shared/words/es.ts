@@ -63,6 +63,8 @@ export const es: Words = {
   correctedSince: (day) => `Los resultados se corrigieron después de su certificación del ${day}.`,
   certifiedButWithheld:
     "Los resultados completos se certificaron. Esta página no es oficial mientras haya resultados retenidos.",
+  recovered: (time, day) =>
+    `El registro se recuperó de una copia a las ${time}, ${day}. Lo que faltaba en la copia solo cuenta si se envió otra vez.`,
   notCertified: "Estos resultados no están certificados.",
   withheld: (name, units) =>
     name === ""

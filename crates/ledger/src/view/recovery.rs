@@ -1,0 +1,28 @@
+//! Whether the log was continued from a copy.
+
+use merkle::LeafIndex;
+use note::UnixSeconds;
+
+use super::View;
+use crate::seen;
+use crate::tables::{Fault, Tables};
+
+/// The version of the manifest that has continued the log from a copy.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Recovery {
+    /// Its leaf. All earlier leaves come from the copy.
+    pub by: LeafIndex,
+    /// The time that its signers state.
+    pub signed: UnixSeconds,
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The newest recovery, if there was one.
+    pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {
+        let Some(by) = seen::newest_recovery(self.tables)? else {
+            return Ok(None);
+        };
+        Ok(seen::signed_at(self.tables, by)?.map(|signed| Recovery { by, signed }))
+    }
+}
