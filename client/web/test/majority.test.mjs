@@ -161,3 +161,41 @@ test("of two phones that send other figures the second is told that another repo
   await one.context().close();
   await other.context().close();
 });
+
+test("a report that a majority confirms to lack is lost, and is sent again after the one that it corrects", async () => {
+  const page = await chairs();
+  const notes = [];
+  page.on("request", (request) => request.url().endsWith("/v1/submissions") && notes.push(request.postData()));
+  for (const first of ["61", "62"]) {
+    await page.evaluate(() => { location.hash = "people"; });
+    await fill(page, { first });
+    await sign(page);
+    await received(page);
+  }
+  const signed = [...new Set(notes)];
+  const lacks = (headers) => {
+    for (const node of nodes) node.says(/^\/v1\/(receipts\/|units\/.*\/head)/, { status: 404, text: "none", headers });
+  };
+  lacks({});
+  await hurry(page, page.getByText("could not check just now").waitFor());
+  assert.equal(await title(page, "none").count(), 0);
+  lacks({ "tally-confirmed": "1", "access-control-expose-headers": "tally-confirmed" });
+  await hurry(page, title(page, "lost").waitFor());
+  await hold(page, "report-lost");
+
+  const receipt = await (await fetch(`${kept.pages[0]}/v1/submissions`, { method: "POST", body: signed[1] })).text();
+  const check = await open(browser, "about:blank");
+  await reach(check, nodes, kept.apis);
+  await check.goto(`${nodes[0].address}/check#receipt=${encodeURIComponent(receipt)}`);
+  await check.getByRole("heading", { name: "Genuine, but lost" }).waitFor();
+  await hold(check, "check-lost");
+  await check.context().close();
+
+  notes.length = 0;
+  await page.getByRole("button", { name: "Send the same numbers again" }).click();
+  await page.getByText("Headquarters gave a new receipt").waitFor();
+  assert.deepEqual([...new Set(notes)], signed);
+  for (const node of nodes) node.honest();
+  await hurry(page, title(page, "lost").waitFor({ state: "detached" }));
+  await page.context().close();
+});

@@ -51,7 +51,7 @@ export class MockNode {
     if (typeof lie === "object") return send(lie.status, "json" in lie ? "application/json" : "text/plain", "json" in lie ? JSON.stringify(lie.json) : lie.text, lie.headers);
     const answer = await fetch(new URL(path, real), { method: request.method, headers, ...(isSent ? { body: Buffer.concat(chunks) } : {}) });
     const kind = answer.headers.get("content-type") ?? "text/plain";
-    const others = Object.fromEntries(["content-security-policy", "cache-control", "tally-effect"].flatMap((name) => (answer.headers.has(name) ? [[name, answer.headers.get(name)]] : [])));
+    const others = Object.fromEntries(["content-security-policy", "cache-control", "tally-effect", "tally-confirmed"].flatMap((name) => (answer.headers.has(name) ? [[name, answer.headers.get(name)]] : [])));
     if (change !== undefined) return send(answer.status, kind, change(await answer.text()), others);
     // Forward each event of a stream immediately.
     response.writeHead(answer.status, { ...others, "content-type": kind, "access-control-allow-origin": "*" });

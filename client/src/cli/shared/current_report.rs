@@ -5,7 +5,7 @@ use client_core::answer::Trouble;
 use client_core::connection::{Connections, Error};
 use merkle::{LeafHash, leaf_hash};
 use proto::v1;
-use receipt::Leaf;
+use receipt::{Election, Leaf};
 
 use super::args::LARGEST;
 use super::describe::{self, row};
@@ -130,6 +130,12 @@ async fn trace(
         (trace.tree_size, head)
     });
     newest.map_or_else(|| outcome.map(|()| v1::UnitTrace::default()), Ok)
+}
+
+/// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
+pub(crate) fn majority(connections: &Connections, election: &Election) -> usize {
+    let of_addresses = (connections.addresses().count() / 2).saturating_add(1);
+    of_addresses.min(election.latest().manifest().receipt_quorum())
 }
 
 fn contradiction(why: &str) -> Failure {

@@ -14,7 +14,7 @@ import { Certified } from "./certification.tsx";
 import { ByContest } from "./contests.tsx";
 import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
-import { type UnderEmbargo, type UnitNow, countingIn, useNow, whichCounts } from "./now.ts";
+import { type Presence, type UnderEmbargo, type UnitNow, countingIn, useNow, usePresence, whichCounts } from "./now.ts";
 import { say } from "./words.ts";
 
 type Look = "done" | "again" | "wrong";
@@ -55,23 +55,25 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const { leaf, checks, ignored, verdict, code } = found;
   const unit = leaf?.unit ?? null;
   const name = unit === null ? null : (opened.names.get(unit) ?? unit);
-  const [look, told] = answerOf(judgement, name);
   const isGood = verdict.kind === "recorded";
   // A second entry may mark a number as unreadable.
   const figures = isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
   const mayCount = isGood && (leaf?.report !== null || figures !== null);
   const now = useNow(mayCount ? unit : null, hash);
+  const presence = usePresence(judgement, now);
+  const [look, told] = answerOf(judgement, name, presence);
   // A reader may see only the first screen, so it must say if a genuine report does not count.
-  const isOutdated = look === "done" && leaf?.type !== "attest" && typeof now !== "string" && whichCounts(now, judgement) !== "this";
+  const isOutdated = look === "done" && presence === "kept" && leaf?.type !== "attest" && typeof now !== "string" && whichCounts(now, judgement) !== "this";
   const outdated = (one: Unit | UnderEmbargo): Told => [say.outdated, (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
   const mayBeEmbargoed = typeof now === "string" ? now === "offline" && opened.rules.hasEmbargo : "current" in now;
   return (
     <>
       {isOutdated ? <Panel look="again" told={outdated(now)} /> : <Panel look={look} told={told} />}
+      {presence === "unchecked" && <Notice>{say.unchecked}</Notice>}
       {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
       {figures !== null && <Numbers figures={figures} rules={opened.rules} />}
-      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} judgement={judgement} now={mayCount ? now : null} />}
+      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} judgement={judgement} now={mayCount && (presence === "kept" || typeof now === "string") ? now : null} />}
       <details>
         <summary>{say.steps}</summary>
         <p>{say.stepsHint}</p>
@@ -88,7 +90,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
 }
 
 /** The verdict in the words of a reader who wants to know whether the numbers are genuine. */
-function answerOf({ found: { verdict, leaf, checks, code }, certification, opened }: Checked, name: string | null): [Look, Told] {
+function answerOf({ found: { verdict, leaf, checks, code }, certification, opened }: Checked, name: string | null, presence: Presence): [Look, Told] {
   const hasUnknownSigner = checks.some(({ name: step, result }) => step === "author" && result !== "passed");
   switch (verdict.kind) {
     case "invalid": return ["wrong", say.invalid[verdict.reason]];
@@ -97,7 +99,7 @@ function answerOf({ found: { verdict, leaf, checks, code }, certification, opene
     case "needs_newer_program": return ["again", say.olderPage];
     case "recorded":
     case "recorded_unread":
-      if (verdict.lost !== null) return ["again", say.lost];
+      if (presence === "lost" || (verdict.lost !== null && presence !== "kept")) return ["again", say.lost];
       if (leaf === null) return ["done", [say.genuine, say.unread(code), opened.rules.hasEmbargo ? say.embargo.closed : ""]];
       if (certification !== null) return ["done", hasUnknownSigner ? [say.recorded, say.certification.is, say.admittedSigners] : [say.genuine, say.certification.is, ""]];
       if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
@@ -156,7 +158,7 @@ function Groups({ part, listed, of, children }: { part: Rules; listed: string[];
   );
 }
 
-/** `now` is null for an entry that cannot count. */
+/** `now` is null for an entry that cannot count, or that the log may lack. */
 function Now({ unit, name, judgement, now }: { unit: string; name: string; judgement: Checked; now: UnitNow | null }) {
   const see = <p><a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a></p>;
   if (now === null) return see;

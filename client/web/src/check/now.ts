@@ -1,9 +1,14 @@
 /** Whether a receipt's figures count now, according to a node. No receipt can prove it. */
 import { useEffect, useState } from "preact/hooks";
+import { latest } from "../../../verifier/src/election.ts";
+import { receiptQuorum } from "../../../verifier/src/manifest.ts";
 import type { components } from "../schema.d.ts";
 import { askAnyNode } from "../shared/anywhere.ts";
 import { get, Refused, type Unit } from "../shared/api.ts";
 import { embargoIn } from "../shared/embargo.ts";
+import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
+import { byMajority, placeAt } from "../shared/submission/place.ts";
+import type { Checked } from "./judge.ts";
 
 /** What anybody may know of a precinct under embargo. `current` is null if no report counts. */
 export interface UnderEmbargo {
@@ -21,6 +26,32 @@ export function useNow(unit: string | null, leaf: string): UnitNow {
     if (unit !== null) void readUnit(unit, leaf).then(setNow, () => setNow("offline"));
   }, [unit, leaf]);
   return now;
+}
+
+/** Whether today's log has a receipt's leaf. */
+export type Presence = "asking" | "kept" | "lost" | "unchecked";
+
+/** Only a majority can say `lost`. One node that lists the leaf for its precinct is enough for `kept`. */
+export function usePresence(judgement: Checked, now: UnitNow): Presence {
+  const { leaf, found } = judgement;
+  const [answer, setAnswer] = useState<{ leaf: string; presence: Presence } | null>(null);
+  const isValid = found.verdict.kind === "recorded" || found.verdict.kind === "recorded_unread";
+  useEffect(() => {
+    if (isValid) void askMajority(judgement).then((presence) => setAnswer({ leaf, presence }));
+  }, [judgement]);
+  const presence = answer?.leaf === leaf ? answer.presence : "asking";
+  const isListed =
+    typeof now !== "string" &&
+    ("current" in now ? now.index !== null : now.trail.some(({ leaf_hash: other }) => other === leaf));
+  return isListed && presence !== "lost" ? "kept" : presence;
+}
+
+async function askMajority({ leaf, opened }: Checked): Promise<Presence> {
+  if (members().length === 0) await learnNodes().catch(() => null);
+  const quorum = receiptQuorum(latest(opened.election).manifest);
+  const needed = neededOf({ quorum, isRehearsal: opened.place.rehearsal });
+  const place = await byMajority((node) => placeAt(node, leaf), String, needed);
+  return place === null ? "unchecked" : place === "lost" ? "lost" : "kept";
 }
 
 /** Whether the figures of this leaf count, those of another, or none. */

@@ -58,6 +58,10 @@ export const en = {
     review: "Your precinct has reported. Under review.",
   },
   mayLag: "A change at headquarters can take a minute to appear here.",
+  unchecked: "This page could not check just now whether headquarters still has your numbers. It keeps trying.",
+  sendAgain: "Send the same numbers again",
+  sentAgain: "Headquarters gave a new receipt. This page checks your numbers in a moment.",
+  notSentAgain: "Your numbers were not accepted again. Try once more, or call headquarters ☎.",
   recordedNext:
     "You need not send it again. If the numbers below are not those on your paper sheet, correct the report.",
   recordedUnread: "You need not send it again. Its numbers appear here once this page has read them.",
@@ -178,6 +182,10 @@ export const es: typeof en = {
     review: "Su precinto ya reportó. En revisión.",
   },
   mayLag: "Un cambio en la sede puede tardar un minuto en aparecer aquí.",
+  unchecked: "Esta página no pudo comprobar ahora si la sede aún tiene sus números. Sigue intentándolo.",
+  sendAgain: "Enviar los mismos números otra vez",
+  sentAgain: "La sede dio un recibo nuevo. Esta página comprobará sus números en un momento.",
+  notSentAgain: "Sus números no fueron aceptados de nuevo. Inténtelo otra vez o llame a la sede ☎.",
   recordedNext:
     "No hace falta enviarlo de nuevo. Si los números de abajo no son los de su hoja de papel, corrija el reporte.",
   recordedUnread: "No hace falta enviarlo de nuevo. Sus números aparecen aquí cuando esta página los haya leído.",

@@ -2,9 +2,10 @@
  * Finds the newest report on this phone. Reports are ordered by their position in the log, because a phone's clock may
  * have been changed.
  */
+
+import { valueIn } from "../shared/lines.ts";
 import type { Head } from "../shared/report/note.ts";
 import type { Report } from "../shared/report/storage.ts";
-import { valueIn } from "../shared/lines.ts";
 
 export const seqOf = (note: string): number => Number(valueIn(note, "seq") ?? 1);
 
@@ -14,7 +15,7 @@ export const indexIn = (receipt: string): number => Number(valueIn(receipt, "ind
 /** A report's position in the log. A report that is still being sent comes last. */
 function position({ sent }: Report): number {
   if (sent.state === "waiting") return Number.MAX_SAFE_INTEGER;
-  return sent.state === "refused" ? (sent.after ?? -1) + 0.5 : indexIn(sent.receipt);
+  return sent.state === "refused" ? (sent.after ?? -1) + 0.5 : (sent.index ?? indexIn(sent.receipt));
 }
 
 /** Sorts reports, the newest first. */
@@ -22,6 +23,10 @@ export const newestFirst = (reports: readonly Report[]): Report[] =>
   [...reports].sort((one, other) => position(other) - position(one) || numberOf(other) - numberOf(one));
 
 const numberOf = ({ entry, note }: Report): number => entry?.number ?? seqOf(note);
+
+/** Sorts the reports of one series as they were signed. After a loss their leaves may be of two histories. */
+export const asSigned = (series: readonly Report[]): Report[] =>
+  [...series].sort((one, other) => numberOf(one) - numberOf(other) || position(one) - position(other));
 
 /** The number of a secretary's next entry. */
 export const nextEntry = (entries: readonly Report[]): number => 1 + Math.max(0, ...entries.map(numberOf));
@@ -35,11 +40,19 @@ export const areOfOneSeries = (one: Report, other: Report): boolean =>
  * replace its correction.
  */
 export const isBehind = (report: Report, all: readonly Report[]): boolean =>
-  report.entry !== undefined && all.some((other) => other.sent.state === "waiting" && areOfOneSeries(report, other) && numberOf(other) < numberOf(report));
+  report.entry !== undefined &&
+  all.some(
+    (other) => other.sent.state === "waiting" && areOfOneSeries(report, other) && numberOf(other) < numberOf(report),
+  );
 
 /** The highest leaf for which this phone has a receipt. A report that is refused now comes after it. */
 export const lastLeaf = (reports: readonly Report[]): number =>
-  Math.max(-1, ...reports.map(({ sent }) => (sent.state === "received" || sent.state === "verified" ? indexIn(sent.receipt) : -1)));
+  Math.max(
+    -1,
+    ...reports.map(({ sent }) =>
+      sent.state === "received" || sent.state === "verified" ? (sent.index ?? indexIn(sent.receipt)) : -1,
+    ),
+  );
 
 /**
  * The report that the next one must correct: the last one from this phone, or the report that counts in its place.

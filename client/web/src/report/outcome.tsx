@@ -12,6 +12,7 @@ import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
 import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
+import { SendAgain } from "./lost.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
 
@@ -32,6 +33,7 @@ export const LOOK = {
   rival: ["again", "✓"],
   declined: ["again", "!"],
   none: ["again", "!"],
+  lost: ["wrong", "✕"],
 } as const;
 
 /** The report's state, as far as a majority of the nodes has confirmed it. */
@@ -91,7 +93,8 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
   const receipt = receiptOf(report);
   const review = useReview(state === "review" ? unit : null, { rules, size }, sheetIn(note, rules, size));
   const isHers = review.isOwn || state === "refused";
-  const correction = (
+  // A correction would name a report that the log lacks.
+  const correction = state !== "lost" && (
     <p>
       <button class={isHers ? "" : "second"} type="button" onClick={correct}>
         {say.corrected}
@@ -100,7 +103,9 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
   );
   const photograph = <Photograph held={held} place={{ election: place.election, genesis: place.genesis, unit }} />;
   const asksPhotograph =
-    receipt !== null && state !== "none" && (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
+    receipt !== null &&
+    !["none", "lost"].includes(state) &&
+    (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
   return (
     <>
       <Panel look={LOOK[state]} title={title} code={receipt?.code}>
@@ -110,7 +115,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       <p>
         <Calling text={isRevoked(sent) ? own.signAgain : (instead ?? next)} telephone={rules.telephone} />
       </p>
-      {receipt !== null && <p class="soft">{own.mayLag}</p>}
+      <AfterReceipt report={report} telephone={rules.telephone} />
       <Unrecorded sent={sent} isKept={isKept} telephone={rules.telephone} />
       {isHers && correction}
       {children}
@@ -131,6 +136,13 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
       </OwnFigures>
     </>
   );
+}
+
+/** How current the state is, or what to do about a loss. */
+export function AfterReceipt({ report, telephone }: { report: Report; telephone: string | null }) {
+  const receipt = receiptOf(report);
+  if (receipt?.standing === "lost") return <SendAgain report={report} telephone={telephone} />;
+  return receipt && <p class="soft">{receipt.isUnchecked === true ? own.unchecked : own.mayLag}</p>;
 }
 
 export const isRevoked = (sent: Sent): boolean => sent.state === "refused" && sent.code === "revoked_key";
@@ -175,9 +187,9 @@ export function OwnFigures({
       {receipt !== null && (
         <>
           <DoNotShare />
-          <details class="receipt">
+          <details class="receipt" open={receipt.standing === "lost"}>
             <summary>{own.keepReceipt}</summary>
-            <p class="soft">{say.proof(receipt.nodes)}</p>
+            {receipt.standing !== "lost" && <p class="soft">{say.proof(receipt.nodes)}</p>}
             <Keep
               receipt={receipt.receipt}
               name={`${report.unit}${report.entry === undefined ? "" : "-secretary"}.tlog-proof`}

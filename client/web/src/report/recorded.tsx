@@ -20,7 +20,6 @@ import { say } from "./headquarters-words.ts";
 import { Calling } from "./help.tsx";
 import { ASKS_MS } from "./line.ts";
 import { Begin, type OpenedCard } from "./opened-card.tsx";
-import { indexIn } from "./order.ts";
 import { LOOK, Panel, Photograph } from "./outcome.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
@@ -60,7 +59,7 @@ async function proofOf(note: string, { held, unit }: OpenedCard) {
   const [{ origin }, receipt] = [new URL(answer.url), await answer.text()];
   const signed = { note, genesis: unit.genesis, printed: held.election };
   const proven = await prove(origin === location.origin ? "" : origin, receipt, signed);
-  const recorded = { unit: unit.unit, leaf, index: indexIn(receipt), isEntry: false };
+  const recorded = { unit: unit.unit, leaf, isEntry: false };
   return { note, code: proven.code, look: () => standingOf(recorded, neededOf(proven)) };
 }
 

@@ -26,7 +26,7 @@ import {
   WeakerKey,
 } from "./opened-card.tsx";
 import { nextEntry } from "./order.ts";
-import { isRevoked, LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
+import { AfterReceipt, isRevoked, LOOK, OwnFigures, Panel, receiptOf, stateOf, Unrecorded } from "./outcome.tsx";
 import { useReports, useSheet } from "./phone.ts";
 import { Questions, stepAt, useAwarding } from "./questions.tsx";
 import { say } from "./secretary-words.ts";
@@ -139,10 +139,10 @@ function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean;
       <p>
         <Calling text={next} telephone={telephone} />
       </p>
-      {receipt !== null && <p class="soft">{shared.mayLag}</p>}
+      <AfterReceipt report={entry} telephone={telephone} />
       <Unrecorded sent={entry.sent} isKept={isKept} telephone={telephone} />
       <OwnFigures report={entry} room={room}>
-        {!isRevoked(entry.sent) && (
+        {!isRevoked(entry.sent) && state !== "lost" && (
           <p>
             <button class="second" type="button" onClick={() => go(addressOf("check"))}>
               {say.correct}

@@ -5,7 +5,7 @@
 import { confirmRun } from "../shared/rehearsal.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import type { Head } from "../shared/report/note.ts";
-import { areOfOneSeries, indexIn, isBehind, lastLeaf, newestFirst } from "./order.ts";
+import { areOfOneSeries, asSigned, isBehind, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, reports } from "../shared/report/storage.ts";
 
 /**
@@ -69,9 +69,25 @@ class Looks {
 async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
   const { standingOf } = await import("../shared/submission/standing.ts");
-  const said = await standingOf({ unit, leaf, index: indexIn(sent.receipt), isEntry: entry !== undefined }, neededOf(sent));
+  const said = await standingOf({ unit, leaf, isEntry: entry !== undefined }, neededOf(sent));
   // The last majority's answer stays until another majority gives a different one.
-  return said === null ? sent : { ...sent, state: "received", ...said };
+  return said === null ? { ...sent, isUnchecked: true } : { ...sent, state: "received", ...said, isUnchecked: false };
+}
+
+const SENT_AGAIN = "tally:sent-again";
+
+/**
+ * Sends a lost report again, after the earlier ones that it corrects. A report that the log still has is not recorded
+ * twice. The first receipts stay, because they prove the loss. False if a report gets no receipt.
+ */
+export async function sendAgain(lost: Report): Promise<boolean> {
+  const { submit } = await import("../shared/submission/submit.ts");
+  const series = reports.known().filter((other) => areOfOneSeries(lost, other) && "receipt" in other.sent);
+  for (const { note, genesis } of asSigned(series)) {
+    if ((await submit({ note, genesis, printed: null })).kind !== "received") return false;
+  }
+  document.dispatchEvent(new Event(SENT_AGAIN));
+  return true;
 }
 
 /**
@@ -137,13 +153,13 @@ export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean
     go();
   };
   addEventListener("online", go);
-  document.addEventListener("visibilitychange", seen);
+  for (const event of ["visibilitychange", SENT_AGAIN]) document.addEventListener(event, seen);
   void learnNodes().catch(() => undefined);
   go();
   return () => {
     isOver = true;
     window.clearTimeout(timer);
     removeEventListener("online", go);
-    document.removeEventListener("visibilitychange", seen);
+    for (const event of ["visibilitychange", SENT_AGAIN]) document.removeEventListener(event, seen);
   };
 }

@@ -4,25 +4,24 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use client_core::bundle;
 use client_core::connection::Connections;
+use client_core::{bundle, place};
 use merkle::LeafHash;
-use proto::v1;
-use receipt::LeafKind;
+use receipt::{Election, LeafKind};
 use serde::Serialize;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
-use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, Remote, describe, trust};
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
 #[derive(Debug, Args)]
 #[command(after_help = "\
 The receipt is verified first, offline. The answer of the node is not a proof; compare it with
-another node or with the public log. If the log was lost and recovered, the command also says
-whether the report is in the recovered log, and under which number.
+another node or with the public log. The report is looked up by its hash. It is LOST if the current
+log of a majority of the nodes lacks it. After a recovery it may have another number.
 
-Exit codes: 0 if the report counts, 6 if another report or none counts for the unit.
+Exit codes: 0 if the report counts, 6 if it is lost or does not count, 3 if no majority says whether
+the log has it.
 
 Example:
   tally receipt current P-0001.receipt")]
@@ -42,7 +41,7 @@ struct CurrentReportAnswer {
     leaf_index: u64,
     /// The leaf's number in the current log, which differs after a recovery; `None` if the log does not have the leaf.
     current_leaf_index: Option<u64>,
-    /// Whether the recovered log began without the leaf.
+    /// Whether the log has lost the leaf, even if it was sent again.
     lost: bool,
     stands: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -78,19 +77,17 @@ impl Current {
         let newer = bundle::fetch_newer(&connections, &opened.election).await;
         let newer = newer.ok().flatten().map(|(_, election)| election);
         let election = newer.as_ref().unwrap_or(&opened.election);
-        let lost = unverified.verify(election).receipt().map_or_else(
-            || receipt.lost().is_some(),
-            |receipt| receipt.lost().is_some(),
-        );
         let index = receipt.index().get();
-        let current = if lost {
-            place_of(&connections, receipt.leaf_hash()).await?
-        } else {
-            Some(index)
+        let current = place_of(&connections, election, receipt.leaf_hash()).await?;
+        let verified = unverified.verify(election);
+        let was_lost = verified.receipt().is_some_and(|it| it.lost().is_some());
+        let lost = was_lost || current != Some(index);
+        let standing = match current_report::find(&connections, unit).await {
+            Err(_) if current.is_none() => None,
+            found => found?,
         };
-        let standing = current_report::find(&connections, unit).await?;
         let head = standing.as_ref();
-        let stands = head.is_some_and(|head| head.hash == receipt.leaf_hash());
+        let stands = current.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
         let beside = |head: &CurrentReport| {
             let mut beside = head.beside.iter();
             beside
@@ -114,20 +111,40 @@ impl Current {
     }
 }
 
-/// The current number of a leaf; `None` if the log does not have it. A leaf that was sent again after a recovery has
-/// another number.
-async fn place_of(connections: &Connections, leaf: LeafHash) -> Outcome<Option<u64>> {
-    let found = fetch_receipt(connections, of_hash(&leaf), v1::Level::Receipt).await?;
-    Ok(match found {
-        FoundReceipt::Receipt(receipt) => Some(receipt.index().get()),
-        FoundReceipt::Pending(index) => Some(index),
-        FoundReceipt::Unknown => None,
+/// The current number of a leaf; `None` if a majority confirms that the log lacks it.
+async fn place_of(
+    connections: &Connections,
+    election: &Election,
+    leaf: LeafHash,
+) -> Outcome<Option<u64>> {
+    let answers = place::ask_all(connections, leaf).await;
+    let places = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
+    let majority = current_report::majority(connections, election);
+    let is_common = |place: &&Option<u64>| places().filter(|it| it == place).count() >= majority;
+    places().find(is_common).copied().ok_or_else(|| {
+        let troubles = answers.iter();
+        let troubles =
+            troubles.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
+        Failure::new(
+            Exit::NoAnswer,
+            "could not check whether the log still has this report",
+        )
+        .why("no majority of the nodes gives one answer")
+        .why_each(troubles)
+        .now("the receipt is valid: keep it, and try again in a moment")
     })
 }
 
 impl CurrentReportAnswer {
     fn words(&self) -> String {
         let unit = &self.unit;
+        let Some(index) = self.current_leaf_index else {
+            return format!(
+                "LOST: the log no longer has leaf {} of this receipt for {unit}. The receipt proves that it had. Keep \
+                 it, and call headquarters; `tally recover refill --receipts FILE --out DIR` sends it again",
+                self.leaf_index
+            );
+        };
         let now = match (self.stands, self.head_leaf_index, self.head_seq) {
             (true, Some(head), _) => {
                 let word = describe::standing(self.standing.as_deref().unwrap_or("received"));
@@ -146,23 +163,14 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        match self.current_leaf_index {
-            Some(index) => {
-                let beside = self.beside.as_deref().map(|how| format!(" ({how})"));
-                let beside = beside.unwrap_or_default();
-                format!("{now}; leaf {index} stays recorded{beside}{}", self.was())
-            }
-            None => format!(
-                "{now}. LOST: leaf {} is not in the recovered log. The receipt proves it; `tally \
-                 recover refill --receipts FILE` sends the report again",
-                self.leaf_index
-            ),
-        }
+        let beside = self.beside.as_deref().map(|how| format!(" ({how})"));
+        let beside = beside.unwrap_or_default();
+        format!("{now}; leaf {index} stays recorded{beside}{}", self.was())
     }
 
     /// The leaf's number in the lost log, if it differs.
     fn was(&self) -> String {
-        if self.current_leaf_index == Some(self.leaf_index) && !self.lost {
+        if !self.lost {
             return String::new();
         }
         format!(". In the lost log it was leaf {}", self.leaf_index)

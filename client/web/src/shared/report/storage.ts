@@ -38,7 +38,13 @@ export type Sent =
   | { state: "refused"; reason: string; code?: string; after?: number };
 
 /** A verified receipt. `standing` is what a majority of the nodes says about the report; null without a majority. */
-export interface Received extends Partial<Quorum> { receipt: string; code: string; nodes: number; standing?: Standing | null; head?: Head | null }
+export interface Received extends Partial<Quorum> {
+  receipt: string; code: string; nodes: number; standing?: Standing | null; head?: Head | null;
+  /** The leaf's number in the current log. It differs from the receipt's if the report was lost and sent again. */
+  index?: number;
+  /** Whether no majority has answered the last check, so that `standing` may be out of date. */
+  isUnchecked?: boolean;
+}
 
 /** A signed report or secretary's entry. Its bytes never change, so it can be sent any number of times. */
 export interface Report { leaf: string; unit: string; genesis: string; note: string; at: number; sent: Sent; entry?: Entry }

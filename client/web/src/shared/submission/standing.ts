@@ -1,15 +1,14 @@
 /** Whether a recorded report counts for its precinct. Only a majority of the nodes can say so. */
 import type { components } from "../../schema.d.ts";
-import { isMajority, members } from "./nodes.ts";
+import { byMajority, PATIENCE_MS, placeAt } from "./place.ts";
 
 /**
  * `counts`: it is the current report. `verified`: it is the current report, and a second person agrees. `review`: it is
  * the current report, and headquarters must look at it. `same`, `rival`: another report counts, with the same figures
  * or with different ones. `declined`: a rival against which reviewers have decided. `replaced`: a later report
- * corrected it. `none`: no report counts for the precinct.
+ * corrected it. `none`: no report counts for the precinct. `lost`: the log no longer has it.
  */
-export const STANDINGS = ["counts", "verified", "review", "same", "rival", "declined", "replaced", "none"] as const;
-export type Standing = (typeof STANDINGS)[number];
+export type Standing = "counts" | "verified" | "review" | "same" | "rival" | "declined" | "replaced" | "none" | "lost";
 
 /** The report that a correction has to name. */
 export interface Head {
@@ -17,7 +16,7 @@ export interface Head {
   seq: number;
 }
 
-/** A report or a secretary's entry on record. `leaf` is its leaf's hash, `index` its position in the log. */
+/** A report or a secretary's entry on record. `leaf` is its leaf's hash, `index` its position in the current log. */
 export interface Recorded {
   unit: string;
   leaf: string;
@@ -26,9 +25,6 @@ export interface Recorded {
 }
 
 type Current = components["schemas"]["Standing"];
-
-/** How long to wait for a node's answer. */
-const PATIENCE_MS = 10_000;
 
 /** Derives a report's standing from a node's answer. Null if the node has not reached the report's leaf yet. */
 export function standingIn(current: Current | null, { leaf, index }: Recorded): Standing | null {
@@ -57,38 +53,38 @@ export function entryStandingIn(current: Current | null, { index }: Recorded): S
   return standing === "held" ? "review" : standing === "verified" ? "verified" : "same";
 }
 
-/**
- * The standing on which a majority of the nodes agrees; null without a majority. `head` is the current report according
- * to the same nodes.
- */
-export async function standingOf(
-  report: Recorded,
-  quorum: number,
-): Promise<{ standing: Standing; head: Head | null } | null> {
-  const asked = members().map(async (node) => {
-    const answer = await fetch(`${node}/v1/units/${encodeURIComponent(report.unit)}/head`, {
-      signal: AbortSignal.timeout(PATIENCE_MS),
-    });
-    if (!answer.ok && answer.status !== 404) throw new Error(answer.statusText);
-    const current = answer.ok ? ((await answer.json()) as Current) : null;
-    return { node, standing: (report.isEntry ? entryStandingIn : standingIn)(current, report), head: current };
+/** A node's answer. `head` is the current report, and `index` is absent if the log has lost this one. */
+export interface Judged {
+  standing: Standing;
+  head: Head | null;
+  index?: number;
+}
+
+/** The standing on which a majority of the nodes agrees; null without a majority. */
+export const standingOf = (report: Omit<Recorded, "index">, quorum: number): Promise<Judged | null> =>
+  byMajority(
+    (node) => standingAt(node, report),
+    ({ standing, head }) => `${standing} ${head?.leaf_hash}`,
+    quorum,
+  );
+
+async function standingAt(node: string, report: Omit<Recorded, "index">): Promise<Judged> {
+  let current = report.isEntry ? null : await currentAt(node, report.unit);
+  const isCurrent = current?.leaf_hash === report.leaf;
+  const index = (isCurrent ? current?.index : undefined) ?? (await placeAt(node, report.leaf));
+  // The node may have caught up since its first answer.
+  if (!isCurrent) current = await currentAt(node, report.unit);
+  const head = current === null ? null : { leaf_hash: current.leaf_hash, seq: current.seq };
+  if (index === "lost") return { standing: "lost", head };
+  const standing = (report.isEntry ? entryStandingIn : standingIn)(current, { ...report, index });
+  if (standing === null) throw new Error("This node does not know the standing yet.");
+  return { standing, head, index };
+}
+
+async function currentAt(node: string, unit: string): Promise<Current | null> {
+  const answer = await fetch(`${node}/v1/units/${encodeURIComponent(unit)}/head`, {
+    signal: AbortSignal.timeout(PATIENCE_MS),
   });
-  const answers: Awaited<(typeof asked)[number]>[] = [];
-  // The answer that completes a majority ends the wait, because a dead machine answers only with a timeout.
-  return Promise.any(
-    asked.map(async (one) => {
-      const { standing, head } = await one;
-      answers.push(await one);
-      const alike = answers.filter((other) => other.standing === standing && other.head?.leaf_hash === head?.leaf_hash);
-      if (
-        standing === null ||
-        !isMajority(
-          alike.map(({ node }) => node),
-          quorum,
-        )
-      )
-        throw new Error("no majority yet");
-      return { standing, head: head === null ? null : { leaf_hash: head.leaf_hash, seq: head.seq } };
-    }),
-  ).catch(() => null);
+  if (!answer.ok && answer.status !== 404) throw new Error(answer.statusText);
+  return answer.ok ? ((await answer.json()) as Current) : null;
 }
