@@ -72,12 +72,18 @@ impl CanaryNight {
 
     /// Starts the canary. The cards' addresses are those of the first and the last node.
     pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
-        let (metrics, first, second) = (self.canary, self.pages[0], self.pages[2]);
-        let words = format!(
-            "canary --metrics {metrics} --pages http://{first} --second-pages http://{second} {options}"
-        );
+        let (first, second) = (self.pages[0], self.pages[2]);
+        self.run_canary_for(&format!(
+            "--pages http://{first} --second-pages http://{second} {options}"
+        ))
+    }
+
+    /// Starts the canary with only these options.
+    pub(crate) fn run_canary_for(&self, options: &str) -> NodeProcess {
+        let words = format!("canary --metrics {} {options}", self.canary);
         let key = self.path("election/chairs/canary.key");
         let canary = self.cluster.tally().line(&words).word("--key").word(key);
+        let canary = canary.word("--state").word(self.path("canary-state"));
         NodeProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
     }
 
@@ -140,7 +146,14 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let sung = cluster.wait("three reports", patience, sings).await;
     assert!(sung.is_ok(), "{}", running.printed().unwrap());
 
-    shows(&[">Chairs get receipts<", "<b>0</b> of 3", "receipt "]).await;
+    shows(&[
+        ">Chairs get receipts<",
+        "<b>0</b> of 3",
+        "receipt ",
+        "has kept all",
+        "those of version",
+    ])
+    .await;
 
     crate::readiness::remedies_prove_each_item(cluster).await;
 

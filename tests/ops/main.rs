@@ -13,6 +13,8 @@ mod image;
 #[cfg(test)]
 mod manual;
 #[cfg(test)]
+mod new_nodes;
+#[cfg(test)]
 mod outside;
 #[cfg(test)]
 mod package;

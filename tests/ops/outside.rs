@@ -1,13 +1,21 @@
 //! The alerts on what chairs and readers get, with a real Prometheus, a real canary and real faults.
 
 use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
 use std::time::Duration;
 
+use axum::Router;
+use axum::http::Uri;
+use certificate::{Authority, NodeName, Pair};
+use client_core::clock::{Clock as _, SystemClock};
+use note::UnixSeconds;
 use rustix::process::Signal;
 use tests::figures::Figures;
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::watching::Watching;
+use tests::watching::{Notification, Watching};
+use tokio::net::TcpListener;
 use tokio::process::Command;
 
 use crate::canary::CanaryNight;
@@ -16,7 +24,7 @@ const PATIENCE: Duration = Duration::from_mins(3);
 const HOUR: i64 = 3_600;
 
 /// Starts Prometheus for the nodes and the canary.
-async fn watch(night: &CanaryNight) -> Watching {
+pub(crate) async fn watch(night: &CanaryNight) -> Watching {
     let folder = night.path("watching");
     let watching = Watching::start(&night.cluster, &folder).await.unwrap();
     let targets = format!("- targets: [\"{}\"]", night.canary);
@@ -34,7 +42,8 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let night = CanaryNight::start(20, 3 * HOUR).await;
     let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
     let watching = watch(&night).await;
-    let seen = async || has(&watching, "count(tally_canary_machine_up == 1) == 2").await;
+    let seen = "count(tally_canary_machine_up == 1) == 2 and count(tally_canary_log_lost) == 1";
+    let seen = async || has(&watching, seen).await;
     night
         .cluster
         .wait("the canary", PATIENCE, seen)
@@ -117,8 +126,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
             ("TallyReportsRefused", "usually as wrong_election"),
             ("TallyResultsStale", "Readers see results that are "),
         ] {
-            let is_it =
-                |it: &tests::watching::Notification| it.alert == alert && it.receiver == "pager";
+            let is_it = |it: &Notification| it.alert == alert && it.receiver == "pager";
             let heard = watching.hears(alert, PATIENCE, is_it).await?;
             anyhow::ensure!(heard.summary.contains(says), "{heard:?}");
             figures = figures.time(alert, heard.at.saturating_sub(began));
@@ -132,4 +140,90 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
     };
     nginx.stop().await.unwrap();
     heard.unwrap();
+}
+
+/// Serves the pages of a node, with one more line in every script.
+async fn start_changing_proxy(node: SocketAddr) -> SocketAddr {
+    let change = async move |path: Uri| {
+        let answer = reqwest::get(format!("http://{node}{path}")).await.unwrap();
+        let (status, mut bytes) = (answer.status(), answer.bytes().await.unwrap().to_vec());
+        if Path::new(path.path())
+            .extension()
+            .is_some_and(|it| it == "js")
+        {
+            bytes.extend(b"\nsteal();");
+        }
+        (status, bytes)
+    };
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let address = listener.local_addr().unwrap();
+    tokio::spawn(axum::serve(listener, Router::new().fallback(change)).into_future());
+    address
+}
+
+/// Gives n3 a certificate for its public port that has three days left.
+fn shorten_certificate(night: &CanaryNight) {
+    let read = |name: &str| fs::read_to_string(night.path("election").join(name)).unwrap();
+    let (certificate, key) = (read("ca.crt"), read("ca.key"));
+    let authority = Authority::open(Pair { certificate, key }).unwrap();
+    let (now, ends) = (
+        SystemClock::start().unix(),
+        certificate::ends(&read("nodes/n3/api.crt")),
+    );
+    let age = ends.unwrap().get() - now.get() - 3 * 86_400;
+    let name = NodeName {
+        election: night.cluster.election.id(),
+        id: "n3",
+        ordinal: 3,
+    };
+    let old = authority
+        .api(&name, &[], UnixSeconds::new(now.get() - age))
+        .unwrap();
+    fs::write(night.path("election/nodes/n3/api.key"), old.key).unwrap();
+    fs::write(night.path("election/nodes/n3/api.crt"), old.certificate).unwrap();
+}
+
+/// The first address serves changed scripts, the certificate of the second ends soon, and all nodes are restored.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
+async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
+    let night = CanaryNight::start(3, 0).await;
+    let (cluster, proxy) = (&night.cluster, start_changing_proxy(night.pages[0]).await);
+    let second = cluster.made.plan.nodes[2].api;
+    let _canary = night.run_canary_for(&format!(
+        "--pages http://{proxy} --second-pages https://{second}"
+    ));
+    let watching = watch(&night).await;
+    let hears = async |alert: &str, receiver: &str| {
+        let is_it = |it: &Notification| it.alert == alert && it.receiver == receiver;
+        watching.hears(alert, PATIENCE, is_it).await.unwrap().at
+    };
+    hears("TallyScriptsChanged", "pager").await;
+    assert_eq!(has(&watching, "tally_canary_log_lost == 1").await, None);
+
+    cluster.snapshot(&[1, 2, 3]).unwrap();
+    night.send(0, |_| {}).await;
+    let size = cluster.results_now(1).await.unwrap().tree_size;
+    let remembers = async || {
+        let page = reqwest::get(format!("http://{}/", night.canary))
+            .await
+            .ok()?;
+        let page = page.text().await.ok()?;
+        (size..size + 3).find(|size| page.contains(&format!("has kept all {size} entries")))
+    };
+    cluster
+        .wait("the canary's memory", PATIENCE, remembers)
+        .await
+        .unwrap();
+    let began = watching.now();
+    shorten_certificate(&night);
+    cluster.restore(&[1, 2, 3]).await.unwrap();
+    let mut figures = Figures::of("alerts after a restore");
+    for (alert, receiver) in [
+        ("TallyLogLost", "pager"),
+        ("TallyAddressCertificateExpiring", "desk"),
+    ] {
+        figures = figures.time(alert, hears(alert, receiver).await.saturating_sub(began));
+    }
+    figures.print();
 }

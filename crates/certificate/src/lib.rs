@@ -23,8 +23,8 @@ use rcgen::{
 use x509_parser::extensions::GeneralName;
 use x509_parser::prelude::{FromDer, X509Certificate};
 
-pub use self::serving::platform_config;
 pub use self::serving::{Chain, Unfit, as_browsers};
+pub use self::serving::{platform_config, platform_config_with};
 
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when
 /// planning begins is still valid on the night. Apple devices reject certificates that are valid for
@@ -187,8 +187,13 @@ fn date(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
 /// The last second for which all certificates of a PEM file are valid.
 pub fn ends(pem: &str) -> Result<UnixSeconds, Error> {
     let blocks = x509_parser::pem::Pem::iter_from_buffer(pem.as_bytes()).map_while(Result::ok);
-    let ends = blocks.filter_map(|block| {
-        let (_, certificate) = X509Certificate::from_der(&block.contents).ok()?;
+    chain_ends(blocks.map(|block| block.contents))
+}
+
+/// The same for certificates in DER.
+pub fn chain_ends(chain: impl IntoIterator<Item: AsRef<[u8]>>) -> Result<UnixSeconds, Error> {
+    let ends = chain.into_iter().filter_map(|der| {
+        let (_, certificate) = X509Certificate::from_der(der.as_ref()).ok()?;
         Some(certificate.validity().not_after.timestamp())
     });
     let seconds = ends.min().ok_or(Error::NotACertificate)?;

@@ -15,7 +15,7 @@ use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use rustls::sign::CertifiedKey;
 use rustls::{CertificateError, ClientConfig, RootCertStore};
-use rustls_platform_verifier::BuilderVerifierExt as _;
+use rustls_platform_verifier::{BuilderVerifierExt as _, Verifier};
 
 /// A server's certificate, followed by the intermediate certificates up to an authority that clients
 /// trust.
@@ -83,7 +83,7 @@ impl Chain {
     /// Checks whether browsers accept the chain for a name, using the authorities that this machine
     /// trusts.
     pub fn accepted_by_browsers(&self, name: &str, now: UnixSeconds) -> Result<(), Unfit> {
-        let verifier = rustls_platform_verifier::Verifier::new(provider());
+        let verifier = Verifier::new(provider());
         self.verify(&verifier.map_err(|_| Unfit::NoAuthorities)?, name, now)
     }
 
@@ -149,6 +149,16 @@ pub fn platform_config() -> Result<ClientConfig, rustls::Error> {
     let builder = ClientConfig::builder_with_provider(provider());
     let builder = builder.with_safe_default_protocol_versions()?;
     Ok(builder.with_platform_verifier()?.with_no_client_auth())
+}
+
+/// The same with further authorities, in PEM.
+pub fn platform_config_with(authorities: &[u8]) -> Result<ClientConfig, rustls::Error> {
+    let authorities = CertificateDer::pem_slice_iter(authorities).flatten();
+    let verifier = Verifier::new_with_extra_roots(authorities, provider())?;
+    let builder = ClientConfig::builder_with_provider(provider());
+    let builder = builder.with_safe_default_protocol_versions()?.dangerous();
+    let builder = builder.with_custom_certificate_verifier(Arc::new(verifier));
+    Ok(builder.with_no_client_auth())
 }
 
 fn provider() -> Arc<CryptoProvider> {

@@ -29,7 +29,7 @@ mod words;
 
 pub use download::{Download, Served, download};
 pub use health::Health;
-pub use look::TestReports;
+pub use look::{Comparison, Comparisons, TestReports};
 pub use observer::{Observer, Targets};
 pub use server::Newest;
 pub use site::Site;

@@ -18,6 +18,34 @@ pub(crate) struct Look {
     pub(crate) nodes: Vec<NodeLook>,
     pub(crate) outside: Outside,
     pub(crate) canary: Option<TestReports>,
+    pub(crate) comparisons: Comparisons,
+}
+
+/// The results of checks that the observer's caller makes. Each is `None` if it makes no such check.
+#[derive(Debug, Clone, Default)]
+pub struct Comparisons {
+    /// Whether the log still begins with every checkpoint that the caller has seen.
+    pub log: Option<Comparison>,
+    /// Whether the addresses on the cards serve the caller's own scripts.
+    pub scripts: Option<Comparison>,
+}
+
+/// The result of one check, with its sentence.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Comparison {
+    /// It has found no difference.
+    Same(String),
+    /// It could not be made.
+    Unknown(String),
+    /// It has found a difference.
+    Differs(String),
+}
+
+impl Comparison {
+    /// Whether it has found a difference.
+    pub const fn differs(&self) -> bool {
+        matches!(self, Self::Differs(_))
+    }
 }
 
 #[derive(Debug)]
@@ -53,6 +81,8 @@ pub(crate) struct MachineLook {
     pub(crate) node: Option<String>,
     /// Why the chairs' page does not load.
     pub(crate) fault: Option<String>,
+    /// The last second in which its certificate is valid; `None` if it has shown no valid one.
+    pub(crate) certificate_ends: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -1,9 +1,13 @@
 //! The answers from outside the nodes, in Prometheus' text format.
 
-use crate::look::{AddressLook, Outside};
+use std::fmt::Display;
 
-pub(crate) fn encode(outside: &Outside) -> String {
-    let machines = outside.addresses.iter().flatten().flat_map(machines);
+use crate::look::{AddressLook, Comparison, Look};
+
+pub(crate) fn encode(look: &Look) -> String {
+    let (outside, comparisons) = (&look.outside, &look.comparisons);
+    let addresses = || outside.addresses.iter().flatten();
+    let differs = |it: &Comparison| (String::new(), it.differs().into());
     let results = outside.results.iter();
     let is_up = results.clone().map(|it| (String::new(), it.is_ok().into()));
     let age = results.flatten().map(|age| (String::new(), *age));
@@ -11,7 +15,22 @@ pub(crate) fn encode(outside: &Outside) -> String {
         gauge(
             "tally_canary_machine_up",
             "1 if the chairs' page loads from this machine behind an address of the cards.",
-            machines,
+            addresses().flat_map(machines),
+        ),
+        gauge(
+            "tally_canary_certificate_expiry_timestamp_seconds",
+            "When the certificate of this machine behind an address of the cards expires.",
+            addresses().flat_map(certificates),
+        ),
+        gauge(
+            "tally_canary_scripts_changed",
+            "1 if an address of the cards serves other scripts than the canary's.",
+            comparisons.scripts.iter().map(differs),
+        ),
+        gauge(
+            "tally_canary_log_lost",
+            "1 if the log lacks leaves of a checkpoint that the canary has seen.",
+            comparisons.log.iter().map(differs),
         ),
         gauge(
             "tally_canary_results_up",
@@ -29,20 +48,24 @@ pub(crate) fn encode(outside: &Outside) -> String {
 
 /// A name that leads to no machine has one series, so that it raises the same alert.
 fn machines(address: &AddressLook) -> Vec<(String, u64)> {
-    let series = |machine: String, is_up: bool| {
-        let site = address.site.to_string();
-        (
-            format!("{{address={site:?},machine={machine:?}}}"),
-            is_up.into(),
-        )
-    };
     let Ok(machines) = &address.machines else {
-        return vec![series("none".to_owned(), false)];
+        return vec![(labels(address, "none"), 0)];
     };
-    let machines = machines.iter();
-    machines
-        .map(|it| series(it.address.ip().to_string(), it.fault.is_none()))
-        .collect()
+    let series = machines.iter().map(|it| {
+        let is_up = it.fault.is_none();
+        (labels(address, it.address.ip()), is_up.into())
+    });
+    series.collect()
+}
+
+fn certificates(address: &AddressLook) -> impl Iterator<Item = (String, u64)> {
+    let machines = address.machines.iter().flatten();
+    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.certificate_ends?)))
+}
+
+fn labels(address: &AddressLook, machine: impl Display) -> String {
+    let site = address.site.to_string();
+    format!("{{address={site:?},machine=\"{machine}\"}}")
 }
 
 fn gauge(name: &str, help: &str, series: impl Iterator<Item = (String, u64)>) -> String {

@@ -8,10 +8,11 @@ use std::time::{Duration, Instant, UNIX_EPOCH};
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Error, NodeAddress};
 use futures::future::OptionFuture;
+use tokio::sync::watch;
 
 use crate::health::Health;
 use crate::history::History;
-use crate::look::{Backup, Look, Outside, TestReports};
+use crate::look::{Backup, Comparisons, Look, Outside, TestReports};
 use crate::members::Members;
 use crate::server::Newest;
 use crate::site::Site;
@@ -45,6 +46,7 @@ pub struct Observer {
     outside: Option<(Instant, Outside)>,
     history: History,
     newest: Newest,
+    comparisons: watch::Sender<Comparisons>,
 }
 
 impl Observer {
@@ -57,12 +59,18 @@ impl Observer {
             outside: None,
             history: History::default(),
             newest: Newest::default(),
+            comparisons: watch::Sender::default(),
         })
     }
 
     /// The result of its last look, from now on.
     pub fn newest(&self) -> Newest {
         self.newest.clone()
+    }
+
+    /// Where the caller puts the results of its own checks. Each look shows the newest ones.
+    pub fn comparisons(&self) -> watch::Sender<Comparisons> {
+        self.comparisons.clone()
     }
 
     /// Looks every two seconds until it is dropped. `canary` gives the state of this process's own test reports.
@@ -97,10 +105,11 @@ impl Observer {
             nodes,
             outside: self.outside.clone().map(|(_, it)| it).unwrap_or_default(),
             canary,
+            comparisons: self.comparisons.borrow().clone(),
         };
         self.history.add(&look);
         let health = judge::health(&look, &self.history);
-        self.newest.replace(health, metrics::encode(&look.outside))
+        self.newest.replace(health, metrics::encode(&look))
     }
 }
 

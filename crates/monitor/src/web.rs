@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use admin::members::phones::machines_behind;
+use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
-use futures::future::join_all;
+use futures::future::{OptionFuture, join_all};
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
@@ -35,6 +35,7 @@ pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> 
 pub(crate) struct Web {
     /// Trusted beside this machine's authorities.
     authorities: Vec<Certificate>,
+    certificates: CertificateReader,
     /// By the name and the machine that they call. Making one reads all authorities from the disk.
     clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
     /// The node that last answered on each machine.
@@ -45,6 +46,7 @@ impl Web {
     pub(crate) fn new(authority: &[u8]) -> Self {
         Self {
             authorities: Certificate::from_pem_bundle(authority).unwrap_or_default(),
+            certificates: CertificateReader::new(authority),
             clients: Mutex::default(),
             nodes: Mutex::default(),
         }
@@ -70,13 +72,17 @@ impl Web {
 
     async fn try_machine(&self, site: &Site, address: SocketAddr) -> MachineLook {
         let page = within(|| self.load_page(site, address));
-        let (loaded, node) = futures::join!(page, within(|| self.node_at(site, address)));
+        let host = site.0.host_str().filter(|_| site.0.scheme() == "https");
+        let ends = OptionFuture::from(host.map(|host| self.certificates.ends(host, address)));
+        let (loaded, node, ends) =
+            futures::join!(page, within(|| self.node_at(site, address)), ends);
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         nodes.extend(node.map(|node| (address, node)));
         MachineLook {
             address,
             node: nodes.get(&address).cloned(),
             fault: loaded.err(),
+            certificate_ends: ends.flatten().map(note::UnixSeconds::get),
         }
     }
 

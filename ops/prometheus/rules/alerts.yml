@@ -82,6 +82,30 @@ groups:
           runbook: ops/runbooks/TallyCanaryFailing.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyCanaryFailing.md"
 
+      # Both services remember the newest checkpoint, and judge only by a majority of ready nodes.
+      - alert: TallyLogLost
+        expr: max(tally_canary_log_lost{job="tally-canary"} or tally_backup_log_lost{job="tally-backup"}) == 1
+        for: 10s
+        labels:
+          severity: page
+        annotations:
+          summary: "The log has lost entries that had receipts."
+          description: "Machines may have been restored from snapshots. The nodes cannot notice that. Delete nothing."
+          runbook: ops/runbooks/TallyLogLost.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyLogLost.md"
+
+      # The canary does not report scripts that an upgrade explains.
+      - alert: TallyScriptsChanged
+        expr: max(tally_canary_scripts_changed{job="tally-canary"}) == 1
+        for: 10s
+        labels:
+          severity: page
+        annotations:
+          summary: "An address on the cards serves a changed page."
+          description: "A changed script can steal the key of every card that is opened there."
+          runbook: ops/runbooks/TallyScriptsChanged.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyScriptsChanged.md"
+
       # The canary loads the chairs' page from every machine behind both addresses on the cards.
       - alert: TallyAddressUnreachable
         expr: max by (address, machine) (tally_canary_machine_up{job="tally-canary"}) == 0
@@ -401,6 +425,17 @@ groups:
           description: "From then on phones (`api`) or the other nodes (`peers`) refuse it."
           runbook: ops/runbooks/TallyCertificateExpiring.md
           runbook_url: "{{ $externalURL }}/user/runbooks/TallyCertificateExpiring.md"
+
+      # This also covers proxies and web servers, whose certificates no node knows.
+      - alert: TallyAddressCertificateExpiring
+        expr: min by (address, machine) (tally_canary_certificate_expiry_timestamp_seconds{job="tally-canary"}) - time() < 604800
+        labels:
+          severity: ticket
+        annotations:
+          summary: "The certificate of {{ $labels.address }} on {{ $labels.machine }} expires in {{ $value | humanizeDuration }}."
+          description: "From then on phones refuse to open the page there."
+          runbook: ops/runbooks/TallyAddressCertificateExpiring.md
+          runbook_url: "{{ $externalURL }}/user/runbooks/TallyAddressCertificateExpiring.md"
 
       - alert: TallyCertificateUnusable
         expr: max by (instance, use) (tally_certificate_reload_failed{job="tally"}) == 1

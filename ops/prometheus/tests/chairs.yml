@@ -105,3 +105,79 @@ tests:
               description: "Readers may still see figures that were withheld or corrected. Reporting is not affected."
               runbook: ops/runbooks/TallyResultsStale.md
               runbook_url: "/user/runbooks/TallyResultsStale.md"
+
+  - name: the canary finds a loss
+    interval: 5s
+    input_series:
+      - series: tally_canary_log_lost{job="tally-canary"}
+        values: 0x5 1x10
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: TallyLogLost
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: TallyLogLost
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "The log has lost entries that had receipts."
+              description: "Machines may have been restored from snapshots. The nodes cannot notice that. Delete nothing."
+              runbook: ops/runbooks/TallyLogLost.md
+              runbook_url: "/user/runbooks/TallyLogLost.md"
+
+  - name: the backup service finds a loss
+    interval: 5s
+    input_series:
+      - series: tally_backup_log_lost{job="tally-backup"}
+        values: 0x5 1x10
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: TallyLogLost
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: TallyLogLost
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "The log has lost entries that had receipts."
+              description: "Machines may have been restored from snapshots. The nodes cannot notice that. Delete nothing."
+              runbook: ops/runbooks/TallyLogLost.md
+              runbook_url: "/user/runbooks/TallyLogLost.md"
+
+  - name: a script changes
+    interval: 5s
+    input_series:
+      - series: tally_canary_scripts_changed{job="tally-canary"}
+        values: 0x5 1x10
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: TallyScriptsChanged
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: TallyScriptsChanged
+        exp_alerts:
+          - exp_labels: { severity: page }
+            exp_annotations:
+              summary: "An address on the cards serves a changed page."
+              description: "A changed script can steal the key of every card that is opened there."
+              runbook: ops/runbooks/TallyScriptsChanged.md
+              runbook_url: "/user/runbooks/TallyScriptsChanged.md"
+
+  - name: a proxy gets a certificate for one day
+    interval: 5s
+    input_series:
+      - series: tally_canary_certificate_expiry_timestamp_seconds{job="tally-canary", address="https://report.example", machine="192.0.2.1"}
+        values: 9000000x5 86460x10
+    alert_rule_test:
+      - eval_time: 20s
+        alertname: TallyAddressCertificateExpiring
+        exp_alerts: []
+      - eval_time: 60s
+        alertname: TallyAddressCertificateExpiring
+        exp_alerts:
+          - exp_labels: { severity: ticket, address: "https://report.example", machine: 192.0.2.1 }
+            exp_annotations:
+              summary: "The certificate of https://report.example on 192.0.2.1 expires in 1d 0h 0m 0s."
+              description: "From then on phones refuse to open the page there."
+              runbook: ops/runbooks/TallyAddressCertificateExpiring.md
+              runbook_url: "/user/runbooks/TallyAddressCertificateExpiring.md"

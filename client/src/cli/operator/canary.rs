@@ -15,17 +15,19 @@ use client_core::connection::Connections;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
-use monitor::TestReports;
+use monitor::{Observer, TestReports};
 use note::SignerKey;
-use receipt::{Election, Receipt};
+use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;
 
+use super::log_memory::LogMemory;
 use super::repeat::{Record, SharedRecord, gauge, repeat};
+use super::scripts;
 use super::watched::Watched;
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, current_report,
-    listener, trust,
+    Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, args, current_report,
+    files, listener, trust,
 };
 
 /// How long the canary waits for a node that knows its last report. No node answers during an election.
@@ -40,6 +42,7 @@ changes no sum. `docs/ceremony.md` has the two lines for the roster.
 
 The command continues after errors and ends with Ctrl-C. With --json each report is one line.
 With --metrics or --listen it also watches the nodes and the given addresses, for the health page.
+It then remembers the newest checkpoint, and demands proof that the log still begins with it.
 
 Examples:
   tally canary --key chairs/canary.key --metrics 127.0.0.1:7310 --pages report.example
@@ -57,6 +60,9 @@ pub(crate) struct Canary {
     /// Serve the health page at this address, and metrics for Prometheus at its /metrics.
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
+    /// The folder in which it remembers the log [default: ~/.local/share/tally/canary].
+    #[arg(long, env = "TALLY_STATE", value_name = "DIR", hide_env_values = true)]
+    state: Option<PathBuf>,
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
@@ -115,6 +121,7 @@ impl Canary {
             let metrics = record.metrics(move |record| exposed(record) + &newest.metrics());
             listener::serve(address, page.merge(metrics)).await?;
         }
+        self.compare(&observer)?;
         let (record, every_seconds) = (record.clone(), self.every);
         tokio::spawn(observer.watch(move || {
             let record = record.lock();
@@ -124,6 +131,20 @@ impl Canary {
                 failed: record.failed_since,
             })
         }));
+        Ok(())
+    }
+
+    /// Starts to compare the log with the remembered one, and the served scripts with this program's.
+    fn compare(&self, observer: &Observer) -> Outcome<()> {
+        let (network, sites) = (&self.remote.network, self.watched.sites());
+        let folder = self.state.clone().or_else(|| args::own_folder("canary"));
+        let folder = folder.unwrap_or_else(|| PathBuf::from("."));
+        LogMemory::new(folder, network.connect()?, self.pin()?).show_on(observer);
+        if !sites.is_empty() {
+            let (authority, all) = (files::read(network.authority()?)?, observer.comparisons());
+            let tell = move |found| all.send_modify(|all| all.scripts = Some(found));
+            tokio::spawn(scripts::watch(sites, authority, network.connect()?, tell));
+        }
         Ok(())
     }
 
@@ -154,12 +175,15 @@ impl Canary {
         })
     }
 
-    async fn election(&self, connections: &Connections) -> Outcome<Election> {
-        let pin = trust::pin(&self.remote.trust)?.ok_or_else(|| {
+    fn pin(&self) -> Outcome<Fingerprint> {
+        trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no election to report to")
                 .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
-        })?;
-        let fetched = bundle::fetch(connections, pin).await;
+        })
+    }
+
+    async fn election(&self, connections: &Connections) -> Outcome<Election> {
+        let fetched = bundle::fetch(connections, self.pin()?).await;
         let (_, election) =
             fetched.or_fail(Exit::NoAnswer, "no node sent the election's bundle")?;
         Ok(election)

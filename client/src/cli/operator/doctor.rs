@@ -8,7 +8,6 @@ mod checklist;
 mod health;
 mod monitoring;
 mod readiness;
-mod scripts;
 
 use std::path::Path;
 
@@ -25,6 +24,7 @@ use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
+use super::scripts;
 use super::status::{ended, not_checked_in_words, restartable_in_words};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{

@@ -67,6 +67,15 @@ impl Watched {
         Ok(observer)
     }
 
+    /// The addresses on the cards.
+    pub(super) fn sites(&self) -> Vec<Site> {
+        self.pages
+            .iter()
+            .chain(&self.second_pages)
+            .cloned()
+            .collect()
+    }
+
     /// The given flags as lines for a service's file of settings.
     pub(super) fn settings(&self) -> String {
         let text = |site: &Option<Site>| site.as_ref().map(Site::to_string);

@@ -105,6 +105,13 @@ pub(crate) fn remark_on(fingerprint: Option<Fingerprint>, output: Output) {
     }
 }
 
+/// A folder of this program among the user's data.
+pub(crate) fn own_folder(name: &str) -> Option<PathBuf> {
+    let variable = |name| std::env::var_os(name).map(PathBuf::from);
+    let data = variable("XDG_DATA_HOME").or_else(|| Some(variable("HOME")?.join(".local/share")));
+    Some(data?.join("tally").join(name))
+}
+
 /// The outbox folder.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Outbox")]
@@ -120,12 +127,7 @@ impl OutboxFolder {
         if let Some(folder) = &self.outbox {
             return Ok(folder.clone());
         }
-        let data = std::env::var_os("XDG_DATA_HOME")
-            .map(PathBuf::from)
-            .or_else(|| {
-                std::env::var_os("HOME").map(|home| PathBuf::from(home).join(".local/share"))
-            });
-        data.map(|data| data.join("tally/outbox")).ok_or_else(|| {
+        own_folder("outbox").ok_or_else(|| {
             Failure::new(Exit::Usage, "no folder for the outbox")
                 .why("neither TALLY_OUTBOX nor HOME is set")
                 .now("give --outbox DIR")

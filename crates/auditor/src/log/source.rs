@@ -105,7 +105,7 @@ impl Source {
     }
 
     /// The proof that the tree of `to` leaves begins with that of `from`. Only nodes have it.
-    pub(super) async fn consistency(
+    pub async fn consistency(
         &self,
         from: TreeSize,
         to: TreeSize,

@@ -2,9 +2,13 @@
 
 use super::{Effect, Findings};
 use crate::health::{Badge, Row, State};
-use crate::look::{AddressLook, MachineLook, Outside};
+use crate::look::{AddressLook, Look, MachineLook, Outside};
+use crate::words::span;
 
 const RUNBOOK: &str = "TallyAddressUnreachable";
+
+/// The limit of `TallyAddressCertificateExpiring`.
+const CERTIFICATE_SECONDS: u64 = 7 * 86_400;
 
 pub(super) fn judge(outside: &Outside, findings: &mut Findings) -> Vec<Row> {
     let rows = ["first", "second"].into_iter().zip(&outside.addresses);
@@ -32,6 +36,21 @@ pub(super) fn judge(outside: &Outside, findings: &mut Findings) -> Vec<Row> {
         }
     }
     rows
+}
+
+pub(super) fn certificates(look: &Look, findings: &mut Findings) {
+    for address in look.outside.addresses.iter().flatten() {
+        for machine in machines(address) {
+            let left = machine
+                .certificate_ends
+                .map(|it| it.saturating_sub(look.now));
+            if let Some(left) = left.filter(|left| *left < CERTIFICATE_SECONDS) {
+                let (site, machine, left) = (&address.site, named(machine), span(left));
+                let says = format!("the certificate of {site} on {machine} expires in {left}");
+                findings.add("TallyAddressCertificateExpiring", &says);
+            }
+        }
+    }
 }
 
 fn row(name: String, which: &str, address: &AddressLook, findings: &mut Findings) -> Row {

@@ -36,6 +36,8 @@ enum Effect {
     NoPage,
     NoReceipts,
     NoAnswer,
+    ChangedScripts,
+    LogLost,
 }
 
 impl Findings {
@@ -82,15 +84,24 @@ impl Findings {
             ),
             Effect::NoReceipts => (failed, "Chairs get no receipts"),
             Effect::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
+            Effect::ChangedScripts => (
+                failed,
+                "Phones get a changed page, which could steal their keys",
+            ),
+            Effect::LogLost => (failed, "The log has lost entries that had receipts"),
         }
     }
 }
 
 pub(crate) fn health(look: &Look, history: &History) -> Health {
     let findings = &mut Findings::default();
+    let [log, scripts] = services::comparisons(&look.comparisons, findings);
     let nodes = nodes::judge(look, history, findings);
     let mut around = addresses::judge(&look.outside, findings);
+    addresses::certificates(look, findings);
     around.extend([
+        scripts,
+        log,
         nodes::path(&look.view),
         night::refusals(look, findings),
         services::test_report(look, findings),

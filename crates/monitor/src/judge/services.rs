@@ -2,7 +2,7 @@
 
 use super::{Effect, Findings};
 use crate::health::{Badge, Row, State};
-use crate::look::{Backup, Look, Outside};
+use crate::look::{Backup, Comparison, Comparisons, Look, Outside};
 use crate::web::STALE_SECONDS;
 use crate::words::{counted, span};
 
@@ -12,6 +12,30 @@ const CANARY_LATE_SECONDS: u64 = 120;
 const FAILED_TESTS: u64 = 2;
 const BACKUP_SECONDS: u64 = 3_600;
 const WITNESS_SECONDS: u64 = 120;
+
+/// The rows for the log and for the scripts.
+pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2] {
+    let log = ("Earlier receipts", "TallyLogLost", Effect::LogLost, "Lost");
+    let scripts = (
+        "Pages' scripts",
+        "TallyScriptsChanged",
+        Effect::ChangedScripts,
+        "Changed",
+    );
+    let both = [(&all.log, log), (&all.scripts, scripts)];
+    both.map(
+        |(comparison, (name, runbook, effect, label))| match comparison {
+            None => Badge::NOT_CHECKED.row(name, "only the canary checks this"),
+            Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
+            Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
+            Some(Comparison::Differs(sentence)) => {
+                findings.worsen(effect);
+                findings.add(runbook, sentence);
+                State::Failed.badge(label).row(name, "see above")
+            }
+        },
+    )
+}
 
 /// Without a canary in this process, the nodes tell when the log got the last test report.
 pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {

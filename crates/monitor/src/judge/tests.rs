@@ -7,7 +7,9 @@ use proto::v1::node_status::Member;
 use proto::v1::{NodeActivity, NodeStatus};
 
 use super::*;
-use crate::look::{AddressLook, Backup, MachineLook, NodeLook, Outside, TestReports};
+use crate::look::{
+    AddressLook, Backup, Comparison, Comparisons, MachineLook, NodeLook, Outside, TestReports,
+};
 
 const NOW: u64 = 1_800_000_000;
 
@@ -39,6 +41,7 @@ fn address(name: &str, machines: &[u8]) -> AddressLook {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
+        certificate_ends: Some(NOW + 8 * 86_400),
     };
     AddressLook {
         site: name.parse().unwrap(),
@@ -74,6 +77,7 @@ fn healthy() -> Look {
             backup: Some(Backup::AgeSeconds(300)),
         },
         canary: None,
+        comparisons: Comparisons::default(),
     }
 }
 
@@ -298,4 +302,31 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         |it| it.canary = canary,
         ["the test reports fail", "TallyCanaryFailing", "last 2 test"],
     );
+}
+
+#[test]
+fn health_names_a_lost_log_before_all_else() {
+    let mut look = healthy();
+    look.kill(1);
+    look.kill(2);
+    look.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
+    look.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
+    let health = health(&look, &History::default());
+    assert_eq!(
+        health.headline,
+        "The log has lost entries that had receipts"
+    );
+    let runbooks: Vec<_> = health.problems.iter().map(|it| it.runbook).collect();
+    assert_eq!(runbooks[..2], ["TallyLogLost", "TallyScriptsChanged"]);
+}
+
+#[test]
+fn health_names_a_certificate_in_its_last_week() {
+    let mut look = healthy();
+    assert!(health(&look, &History::default()).problems.is_empty());
+    let second = look.outside.addresses[1].as_mut().unwrap();
+    second.machines.as_mut().unwrap()[0].certificate_ends = Some(NOW + 3 * 86_400);
+    let problems = health(&look, &History::default()).problems;
+    let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
+    assert_eq!(problems[0].says, expected);
 }

@@ -10,7 +10,8 @@ macro_rules! embedded {
 }
 
 const RUNBOOKS: &[(&str, &str)] = embedded! {
-    README TallyAddressUnreachable TallyBackupStale TallyBuildExcluded TallyCanaryFailing TallyCardsUnopened
+    README TallyAddressCertificateExpiring TallyLogLost TallyScriptsChanged
+    TallyAddressUnreachable TallyBackupStale TallyBuildExcluded TallyCanaryFailing TallyCardsUnopened
     TallyCertificateExpiring TallyCertificateUnusable TallyChairsTurnedAway TallyDiskFilling TallyDiskSlow
     TallyDiskStalled TallyEmbargoOverdue TallyExportFailing TallyLeaderFlapping TallyLinkBroken TallyLogTimeAhead
     TallyMailboxUnread TallyNoLeader TallyNoNodeReady TallyNodeDown TallyNodeUnwell TallyPhotographsRefused

@@ -1,9 +1,11 @@
 //! The health page of a rehearsal. It sends no test reports, so the log has only what people and drills have sent.
 
 use monitor::{Observer, Targets};
+use receipt::Fingerprint;
 
 use super::front::Front;
 use super::rehearsal::Rehearsal;
+use crate::cli::operator::log_memory::LogMemory;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 
@@ -13,7 +15,7 @@ pub(super) async fn serve(rehearsal: &Rehearsal, front: &Front) -> Outcome<()> {
     let CardAddresses { first, second } = front.addresses_on_cards();
     let observer = Observer::new(Targets {
         authority: files::read(network.authority()?)?,
-        nodes: network.nodes,
+        nodes: network.nodes.clone(),
         addresses: [first.parse().ok(), second.and_then(|it| it.parse().ok())],
         readers: first.parse().ok(),
         backups: None,
@@ -21,6 +23,8 @@ pub(super) async fn serve(rehearsal: &Rehearsal, front: &Front) -> Outcome<()> {
     let observer = observer.or_fail(Exit::Failed, "cannot start the health page")?;
     let address = front.public(rehearsal.saved.ports.health());
     listener::serve(address, observer.newest().routes()).await?;
+    let pin = Fingerprint::of(*rehearsal.election.genesis());
+    LogMemory::new(rehearsal.folder.path("health"), network.connect()?, pin).show_on(&observer);
     tokio::spawn(observer.watch(|| None));
     Ok(())
 }

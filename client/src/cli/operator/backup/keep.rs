@@ -12,12 +12,14 @@ use auditor::backup::{Inventory, read_inventory};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock, timestamp};
 use note::UnixSeconds;
+use tokio::sync::watch;
 
 use super::inside;
 use super::save::save;
+use crate::cli::operator::log_memory::LogMemory;
 use crate::cli::operator::repeat::{Record, SharedRecord, gauge, repeat};
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, warn};
+use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
 const NAME: (&str, &str) = ("tally-", ".tar");
@@ -27,8 +29,9 @@ const NAME: (&str, &str) = ("tally-", ".tar");
 #[command(after_help = "\
 Each backup is a separate file, named after its time: tally-20281107T201500Z.tar. If there are
 more than --copies, the backups with the fewest leaves are removed, even if the clock was wrong.
-Backups of other logs and all other files in the folder are kept. The command continues after
-errors and ends with Ctrl-C. With --json each backup is one line.
+A backup is removed only if the newest one has all its leaves. Other files in the folder are kept.
+Every few seconds the command also demands proof that the log still begins with the last checkpoint
+that it has seen. It continues after errors and ends with Ctrl-C. With --json each backup is one line.
 
 Example:
   tally backup keep --to /srv/backups --fingerprint CODE --metrics 127.0.0.1:7320")]
@@ -60,8 +63,16 @@ impl Keep {
         let mut ours = Vec::new();
         let save = async || self.once(output, &mut ours).await;
         let record = SharedRecord::default();
+        let (tell, is_lost) = watch::channel(false);
+        if let Some(pin) = trust::pin(&self.remote.trust)? {
+            let memory = LogMemory::new(self.to.clone(), self.remote.network.connect()?, pin);
+            tokio::spawn(memory.watch(move |found| _ = tell.send_replace(found.differs())));
+        }
         if let Some(address) = self.metrics {
-            listener::serve(address, record.metrics(exposed)).await?;
+            let help =
+                "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
+            let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
+            listener::serve(address, record.metrics(move |it| exposed(it) + &lost())).await?;
         }
         repeat(output, (self.every, None), &record, save).await
     }
@@ -71,13 +82,16 @@ impl Keep {
     async fn once(&self, output: Output, ours: &mut Vec<String>) -> Outcome<u64> {
         let name = free_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
-        let inventory = save(output, &file, &self.remote, &self.reader).await?;
+        let (inventory, tree) = save(output, &file, &self.remote, &self.reader).await?;
         ours.push(name);
         output.result("tally.backup-saved/v1", &inside(&file, &inventory), || {
             format!("{}: {} leaves", file.display(), inventory.size)
         })?;
         let copies = usize::try_from(self.copies).unwrap_or(usize::MAX);
-        if let Err(error) = remove_oldest(&self.to, copies, &inventory, ours) {
+        let is_covered = |old: &Inventory| {
+            old.origin == inventory.origin && tree.root_at(old.size) == Some(old.root)
+        };
+        if let Err(error) = remove_oldest(&self.to, copies, is_covered, ours) {
             warn(&format!("an old backup could not be removed: {error}"));
         }
         Ok(inventory.size.get())
@@ -99,21 +113,20 @@ fn free_name(folder: &Path, now: UnixSeconds) -> String {
     free.next().unwrap_or_else(|| name(now))
 }
 
-/// Removes the oldest backups of the same log as `saved`, and keeps `copies`. Files with other names and backups of
-/// other logs are not touched.
+/// Removes the oldest backups that the newest one covers, and keeps `copies`. Any other backup may have the last copy of
+/// a leaf that the log has lost. Files with other names are not touched.
 fn remove_oldest(
     folder: &Path,
     copies: usize,
-    saved: &Inventory,
+    is_covered: impl Fn(&Inventory) -> bool,
     ours: &[String],
 ) -> io::Result<()> {
     let names =
         fs::read_dir(folder)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
     let ranked = names.filter(|name| is_own(name)).filter_map(|name| {
         let held = read_inventory(&folder.join(&name)).ok()?;
-        let same_log = held.genesis == saved.genesis && held.origin == saved.origin;
         let place = ours.iter().position(|own| *own == name);
-        same_log.then_some((held.size, place, name))
+        is_covered(&held).then_some((held.size, place, name))
     });
     let mut ranked: Vec<_> = ranked.collect();
     ranked.sort_unstable();
@@ -194,7 +207,7 @@ mod tests {
             let name = free_name(folder.path(), UnixSeconds::new(*time));
             write(&folder.path().join(&name), &held);
             ours.push(name);
-            remove_oldest(folder.path(), copies, &held, &ours).unwrap();
+            remove_oldest(folder.path(), copies, |_| true, &ours).unwrap();
         }
         let left = ours.iter().map(|name| folder.path().join(name).exists());
         left.collect()
@@ -246,7 +259,8 @@ mod tests {
         fs::write(folder.path().join(&no_backup), "not an archive").unwrap();
         let newest = name(UnixSeconds::new(300));
         write(&folder.path().join(&newest), &held);
-        remove_oldest(folder.path(), 1, &held, std::slice::from_ref(&newest)).unwrap();
+        let is_covered = |old: &Inventory| old.origin == held.origin;
+        remove_oldest(folder.path(), 1, is_covered, std::slice::from_ref(&newest)).unwrap();
         let all = [rehearsal.as_str(), &no_backup, &newest]
             .into_iter()
             .chain(others);

@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 
 use admin::members::{View, look_until};
 use auditor::backup::{Facts, Inventory, WriteError, write};
+use auditor::log::hashes::Hashes;
 use auditor::log::source::Source;
 use auditor::log::verify::{Level, judge};
 use clap::Args;
@@ -51,7 +52,7 @@ impl Save {
         let begun = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
-        let inventory = save(output, &self.out, &self.remote, &self.reader).await?;
+        let (inventory, _) = save(output, &self.out, &self.remote, &self.reader).await?;
         if self.reader.reads_secrets(&self.remote.network).await {
             warn(
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
@@ -96,13 +97,13 @@ async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
     Ok(recorded)
 }
 
-/// Saves the current log in a new file.
+/// Saves the current log in a new file. Also returns its tree.
 pub(super) async fn save(
     output: Output,
     out: &Path,
     remote: &Remote,
     reader: &ReadKeyFlag,
-) -> Outcome<Inventory> {
+) -> Outcome<(Inventory, Hashes)> {
     if out.exists() {
         return Err(failure(&WriteError::Exists(out.to_owned())));
     }
@@ -126,7 +127,8 @@ pub(super) async fn save(
         endorsed: &endorsed,
         taken: SystemClock::start().unix(),
     };
-    write(passing.path(), out, &facts).map_err(|error| failure(&error))
+    let inventory = write(passing.path(), out, &facts).map_err(|error| failure(&error))?;
+    Ok((inventory, kept.tree().clone()))
 }
 
 /// Sorts the sources by the size of their checkpoints, largest first. Among equal sizes the final level comes first.

@@ -1,7 +1,6 @@
 //! Whether a recent backup of this log exists: by its file, or else by the metrics of `tally backup keep`.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 use std::{fs, io};
 
 use admin::members::view::Seen;
@@ -11,13 +10,12 @@ use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::Connections;
 use client_core::disk::TEMPORARY;
 use headquarters::readiness::{Check, Topic, age_in_words};
-use merkle::{ConsistencyProof, Hash, TreeSize};
-use proto::v1::status_client::StatusClient;
-use proto::v1::transparency_client::TransparencyClient;
-use proto::v1::{GetConsistencyProofRequest, GetStatusRequest, NodeStatus};
+use merkle::Hash;
+use proto::v1::NodeStatus;
 
 use super::monitoring::{Server, watched_nodes};
 use crate::cli::operator::backup::verified;
+use crate::cli::operator::log_memory::NodeLog;
 use crate::cli::shared::Exit;
 use crate::cli::shared::args::Trust;
 
@@ -26,9 +24,6 @@ const RECENT_SECONDS: u64 = 3_600;
 
 /// How far the clock of the machine that saves backups may be ahead.
 const AHEAD_SECONDS: u64 = 60;
-
-/// How long the node may take for one answer.
-const ANSWER: Duration = Duration::from_secs(5);
 
 const SAVE: &str =
     "keep `tally backup keep --to DIR` running; step 8 of docs/install.md makes it a service";
@@ -83,7 +78,7 @@ pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Conne
             Topic::Backup,
             format!("{name} has another history than the cluster's log"),
             "if a rehearsal was reset, run `tally backup keep --to DIR` with a new folder; otherwise keep the file and \
-             follow ops/runbooks/TallyRootMismatch.md",
+             follow ops/runbooks/TallyLogLost.md",
         ),
         Err(trouble) => unknown(
             format!("cannot compare {name} with the log: {trouble}"),
@@ -163,34 +158,9 @@ async fn log_begins_with(
     node: Seen<'_>,
     connections: &Connections,
 ) -> Result<Option<u64>, Trouble> {
-    let ask = |channel| async move {
-        StatusClient::new(channel)
-            .get_status(GetStatusRequest {})
-            .await
-    };
-    let status = connections.one(node.index, ANSWER, ask).await?;
-    let (from, to) = (backup.size.get(), status.tree_size);
-    let mut proof = ConsistencyProof { hashes: Vec::new() };
-    if from < to {
-        let ask = |channel| async move {
-            let request = GetConsistencyProofRequest { from, to };
-            TransparencyClient::new(channel)
-                .get_consistency_proof(request)
-                .await
-        };
-        let hashes = connections.one(node.index, ANSWER, ask).await?.hashes;
-        proof
-            .hashes
-            .extend(hashes.iter().filter_map(|hash| Hash::from_slice(hash)));
-    }
-    let begins = |root| {
-        proof
-            .verify(backup.size, TreeSize::new(to), &backup.root, &root)
-            .is_ok()
-    };
-    Ok(Hash::from_slice(&status.root)
-        .is_some_and(begins)
-        .then_some(to))
+    let log = NodeLog::fetch(connections, node).await?;
+    let begins = log.begins_with(backup.size, &backup.root).await?;
+    Ok(begins.then_some(log.size.get()))
 }
 
 #[cfg(test)]

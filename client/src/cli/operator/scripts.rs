@@ -2,15 +2,20 @@
 //! every card that is opened with it.
 
 use std::collections::BTreeMap;
+use std::convert::Infallible;
+use std::time::Duration;
 
 use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
-use client_core::connection::NodeAddress;
-use monitor::{Download, Served, Site};
+use client_core::connection::{Connections, NodeAddress};
+use monitor::{Comparison, Download, Served, Site};
 
 use crate::cli::shared::page_files::{self, exported, exported_nodes};
 
 pub(super) const SCRIPTS: &str = "scripts";
+
+/// The pause between two comparisons of the canary. Each downloads all files from every machine.
+const PERIOD: Duration = Duration::from_secs(30);
 
 const CHANGED: &str = "if the pages were exported by another version, export them again; otherwise take that server \
                        out of use and replace the cards that were opened there, as docs/SECURITY.md says";
@@ -31,27 +36,80 @@ pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) 
     if pages.is_empty() {
         return None;
     }
+    let sites = pages
+        .iter()
+        .map(|page| (format!("https://{page}"), page.as_str().parse()));
+    let found = differences(sites.collect(), authority).await;
+    // One node cannot turn a failure into a warning by naming another version.
+    let mut versions = view.seen().map(|node| node.says.version.as_str());
+    let is_in_use = versions.any(|version| version == client_core::VERSION);
+    Some(judge(&found, is_in_use))
+}
+
+/// Compares these sites until it is dropped, and tells each result. Other scripts are expected during an upgrade.
+pub(super) async fn watch(
+    sites: Vec<Site>,
+    authority: Vec<u8>,
+    connections: Connections,
+    tell: impl Fn(Comparison),
+) -> Infallible {
+    loop {
+        let before = View::of(&connections).await;
+        let named = sites
+            .iter()
+            .map(|site| (site.to_string(), Ok(site.clone())));
+        let found = differences(named.collect(), &authority).await;
+        let is_settled = is_settled(&before) && is_settled(&View::of(&connections).await);
+        let check = judge(&found, is_settled);
+        let has_files = found
+            .iter()
+            .any(|(_, it)| matches!(it, Difference::Files(_)));
+        tell(match check.verdict {
+            Verdict::Passed => {
+                Comparison::Same(format!("those of version {}", client_core::VERSION))
+            }
+            Verdict::Failed => Comparison::Differs(check.says),
+            Verdict::Warning if has_files => Comparison::Unknown(
+                "the canary and the nodes do not all run one version".to_owned(),
+            ),
+            Verdict::Warning => Comparison::Unknown("not every machine has sent them".to_owned()),
+        });
+        tokio::time::sleep(PERIOD).await;
+    }
+}
+
+/// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
+fn is_settled(view: &View) -> bool {
+    let statuses = || view.seen().map(|node| node.says);
+    let frozen = statuses().filter(|it| it.allowed_builds == [client_core::VERSION]);
+    let is_own =
+        statuses().next().is_some() && statuses().all(|it| it.version == client_core::VERSION);
+    is_own || frozen.count() > view.nodes.len() / 2
+}
+
+/// The machines behind these named sites whose files differ or could not be compared.
+async fn differences(
+    sites: Vec<(String, Result<Site, &'static str>)>,
+    authority: &[u8],
+) -> Vec<(String, Difference)> {
     let own: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
     let paths: Vec<String> = own.keys().map(|name| path_of(name)).collect();
     let mut found = Vec::new();
-    for page in pages {
-        let machines = match page.as_str().parse::<Site>() {
+    for (name, site) in sites {
+        let machines = match site {
             Ok(_) if own.is_empty() => Err("this program was built without pages".to_owned()),
             Ok(site) => monitor::download(&site, authority, &paths).await,
             Err(cause) => Err(cause.to_owned()),
         };
         match machines {
             Ok(machines) => found.extend(machines.into_iter().filter_map(|(machine, files)| {
-                let server = format!("https://{page} on {}", machine.ip());
+                let server = format!("{name} on {}", machine.ip());
                 Some((server, compare(&own, files)?))
             })),
-            Err(cause) => found.push((format!("https://{page}"), Difference::Unknown(cause))),
+            Err(cause) => found.push((name, Difference::Unknown(cause))),
         }
     }
-    // One node cannot turn a failure into a warning by naming another version.
-    let mut versions = view.seen().map(|node| node.says.version.as_str());
-    let is_in_use = versions.any(|version| version == client_core::VERSION);
-    Some(judge(&found, is_in_use))
+    found
 }
 
 fn path_of(name: &str) -> String {
@@ -168,6 +226,26 @@ mod tests {
     fn compare_accepts_no_script_in_the_list_of_nodes() {
         let nodes = ["https://n1.example:443\nalert(1)//:1"];
         assert_eq!(differing(&nodes, None), ["/desk", "/report", "/worker.js"]);
+    }
+
+    #[test]
+    fn is_settled_excuses_an_upgrade_unless_a_freeze_forbids_it() {
+        let check = |versions: [&str; 3], allowed: &[&str]| {
+            let node = |version: &str| proto::v1::NodeStatus {
+                version: version.to_owned(),
+                allowed_builds: allowed.iter().map(ToString::to_string).collect(),
+                ..Default::default()
+            };
+            let nodes = versions.map(|it| ("h:1".parse().unwrap(), Ok(node(it))));
+            is_settled(&View {
+                nodes: nodes.into(),
+            })
+        };
+        let own = client_core::VERSION;
+        assert!(check([own; 3], &[]));
+        assert!(!check([own, own, "9"], &[]));
+        assert!(!check([own, own, "9"], &[own, "9"]));
+        assert!(check([own, own, "9"], &[own]));
     }
 
     #[test]

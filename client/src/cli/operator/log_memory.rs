@@ -1,0 +1,270 @@
+//! Remembers the log outside the nodes, and demands proof that it only grows. If all nodes go back to a snapshot
+//! together, none of them can notice it.
+//!
+//! A node that lacks leaves may only lag. So it counts only if it is ready, and only as part of a majority. One node of
+//! every majority has cosigned the remembered checkpoint, and is not ready before it has applied those leaves again.
+
+use std::collections::BTreeSet;
+use std::convert::Infallible;
+use std::io;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use admin::members::View;
+use admin::members::view::Seen;
+use auditor::log::fetch::fetch_checkpoint;
+use auditor::log::source::Source;
+use auditor::log::verify::judge;
+use client_core::answer::Trouble;
+use client_core::bundle;
+use client_core::clock::{Clock as _, SystemClock, timestamp};
+use client_core::connection::Connections;
+use client_core::disk::{Directory, read_if_any, write_durably};
+use futures::future::join_all;
+use merkle::{Hash, TreeSize};
+use monitor::{Comparison, Observer};
+use note::{Checkpoint, SignedCheckpoint, UnixSeconds};
+use receipt::{Election, ElectionKind, Fingerprint};
+use serde::{Deserialize, Serialize};
+
+use crate::cli::shared::{current_report, warn};
+
+/// The pause between two checks.
+const PERIOD: Duration = Duration::from_secs(2);
+
+/// The memory of one election's log.
+#[derive(Debug)]
+pub(crate) struct LogMemory {
+    folder: PathBuf,
+    connections: Connections,
+    pin: Fingerprint,
+    election: Option<Election>,
+    record: Record,
+    /// What the file has; `None` until it was read.
+    saved: Option<Record>,
+}
+
+/// The content of the file.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+struct Record {
+    /// More than one only after a loss. Each stays until a recovery has replaced its log.
+    histories: Vec<History>,
+    /// The incarnations of the nodes' data directories. A rehearsal that was reset has none of them.
+    directories: BTreeSet<String>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+struct History {
+    /// Its newest checkpoint, with the signatures.
+    checkpoint: String,
+    /// Since when a majority is known to lack it, in Unix seconds.
+    lost_since: Option<u64>,
+}
+
+/// The log of one node.
+pub(super) struct NodeLog {
+    source: Source,
+    /// The node was ready before it told its size.
+    is_ready: bool,
+    directory: String,
+    pub(super) size: TreeSize,
+    root: Option<Hash>,
+    published: Option<SignedCheckpoint>,
+}
+
+impl LogMemory {
+    pub(crate) fn new(folder: PathBuf, connections: Connections, pin: Fingerprint) -> Self {
+        Self {
+            folder,
+            connections,
+            pin,
+            election: None,
+            record: Record::default(),
+            saved: None,
+        }
+    }
+
+    /// Checks until the runtime ends, for the health page of this observer.
+    pub(crate) fn show_on(self, observer: &Observer) {
+        let all = observer.comparisons();
+        tokio::spawn(self.watch(move |found| all.send_modify(|all| all.log = Some(found))));
+    }
+
+    /// Checks until it is dropped, and tells each result. A new loss is also printed.
+    pub(super) async fn watch(mut self, tell: impl Fn(Comparison)) -> Infallible {
+        let mut was_lost = false;
+        loop {
+            let comparison = Box::pin(self.check()).await;
+            if let (Comparison::Differs(sentence), false) = (&comparison, was_lost) {
+                warn(&format!("{sentence}; follow ops/runbooks/TallyLogLost.md"));
+            }
+            was_lost = comparison.differs();
+            tell(comparison);
+            tokio::time::sleep(PERIOD).await;
+        }
+    }
+
+    async fn check(&mut self) -> Comparison {
+        // A folder that cannot be used must not hide a loss, so the check is made all the same.
+        let read = self.read();
+        let proven = self.compare().await;
+        let kept = read.and_then(|()| self.save());
+        let histories = self.record.histories.iter();
+        let lost = histories.filter_map(|it| Some((it.lost_since?, it.stated()?.size)));
+        match (lost.min(), kept, proven) {
+            (Some((since, size)), ..) => Comparison::Differs(format!(
+                "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
+                 have been restored from snapshots",
+                timestamp(UnixSeconds::new(since)).strftime("%F %T UTC")
+            )),
+            (None, Err(error), _) => {
+                let file = self.folder.join(self.file_name());
+                Comparison::Unknown(format!("cannot keep `{}`: {error}", file.display()))
+            }
+            (None, _, None) => Comparison::Unknown("no majority has proven the log".to_owned()),
+            (None, _, Some(size)) => {
+                Comparison::Same(format!("the log has kept all {size} entries"))
+            }
+        }
+    }
+
+    /// Judges each history, and remembers the newest checkpoint. Returns its size if a majority has it.
+    async fn compare(&mut self) -> Option<TreeSize> {
+        let logs = self.valid_logs().await?;
+        let (election, record) = (self.election.as_ref()?, &mut self.record);
+        let majority = current_report::majority(&self.connections, election);
+        let mut published: Vec<_> = logs.iter().filter_map(|it| it.published.as_ref()).collect();
+        published.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
+        let newest = *published.get(majority.saturating_sub(1))?;
+        let is_new = |log: &NodeLog| !record.directories.contains(&log.directory);
+        if election.latest().manifest().kind == ElectionKind::Rehearsal && logs.iter().all(is_new) {
+            *record = Record::default();
+        }
+        let directories = logs.iter().map(|log| log.directory.clone());
+        record.directories.extend(directories);
+        let is_kept = async |stated: &Checkpoint| {
+            let answers = logs.iter().map(|log| log.has(stated));
+            let answers = join_all(answers).await;
+            let is_common =
+                |it: &bool| answers.iter().filter(|one| **one == Some(*it)).count() >= majority;
+            [true, false].into_iter().find(is_common)
+        };
+        let current = newest.checkpoint();
+        if is_kept(current).await != Some(true) {
+            return None;
+        }
+        let (mut histories, mut size, mut is_decided) = (Vec::new(), current.size, true);
+        let now = SystemClock::start().unix().get();
+        for mut history in std::mem::take(&mut record.histories) {
+            let Some(stated) = history.stated() else {
+                continue;
+            };
+            if stated.origin != current.origin && election.recovery_of(&stated.origin).is_some() {
+                continue;
+            }
+            let verdict = is_kept(&stated).await;
+            match verdict {
+                Some(true) => (history.lost_since, size) = (None, size.max(stated.size)),
+                Some(false) => history.lost_since = history.lost_since.or(Some(now)),
+                None => is_decided &= history.lost_since.is_some(),
+            }
+            if verdict != Some(true) || stated.size > current.size {
+                histories.push(history);
+            }
+        }
+        if is_decided && size == current.size {
+            let checkpoint = String::from_utf8_lossy(&newest.to_bytes()).into_owned();
+            histories.push(History {
+                checkpoint,
+                lost_since: None,
+            });
+        }
+        record.histories = histories;
+        is_decided.then_some(size)
+    }
+
+    /// The logs of the nodes that show a checkpoint of this election. New nodes need a newer bundle.
+    async fn valid_logs(&mut self) -> Option<Vec<NodeLog>> {
+        let view = View::of(&self.connections).await;
+        let logs = view
+            .seen()
+            .map(|node| NodeLog::fetch(&self.connections, node));
+        let mut logs: Vec<NodeLog> = join_all(logs).await.into_iter().flatten().collect();
+        logs.retain(|log| log.published.is_some());
+        let is_valid = |log: &NodeLog, election: Option<&Election>| {
+            let both = log.published.as_ref().zip(election);
+            both.is_some_and(|(signed, election)| judge(signed, election).is_ok())
+        };
+        if !logs.iter().all(|log| is_valid(log, self.election.as_ref())) {
+            self.election = Some(bundle::fetch(&self.connections, self.pin).await.ok()?.1);
+        }
+        logs.retain(|log| is_valid(log, self.election.as_ref()));
+        Some(logs)
+    }
+
+    fn read(&mut self) -> io::Result<()> {
+        if self.saved.is_none() {
+            if let Some(bytes) = read_if_any(&Directory::open(&self.folder)?, &self.file_name())? {
+                self.record = serde_json::from_slice(&bytes)?;
+            }
+            self.saved = Some(self.record.clone());
+        }
+        Ok(())
+    }
+
+    fn save(&mut self) -> io::Result<()> {
+        if self.saved.as_ref() != Some(&self.record) {
+            let bytes = serde_json::to_vec_pretty(&self.record)?;
+            write_durably(&Directory::open(&self.folder)?, &self.file_name(), &bytes)?;
+            self.saved = Some(self.record.clone());
+        }
+        Ok(())
+    }
+
+    fn file_name(&self) -> String {
+        format!("checkpoints-{}.json", self.pin.code())
+    }
+}
+
+impl History {
+    fn stated(&self) -> Option<Checkpoint> {
+        let signed = SignedCheckpoint::parse(self.checkpoint.as_bytes()).ok()?;
+        Some(signed.checkpoint().clone())
+    }
+}
+
+impl NodeLog {
+    pub(super) async fn fetch(connections: &Connections, node: Seen<'_>) -> Result<Self, Trouble> {
+        let (published, size, root) = fetch_checkpoint(connections, node.index).await?;
+        Ok(Self {
+            source: Source::Node {
+                connections: connections.clone(),
+                node: node.index,
+            },
+            is_ready: node.says.ready,
+            directory: node.says.incarnation.clone(),
+            size,
+            root,
+            published: SignedCheckpoint::parse(&published).ok(),
+        })
+    }
+
+    /// Whether the node proves that its log begins with this tree.
+    pub(super) async fn begins_with(&self, size: TreeSize, root: &Hash) -> Result<bool, Trouble> {
+        if size >= self.size {
+            return Ok(size == self.size && self.root == Some(*root));
+        }
+        let proof = self.source.consistency(size, self.size).await?;
+        Ok(self
+            .root
+            .is_some_and(|own| proof.verify(size, self.size, root, &own).is_ok()))
+    }
+
+    /// `None` if the node may only lag, or sends no proof.
+    async fn has(&self, stated: &Checkpoint) -> Option<bool> {
+        if self.size < stated.size && !self.is_ready {
+            return None;
+        }
+        self.begins_with(stated.size, &stated.root).await.ok()
+    }
+}

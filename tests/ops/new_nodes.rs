@@ -1,0 +1,150 @@
+//! New nodes that administrators have added or recovered are no reason for the alarm about a lost log.
+
+use std::path::Path;
+use std::time::Duration;
+
+use admin::members::Controls;
+use admin::members::replace::Replacement;
+use client_core::clock::SystemClock;
+use receipt::leaf::{Role, StatedReason};
+use serde_json::Value;
+use tests::cluster::beside_this_program;
+use tests::process::NodeProcess;
+use tests::{ports, spares};
+
+use crate::canary::CanaryNight;
+use crate::outside::watch;
+
+const PATIENCE: Duration = Duration::from_mins(2);
+
+/// Replaces the third node by a spare. Returns it, with the addresses of the nodes.
+async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
+    let (cluster, clock) = (&night.cluster, SystemClock::start());
+    let folder = night.path("spares");
+    let named = spares::named(cluster, &clock, &[4], &folder);
+    let (mut spares, connections, manifest) = named.await.unwrap();
+    cluster.kill(3).await.unwrap();
+    spares.start(4).unwrap();
+    spares::until_up(cluster, &connections, "n4").await.unwrap();
+    let replacement = Replacement {
+        out: "n3".to_owned(),
+        by: "n4".to_owned(),
+        successors: spares::prepared(cluster, &manifest).unwrap(),
+        reason: StatedReason::parse("burnt out").unwrap(),
+    };
+    let controls = Controls {
+        connections: &connections,
+        election: &cluster.election,
+        key: cluster.administrator().unwrap(),
+        clock,
+    };
+    let admins = &cluster.made.people[&Role::Admin];
+    let replace = async || {
+        let replacing = controls.replace(&replacement, admins, drop);
+        Box::pin(replacing).await.ok()
+    };
+    cluster.wait("n4", PATIENCE, replace).await.unwrap();
+    let mut nodes: Vec<&str> = connections.addresses().map(|it| it.as_str()).collect();
+    nodes.remove(2);
+    (spares, nodes.join(","))
+}
+
+/// Runs a command in the night's folder, and returns its answer.
+fn tally(night: &CanaryNight, line: &str) -> Value {
+    let program = night.cluster.tally().word("--json").line(line);
+    let answer = program.folder(night.path("")).run();
+    answer.exits(0).only_json()
+}
+
+/// Continues the log of `night.tar` on new nodes. Returns them, with their addresses.
+fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
+    tally(night, "backup restore night.tar --out copy");
+    let free: Vec<String> = ports::free(9)
+        .unwrap()
+        .iter()
+        .map(ToString::to_string)
+        .collect();
+    let machines = free.chunks(3).map(|it| format!("--node {}", it.join(",")));
+    let (machines, origin) = (
+        machines.collect::<Vec<_>>().join(" "),
+        &night.cluster.made.plan.origin,
+    );
+    let made = tally(
+        night,
+        &format!(
+            "recover manifest --from copy --origin {origin}/r2 --out new --development election {machines} --bundle copy/bundle"
+        ),
+    );
+    let start = |config: &Value| {
+        let config = night.path("").join(Path::new(config.as_str().unwrap()));
+        let binary = beside_this_program("tally-node").unwrap();
+        NodeProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
+    };
+    let running = made["node_configs"].as_array().unwrap().iter().map(start);
+    let nodes: Vec<String> = free.iter().step_by(3).cloned().collect();
+    (running.collect(), nodes.join(","))
+}
+
+/// Starts the canary for these nodes, and waits until it has sent a report and compared the log.
+async fn run_canary(night: &CanaryNight, nodes: &str) -> NodeProcess {
+    let canary = night.run_canary_for(&format!("--every 1 --nodes {nodes}"));
+    let has_compared = async || {
+        let page = reqwest::get(format!("http://{}/", night.canary)).await;
+        let page = page.ok()?.text().await.ok()?;
+        let has_sent = canary.printed().ok()?.contains("leaf");
+        (has_sent && page.contains("has kept all")).then_some(())
+    };
+    let cluster = &night.cluster;
+    cluster.wait(nodes, PATIENCE, has_compared).await.unwrap();
+    // Prometheus asks every five seconds.
+    tokio::time::sleep(Duration::from_secs(11)).await;
+    canary
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "runs with ./ops/test --only ops"]
+async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
+    let night = CanaryNight::start(3, 0).await;
+    let (cluster, watching) = (&night.cluster, watch(&night).await);
+    let first: Vec<&str> = cluster
+        .connections
+        .addresses()
+        .map(|it| it.as_str())
+        .collect();
+    let canary = run_canary(&night, &first.join(",")).await;
+    let (mut spares, nodes) = replace_node(&night).await;
+    tally(
+        &night,
+        &format!("backup save --out night.tar --nodes {nodes}"),
+    );
+    drop(canary);
+
+    // The backup lacks this canary's reports, and so does the recovered log.
+    let canary = run_canary(&night, &nodes).await;
+    spares.kill(4).await.unwrap();
+    for node in [1, 2] {
+        cluster.kill(node).await.unwrap();
+    }
+    let (_running, nodes) = recover(&night);
+    drop(canary);
+    let start = format!("recover start --from copy --bundle new/bundle --nodes {nodes} --key");
+    let is_started = async || {
+        let start = cluster
+            .tally()
+            .line(&start)
+            .word(cluster.administrators_file());
+        (start.folder(night.path("")).run().code == 0).then_some(())
+    };
+    let (_canary, started) = tokio::join!(
+        run_canary(&night, &nodes),
+        cluster.wait("the new nodes", PATIENCE, is_started)
+    );
+    started.unwrap();
+
+    let ever = watching
+        .query("max_over_time(tally_canary_log_lost[10m])")
+        .await;
+    assert_eq!(ever.unwrap()[0]["value"][1], "0");
+    let alerts = "count_over_time(ALERTS{alertname=~\"TallyLogLost|TallyScriptsChanged\"}[10m])";
+    assert_eq!(watching.query(alerts).await.unwrap(), Vec::<Value>::new());
+}
