@@ -17,3 +17,5 @@ mod laptop;
 mod recovery;
 #[cfg(test)]
 mod safeguards;
+#[cfg(test)]
+mod two_histories;

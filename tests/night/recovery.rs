@@ -21,16 +21,16 @@ const COPIED: usize = 4;
 const LATER: usize = 3;
 
 /// The folders of the recovery, as arguments for the commands.
-struct Folders {
-    copy: String,
-    receipts: String,
+pub(crate) struct Folders {
+    pub(crate) copy: String,
+    pub(crate) receipts: String,
     recovery: String,
-    bundle: String,
-    again: String,
+    pub(crate) bundle: String,
+    pub(crate) again: String,
 }
 
 impl Folders {
-    fn of(stage: &Stage) -> Self {
+    pub(crate) fn of(stage: &Stage) -> Self {
         let named = |name: &str| stage.folder().join(name).display().to_string();
         Self {
             copy: named("copy"),
@@ -59,7 +59,7 @@ async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     }
 }
 
-fn laptop(stage: &Stage) -> Laptop<'_> {
+pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
     Laptop {
         stage,
         outbox: stage.folder().join("laptop"),
@@ -84,7 +84,7 @@ fn missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
 }
 
 /// Creates the manifest version that continues from the copy, and starts its new nodes. Returns their addresses.
-fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess>) {
+pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess>) {
     let stage = laptop.stage;
     let free = ports::free(9).unwrap();
     let triples: Vec<String> = free

@@ -35,7 +35,7 @@ pub use make::{
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};
-pub use recover::{RecoverError, Recovering, recovering};
+pub use recover::{RecoverError, Recovering, recovering, restored_keys};
 pub use shape::small_roster;
 pub use successors::{Successor, successors};
 #[expect(deprecated, reason = "programs written for earlier versions use it")]

@@ -44,13 +44,10 @@ pub fn recovering<L: AsRef<[u8]>>(
 ) -> Result<Recovering, RecoverError> {
     let mut frontier = Frontier::new();
     let mut last = None;
-    let mut let_in = Vec::new();
     for leaf in leaves {
         frontier.push(leaf_hash(leaf.as_ref()));
-        match Leaf::parse_entry(leaf.as_ref()) {
-            Ok((Leaf::Manifest(manifest), _)) => last = Some(*manifest),
-            Ok((Leaf::Enrol(enrol), _)) => let_in.push(enrol),
-            Ok(_) | Err(_) => {}
+        if let Ok((Leaf::Manifest(manifest), _)) = Leaf::parse_entry(leaf.as_ref()) {
+            last = Some(*manifest);
         }
     }
     let before = last
@@ -90,13 +87,24 @@ pub fn recovering<L: AsRef<[u8]>>(
         }),
         lost,
         origin,
-        keys: people(before.keys, let_in),
+        keys: restored_keys(&before, leaves),
         nodes,
         spares: Vec::new(),
         ..before
     };
     let policies = name_policies(&mut manifest);
     Ok(Recovering { manifest, policies })
+}
+
+/// The keys that a version lists if it continues these leaves. `before` is the last version among them.
+pub fn restored_keys<L: AsRef<[u8]>>(before: &Manifest, leaves: &[L]) -> Vec<PersonKey> {
+    let enrolments = leaves
+        .iter()
+        .filter_map(|leaf| match Leaf::parse_entry(leaf.as_ref()) {
+            Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
+            Ok(_) | Err(_) => None,
+        });
+    people(before.keys.clone(), enrolments.collect())
 }
 
 /// The people of headquarters, including those who were enrolled after the last version. Each of these

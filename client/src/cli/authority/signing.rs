@@ -3,6 +3,7 @@
 
 mod assemble;
 mod proofread;
+mod recovery;
 mod sign;
 mod version_files;
 

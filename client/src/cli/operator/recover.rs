@@ -6,13 +6,15 @@
 //! shows the same. If there is no copy, `rebuild` makes one from receipts.
 //!
 //! `manifest` writes the manifest version that names the copy, and the authority signs it. `start` sends it to new,
-//! empty nodes. `retire` stops old nodes that come back. `refill` sends the reports again that receipts and outboxes
-//! still have.
+//! empty nodes, with the lost notes that are at hand. `retire` stops old nodes that come back. `refill` sends the notes
+//! that are found later.
 
 mod list;
+mod lost;
 mod manifest;
 mod rebuild;
 mod refill;
+mod unguarded;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -20,19 +22,22 @@ use std::sync::Arc;
 use admin::cluster;
 use auditor::log::folder::BUNDLE;
 use clap::{Args, Subcommand};
-use client_core::bundle;
 use client_core::clock::SystemClock;
+use client_core::{Client, bundle};
 use desk_client::images_of;
 use merkle::LeafIndex;
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;
 
+use self::refill::Refilled;
 use super::administrator::Administrator;
 use crate::cli::auditor::log;
 use crate::cli::on_network;
 use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, effect, trust, warn};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, effect, files, trust, warn,
+};
 pub(crate) use list::{CopySummary, HandedIn};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
@@ -53,13 +58,22 @@ The bundle must have the recovering version, signed by the authority. Every new 
 the command is interrupted, run it again; it continues where it stopped. Amendments that the bundle
 has and the copy lacks come into force again before any report.
 
+With --receipts or --log it then does what `tally recover refill` does, and has its exit codes. The
+nodes take no other report until it has ended, so a lost revocation or hold is in force again first.
+
 Example:
   tally recover start --from copy --bundle bundle --fingerprint CODE \\
-      --nodes 10.0.1.1:7100,10.0.1.2:7100,10.0.1.3:7100 --ca ca.crt --key admin-1.key")]
+      --nodes 10.0.1.1:7100,10.0.1.2:7100,10.0.1.3:7100 --ca ca.crt --key admin-1.key \\
+      --receipts outboxes --out again")]
 pub(crate) struct Start {
     /// The copy of the log that the recovering version names. Without it, only the first manifest is recovered.
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
+    #[command(flatten)]
+    sources: lost::Sources,
+    /// The folder for the new receipts.
+    #[arg(long, value_name = "DIR", requires = "sources")]
+    out: Option<PathBuf>,
     #[command(flatten)]
     administrator: Administrator,
     #[command(flatten)]
@@ -92,21 +106,16 @@ impl RecoverCommand {
 impl Start {
     async fn start(self, output: Output) -> Outcome {
         let (opened, leaves) = open_with(&self.remote.trust, self.from.as_deref())?;
-        let manifest = recovering_version(&opened)?.clone();
-        let connections = self.remote.network.connect()?;
+        let manifest = recovering_version(&opened)?;
         let key = self.administrator.key(output)?;
+        let connections = self.remote.network.connect()?.reading_with(&key);
         let start = cluster::Start {
             connections: &connections,
             bundle: &opened.bundle,
             election: &opened.election,
             key: &key,
         };
-        let clock = SystemClock::start();
-        let starting = start.recover(&manifest, &leaves, &clock);
-        starting
-            .await
-            .or_fail(Exit::Unhealthy, "the log was not recovered")
-            .now("fix the problem and run this command again; it continues where it stopped")?;
+        let refilled = self.recover(start, &opened, &leaves, output).await?;
         let mut amendments = 0_usize;
         for receipt in opened.bundle.lost_amendments(&opened.election) {
             match effect::fetch(&connections, &receipt.leaf().text()).await {
@@ -134,17 +143,54 @@ impl Start {
             "nodes": nodes,
             "photographs": photographs,
             "amendments": amendments,
+            "refill": refilled,
         });
         output.result("tally.recovered/v1", &started, || {
             let headquarters = HEADQUARTERS.replace("{photographs}", &photographs.to_string());
             let restored = (amendments > 0)
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
             let restored = restored.unwrap_or_default();
-            format!(
-                "{origin} continues from {leaves} leaves on {nodes} nodes; send lost reports \
-                 again with `tally recover refill`\n{restored}{headquarters}"
-            )
-        })
+            let next = "send lost reports again with `tally recover refill`";
+            let next = refilled.as_ref().map_or_else(|| next.to_owned(), Refilled::words);
+            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{restored}{headquarters}")
+        })?;
+        Ok(refilled.as_ref().map_or(Exit::Done, Refilled::exit))
+    }
+
+    /// Gives the nodes the copy, and then the lost notes if there is a folder for their receipts.
+    async fn recover(
+        &self,
+        start: cluster::Start<'_>,
+        opened: &VerifiedElection,
+        leaves: &[Vec<u8>],
+        output: Output,
+    ) -> Outcome<Option<Refilled>> {
+        let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
+        let done = |step: Result<(), cluster::Error>| {
+            step.or_fail(Exit::Unhealthy, "the log was not recovered")
+                .now("fix the problem and run this command again; it continues where it stopped")
+        };
+        let Some(out) = &self.out else {
+            done(start.recover(manifest, leaves, &clock).await)?;
+            return Ok(None);
+        };
+        files::make_folder(out)?;
+        let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
+        let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
+        done(start.expect_only(manifest, &hashes, &clock).await)?;
+        done(start.recover(manifest, leaves, &clock).await)?;
+        let newest = bundle::fetch(
+            start.connections,
+            Fingerprint::of(*opened.election.genesis()),
+        );
+        let (_, election) = newest
+            .await
+            .or_fail(Exit::NoAnswer, "no node sent the new bundle")?;
+        let client = Client::new(start.connections.clone(), Arc::new(election));
+        let log = refill::longest_log(start.connections).await;
+        let refilled = refill::send(&client, &notes, log.as_deref(), out).await?;
+        done(start.expect_only(manifest, &[], &clock).await)?;
+        Ok(Some(refilled))
     }
 }
 

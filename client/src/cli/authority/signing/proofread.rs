@@ -65,9 +65,9 @@ pub(super) fn in_json(rules: &Rules, roster: &Roster) -> Vec<String> {
 }
 
 /// What a later version changes.
-pub(super) fn changes(before: &Manifest, after: &Manifest) -> Vec<String> {
+pub(super) fn changes(after: &Manifest, differences: &[String]) -> Vec<String> {
     let heading = format!("Check what version {} changes:", after.version);
-    below(&heading, &ceremony::differences(before, after))
+    below(&heading, differences)
 }
 
 fn telephone(rules: &Rules) -> &str {

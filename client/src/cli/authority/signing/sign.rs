@@ -10,7 +10,7 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, joined, names, proofread};
+use super::{check_signed, joined, names, proofread, recovery};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
 use crate::cli::authority::{facts_of, fixed_files, roles};
@@ -41,6 +41,9 @@ pub(crate) struct SignManifest {
     /// A folder with the previous versions and their files; needed from version 2 on.
     #[arg(long, value_name = "DIR")]
     bundle: Vec<PathBuf>,
+    /// For a recovery: the copy of the log that it continues [default: the folder around --bundle].
+    #[arg(long, value_name = "DIR")]
+    from: Option<PathBuf>,
     /// Sign without asking.
     #[arg(long, short)]
     yes: bool,
@@ -82,7 +85,11 @@ impl SignManifest {
         let files = around.rules(&manifest).zip(around.roster(&manifest));
         let files = files.filter(|_| before.is_none());
         let plain = match (&before, &files) {
-            (Some(before), _) => proofread::changes(before, &manifest),
+            (Some(before), _) => {
+                let changes =
+                    recovery::changes((before, &manifest), self.from.as_deref(), &self.bundle)?;
+                proofread::changes(&manifest, &changes)
+            }
             (None, Some((rules, roster))) => {
                 let zone = time_zone::of_folder(folder_of(file)).unwrap_or(TimeZone::UTC);
                 proofread::on_screen(&manifest, rules, roster, &zone)

@@ -121,14 +121,15 @@ impl HandedIn {
         contradicts(leaves, &receipts)?;
         let mut missing = BTreeMap::new();
         let mut seen = Vec::new();
-        for (index, receipt) in receipts.range(size..) {
+        for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
+            let (index, entry) = (receipt.index().get(), receipt.entry());
             missing.insert(
-                *index,
-                MissingNote::leaf(*index, receipt.entry(), "receipt"),
+                (index, leaf_hash(entry)),
+                MissingNote::leaf(index, entry, "receipt"),
             );
         }
         let stated = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
-        if let Some(leaves) = receipts.values().map(stated).max() {
+        if let Some(leaves) = receipts.iter().map(stated).max() {
             let by = "receipts".to_owned();
             seen.push(ComparedNotes { by, leaves });
         }
@@ -139,7 +140,9 @@ impl HandedIn {
             let end = u64::try_from(other.len()).unwrap_or(u64::MAX);
             for (index, entry) in (0..).zip(&other).skip(leaves.len()) {
                 let leaf = || MissingNote::leaf(index, entry, "log");
-                missing.entry(index).or_insert_with(leaf);
+                missing
+                    .entry((index, leaf_hash(entry)))
+                    .or_insert_with(leaf);
             }
             let by = folder.display().to_string();
             if end > longer.as_ref().map_or(size, |(end, _)| *end) {
@@ -326,12 +329,13 @@ pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNo
     Ok(found)
 }
 
-/// All valid receipts, by their leaf's number. Invalid ones are skipped with a message.
+/// One valid receipt of each leaf, by the leaf's number. Two histories have different leaves with one number. Invalid
+/// receipts are skipped with a message.
 pub(super) fn handed_in(
     paths: &[PathBuf],
     election: &Election,
     output: Output,
-) -> Outcome<BTreeMap<u64, Receipt>> {
+) -> Outcome<Vec<Receipt>> {
     let mut receipts = BTreeMap::new();
     for path in paths {
         let listed = if path.is_dir() {
@@ -345,19 +349,20 @@ pub(super) fn handed_in(
                 .and_then(|receipt| verified(&receipt, election));
             match held {
                 Ok(receipt) => {
-                    receipts.insert(receipt.index().get(), receipt);
+                    receipts.insert((receipt.index(), receipt.leaf_hash()), receipt);
                 }
                 Err(why) => output.say(&format!("skipped `{}`: {why}", file.display())),
             }
         }
     }
-    Ok(receipts)
+    Ok(receipts.into_values().collect())
 }
 
 /// Checks that every receipt within the copy is for the leaf that the copy has there.
-fn contradicts(leaves: &[Vec<u8>], receipts: &BTreeMap<u64, Receipt>) -> Outcome<()> {
-    for (index, receipt) in receipts {
-        let place = usize::try_from(*index).unwrap_or(usize::MAX);
+fn contradicts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
+    for receipt in receipts {
+        let index = receipt.index().get();
+        let place = usize::try_from(index).unwrap_or(usize::MAX);
         if leaves
             .get(place)
             .is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash())
@@ -367,7 +372,10 @@ fn contradicts(leaves: &[Vec<u8>], receipts: &BTreeMap<u64, Receipt>) -> Outcome
                 format!("leaf {index} of the copy differs from the one that a receipt proves"),
             )
             .why(format!("the receipt's code is {}", receipt.code()))
-            .now("this copy belongs to another log, or was changed: use another one"));
+            .now(
+                "if machines were restored from snapshots, the log has two histories: follow \
+                 ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
+            ));
         }
     }
     Ok(())

@@ -47,7 +47,8 @@ impl Rebuild {
         let opened = trust::open_folder(&self.trust)?;
         let first = super::copy_of(None, &opened)?;
         let receipts = handed_in(&self.receipts, &opened.election, output)?;
-        let receipts = of_newest_log(receipts)?;
+        let receipts = receipts.into_iter().map(|it| (it.index().get(), it));
+        let receipts = of_newest_log(receipts.collect())?;
         let of_receipts = receipts.iter();
         let mut entries: BTreeMap<u64, &[u8]> = of_receipts
             .map(|(index, receipt)| (*index, receipt.entry()))

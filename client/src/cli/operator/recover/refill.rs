@@ -1,43 +1,48 @@
-//! `tally recover refill`: sends again what receipts and outboxes still have, except what people must decide anew.
+//! `tally recover refill`: sends again what receipts, outboxes and other copies of the log still have, except what people
+//! must decide anew.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use auditor::log::fetch::fetch_log;
 use caucus::UnitId;
 use clap::Args;
 use client_core::Client;
 use client_core::answer::Effect;
+use client_core::connection::Connections;
 use client_core::retry::Delivery;
 use note::SignedNote;
-use proto::v1::NightState;
-use receipt::Leaf;
+use receipt::{Election, Leaf};
 use serde::Serialize;
-use serde_json::json;
 
-use super::list;
+use super::lost::{LostNote, Sources, is_test};
+use super::unguarded;
 use crate::cli::shared::args::{Patience, Remote};
-use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, effect, files, trust};
+use crate::cli::shared::{
+    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, files, trust,
+};
 
-/// Send reports and acts again that receipts prove to be lost, in their original order.
+/// Send reports and acts again that the log has lost, in their original order.
 #[derive(Debug, Args)]
+#[command(group = clap::ArgGroup::new("given").args(["receipts", "logs"]).multiple(true).required(true))]
 #[command(after_help = "\
-They are sent with the same bytes, so run this before chairs report again. If one is already in
-the log, it only gets a new receipt. Old receipts are not changed. Then the command sends the
-reports and second entries in the outboxes that never got a receipt (`*.note`), also unchanged.
+They are sent with the same bytes, and none is recorded twice. Old receipts are not changed. Then
+the command sends the reports and second entries in the outboxes that never got a receipt (`*.note`).
+`tally recover start` does the same before the nodes take new reports, which is safer.
 
 It publishes and certifies nothing, and sends no other act without a receipt, because its signers
-may have changed their minds. It lists those acts under \"sign again\", and then ends with 4.
-With safeguards, reports that followed a lost certification are sent only after a new one, and so
-are their reviews. Withhold the results meanwhile if those reviews had changed them.
+may have changed their minds. It lists those acts under \"sign again\". With safeguards, reports that
+followed a lost certification are sent only after a new one, and so are their reviews. Withhold the
+results meanwhile if those reviews had changed them.
+
+It ends with 4 if it has left out an act, or if a result may differ from the one in the lost log.
 
 Example:
   tally recover refill --receipts outbox campaign-a --bundle bundle --out again")]
 pub(crate) struct Refill {
-    /// Receipts, or folders with receipts (`*.receipt`) and with signed reports that have none (`*.note`).
-    #[arg(long, value_name = "PATH", num_args = 1.., required = true)]
-    receipts: Vec<PathBuf>,
+    #[command(flatten)]
+    sources: Sources,
     /// The folder for the new receipts.
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
@@ -45,14 +50,8 @@ pub(crate) struct Refill {
     patience: Patience,
     #[command(flatten)]
     remote: Remote,
-}
-
-/// A note that the log may lack.
-struct Found {
-    /// Where it comes from, in words.
-    name: String,
-    note: SignedNote,
-    has_receipt: bool,
+    #[command(flatten)]
+    reader: ReadKeyFlag,
 }
 
 impl Refill {
@@ -63,62 +62,84 @@ impl Refill {
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given").now("give --nodes and --ca")
         })?;
+        let connections = self.reader.add_to(output, connections)?;
+        let log = longest_log(&connections).await;
+        let known = (log.as_deref().unwrap_or_default(), copied(&opened.election));
+        let notes = self.sources.notes(&opened, known, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.patience.schedule());
-        let has_safeguards = opened.election.latest().rules().has_safeguards();
-        let night = effect::night(client.connections()).await;
-        let mut sorter = Sorter {
-            night: night.unwrap_or_default(),
-            has_safeguards,
-            late_units: None,
-        };
-        let mut refilled = Refilled::default();
-        for found in self.notes(&opened, output)? {
-            let leaf = Leaf::parse(&found.note).ok();
-            let about = leaf.as_ref().map(|it| format!(": {}", in_words(it)));
-            let name = format!("{}{}", found.name, about.unwrap_or_default());
-            let fate = leaf.as_ref().map(|it| sorter.fate(it, found.has_receipt));
-            let list = match fate.unwrap_or(Fate::Send) {
-                Fate::Done => continue,
-                Fate::SignAgain => &mut refilled.sign_again,
-                Fate::AfterCertification => &mut refilled.after_certification,
-                Fate::Send => {
-                    let sent = again(&client, &found.note, &self.out).await?;
-                    refilled.add(name, sent, has_safeguards);
-                    continue;
-                }
-            };
-            // The note may be in the log all the same.
-            let effect = effect::fetch(client.connections(), found.note.text()).await;
-            list.extend((!effect.is_some_and(|it| it.recorded)).then_some(name));
-        }
-        output.result("tally.refilled/v1", &json!(refilled), || refilled.words())?;
-        Ok(Exit::Refused.unless(refilled.not_sent.is_empty() && refilled.sign_again.is_empty()))
+        let refilled = send(&client, &notes, log.as_deref(), &self.out).await?;
+        output.result("tally.refilled/v1", &refilled, || refilled.words())?;
+        Ok(refilled.exit())
     }
+}
 
-    /// The notes in order: first those that receipts prove to be lost, then those without a receipt.
-    fn notes(&self, opened: &VerifiedElection, output: Output) -> Outcome<Vec<Found>> {
-        let mut receipts = list::handed_in(&self.receipts, &opened.election, output)?;
-        // `start` cannot restore an amendment that depends on another lost act, such as a void.
-        let amendments = opened.bundle.lost_amendments(&opened.election).into_iter();
-        receipts.extend(amendments.map(|it| (it.index().get(), it)));
-        let lost = receipts.values().filter(|receipt| receipt.lost().is_some());
-        let receipted = lost.filter_map(|receipt| {
-            Some(Found {
-                name: format!("leaf {} of the old log", receipt.index()),
-                // Totals are calculated again by the nodes, so only signed notes are sent.
-                note: SignedNote::parse(receipt.entry()).ok()?,
-                has_receipt: true,
-            })
-        });
-        let waiting = list::waiting_notes(&self.receipts)?.into_iter();
-        let waiting = waiting.map(|(file, note)| Found {
-            name: format!("`{}`", file.display()),
-            note,
-            has_receipt: false,
-        });
-        Ok(receipted.chain(waiting).collect())
+/// The leaves of the node that has the most; `None` if no node sends them, as under an embargo.
+pub(super) async fn longest_log(connections: &Connections) -> Option<Vec<Vec<u8>>> {
+    let nodes = 0..connections.addresses().count();
+    let logs = futures::future::join_all(nodes.map(|node| fetch_log(connections, node)));
+    logs.await.into_iter().flatten().max_by_key(Vec::len)
+}
+
+/// How many leaves the newest recovery has taken from its copy; zero if there was none.
+fn copied(election: &Election) -> usize {
+    let mut versions = election.versions().iter().rev();
+    let recovered = versions.find_map(|it| it.manifest().recovered.as_ref());
+    recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
+}
+
+/// Sends the notes in their order, and saves the new receipts in `out`. `log` has the leaves before the first of them.
+pub(super) async fn send(
+    client: &Client,
+    notes: &[LostNote],
+    log: Option<&[Vec<u8>]>,
+    out: &Path,
+) -> Outcome<Refilled> {
+    let (connections, election) = (client.connections(), client.election());
+    let newer = log.map(|log| newer_notes(log, notes, election));
+    let mut sorter = Sorter {
+        connections,
+        has_safeguards: election.latest().rules().has_safeguards(),
+        is_certified_again: newer.iter().flatten().any(|it| certifies(&it.leaf)),
+        late_units: None,
+    };
+    let was_certified = sorter.certification().await == "certified";
+    let mut refilled = Refilled::default();
+    for lost in notes {
+        let list = match sorter.fate(lost).await {
+            Fate::Done => continue,
+            Fate::SignAgain => &mut refilled.sign_again,
+            Fate::AfterCertification => &mut refilled.after_certification,
+            Fate::Send => {
+                match again(client, &lost.note, out).await? {
+                    Ok(effect) => refilled.add(lost, effect, newer.as_deref(), election),
+                    Err(why) => refilled.not_sent.push(format!("{}: {why}", name_of(lost))),
+                }
+                continue;
+            }
+        };
+        // The note may be in the log all the same.
+        let effect = effect::fetch(connections, lost.note.text()).await;
+        list.extend((!effect.is_some_and(|it| it.recorded)).then(|| name_of(lost)));
     }
+    refilled.changes_certified = was_certified && sorter.certification().await != "certified";
+    Ok(refilled)
+}
+
+/// The notes that the log has taken since the loss, without those that were sent again.
+fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<LostNote> {
+    let first = match copied(election) {
+        0 => lost.iter().filter_map(|it| it.index).min(),
+        copied => u64::try_from(copied).ok(),
+    };
+    let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
+    let newer = (0..).zip(log).filter(|(index, entry)| {
+        first.is_some_and(|first| *index >= first) && !lost.contains(entry.as_slice())
+    });
+    let note = |(index, entry): (u64, &Vec<u8>)| {
+        LostNote::new(format!("leaf {index}"), entry, Some(index))
+    };
+    newer.filter_map(note).collect()
 }
 
 enum Fate {
@@ -131,34 +152,49 @@ enum Fate {
     Done,
 }
 
-/// Decides about the notes in their old order.
-struct Sorter {
-    night: NightState,
+/// Decides about the notes in their old order, each by the state after the one before.
+struct Sorter<'c> {
+    connections: &'c Connections,
     has_safeguards: bool,
+    /// Whether publishers have certified since the loss. The copy's own certification is older than a lost one.
+    is_certified_again: bool,
     /// After a lost certification: the units whose reports are kept back.
     late_units: Option<BTreeSet<UnitId>>,
 }
 
-impl Sorter {
-    fn fate(&mut self, leaf: &Leaf, has_receipt: bool) -> Fate {
-        let night = &self.night;
-        let shows_all = night.published > 0 && night.published == night.reported;
-        if !has_receipt && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
+impl Sorter<'_> {
+    async fn fate(&mut self, lost: &LostNote) -> Fate {
+        let leaf = &lost.leaf;
+        if lost.index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
             Fate::SignAgain
-        } else if certifies(leaf) && night.certification == "certified"
-            || matches!(leaf, Leaf::Publish(_)) && shows_all
-        {
-            Fate::Done
-        } else if certifies(leaf) || matches!(leaf, Leaf::Publish(_)) {
-            if certifies(leaf) && self.has_safeguards && night.certification != "corrected" {
+        } else if certifies(leaf) {
+            let certification = self.certification().await;
+            if self.is_certified_again && certification == "certified" {
+                return Fate::Done;
+            }
+            if self.has_safeguards && !["certified", "corrected"].contains(&certification.as_str())
+            {
                 self.late_units.get_or_insert_default();
             }
             Fate::SignAgain
+        } else if matches!(leaf, Leaf::Publish(_)) {
+            let night = effect::night(self.connections).await.unwrap_or_default();
+            let shows_all = night.published > 0 && night.published == night.reported;
+            if shows_all {
+                Fate::Done
+            } else {
+                Fate::SignAgain
+            }
         } else if self.is_late(leaf) {
             Fate::AfterCertification
         } else {
             Fate::Send
         }
+    }
+
+    async fn certification(&self) -> String {
+        let night = effect::night(self.connections).await;
+        night.unwrap_or_default().certification
     }
 
     /// Whether this is a late report, or may refer to one. A new count has its own figures.
@@ -173,34 +209,77 @@ impl Sorter {
     }
 }
 
+/// What a refill has done, and what people must look at.
 #[derive(Default, Serialize)]
-struct Refilled {
+pub(super) struct Refilled {
     sent: usize,
     not_sent: Vec<String>,
     sign_again: Vec<String>,
     after_certification: Vec<String>,
-    /// With safeguards, the corrections that have replaced figures.
+    /// With safeguards, the corrections that have replaced figures, although a confirmation may be missing.
     corrections: Vec<String>,
+    /// The reports that do not count, because another history has another report of their unit.
+    rivals: Vec<String>,
+    /// The new notes that a lost act would have stopped.
+    unguarded: Vec<String>,
+    /// Whether the results were certified before, and have changed.
+    changes_certified: bool,
 }
 
 impl Refilled {
-    fn add(&mut self, name: String, sent: Result<Effect, String>, has_safeguards: bool) {
-        match sent {
-            Ok(effect) => {
-                self.sent = self.sent.saturating_add(1);
-                let is_doubted = has_safeguards && effect == Effect::Corrected;
-                self.corrections.extend(is_doubted.then_some(name));
+    /// `newer` is `None` if the log cannot be read.
+    fn add(
+        &mut self,
+        lost: &LostNote,
+        effect: Effect,
+        newer: Option<&[LostNote]>,
+        election: &Election,
+    ) {
+        let (name, is_new) = (name_of(lost), effect != Effect::AlreadyRecorded);
+        let counts = is_new || lost.follows_copy || lost.index.is_none();
+        self.sent = self.sent.saturating_add(counts.into());
+        if !is_new || is_test(&lost.leaf, election) {
+            return;
+        }
+        if effect == Effect::Corrected
+            && lost.follows_gap
+            && election.latest().rules().has_safeguards()
+        {
+            self.corrections.push(name.clone());
+        }
+        let mut new_notes = newer.into_iter().flatten();
+        let is_contested =
+            !lost.follows_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
+        if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
+            self.rivals.push(name.clone());
+        }
+        if newer.is_none() && unguarded::is_guard(&lost.leaf) {
+            let line = format!(
+                "not checked for {name}: no node sends the log; under an embargo give --read-key"
+            );
+            self.unguarded.push(line);
+        }
+        for new in newer.into_iter().flatten() {
+            if unguarded::stops(&lost.leaf, new, election) {
+                self.unguarded
+                    .push(format!("{}; stopped by {name}", name_of(new)));
             }
-            Err(why) => self.not_sent.push(format!("{name}: {why}")),
         }
     }
 
-    fn words(&self) -> String {
-        let mut lines = vec![format!("{} notes are in the log again", self.sent)];
-        for (heading, list) in [
+    fn lists(&self) -> [(&'static str, &[String]); 6] {
+        [
+            (
+                "these came while an act was lost that would have stopped them; reviewers must check them against the paper:",
+                &self.unguarded,
+            ),
             (
                 "these corrections count now, but waited for reviewers if a confirmation before them is lost; compare them with the paper:",
                 &self.corrections,
+            ),
+            (
+                "these are in the log, but another report counts for their precincts; reviewers must decide:",
+                &self.rivals,
             ),
             ("not in the log again:", &self.not_sent),
             (
@@ -211,12 +290,28 @@ impl Refilled {
                 "kept back by this command, because they followed the certification; certify again, then repeat this command:",
                 &self.after_certification,
             ),
-        ] {
+        ]
+    }
+
+    pub(super) fn exit(&self) -> Exit {
+        let is_whole = self.lists().iter().all(|(_, list)| list.is_empty());
+        Exit::Refused.unless(is_whole && !self.changes_certified)
+    }
+
+    pub(super) fn words(&self) -> String {
+        let mut lines = vec![format!("{} notes are in the log again", self.sent)];
+        let changed = "the certified results have changed; publishers must check them, then close and certify again";
+        lines.extend(self.changes_certified.then(|| changed.to_owned()));
+        for (heading, list) in self.lists() {
             lines.extend((!list.is_empty()).then(|| heading.to_owned()));
             lines.extend(list.iter().map(|act| format!("  {act}")));
         }
         lines.join("\n")
     }
+}
+
+fn name_of(note: &LostNote) -> String {
+    format!("{}: {}", note.name, in_words(&note.leaf))
 }
 
 fn certifies(leaf: &Leaf) -> bool {
@@ -243,22 +338,5 @@ async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Result
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn refilled_names_a_correction_that_counts_only_with_safeguards() {
-        for has_safeguards in [true, false] {
-            let mut refilled = Refilled::default();
-            refilled.add("leaf 7".to_owned(), Ok(Effect::Recorded), has_safeguards);
-            refilled.add("leaf 9".to_owned(), Ok(Effect::Corrected), has_safeguards);
-            let words = refilled.words();
-            assert!(words.starts_with("2 notes") && !words.contains("leaf 7"));
-            assert_eq!(words.contains("leaf 9"), has_safeguards);
-        }
     }
 }

@@ -1,0 +1,74 @@
+//! Compares a recovering version with its copy of the log. The version lists the people whom the log has admitted, so
+//! without the copy a signer cannot tell them from keys that an administrator has added.
+
+use std::path::{Path, PathBuf};
+
+use auditor::log::folder::Folder;
+use jiff::tz::TimeZone;
+use merkle::{Frontier, leaf_hash};
+use receipt::{Leaf, Manifest, Recovered};
+
+use crate::cli::auditor::log::time_zone;
+use crate::cli::shared::time::in_words;
+use crate::cli::shared::{Exit, Failure, Outcome};
+
+/// What the version changes. The copy is in `given`, or else around one of the bundles.
+pub(super) fn changes(
+    (before, after): (&Manifest, &Manifest),
+    given: Option<&Path>,
+    bundles: &[PathBuf],
+) -> Outcome<Vec<String>> {
+    let Some(recovered) = &after.recovered else {
+        return Ok(ceremony::differences(before, after));
+    };
+    let around: Vec<PathBuf> = bundles.iter().map(|bundle| bundle.join("..")).collect();
+    let mut folders = given.into_iter().chain(around.iter().map(PathBuf::as_path));
+    let copy = folders.find_map(|folder| Some((folder, leaves_of(folder, recovered)?)));
+    if let Some(given) = given.filter(|given| copy.as_ref().is_none_or(|(it, _)| it != given)) {
+        let what = format!(
+            "`{}` is not the copy that this version recovers",
+            given.display()
+        );
+        return Err(Failure::new(Exit::Invalid, what)
+            .now("do not sign; ask the administrator for that copy"));
+    }
+    let Some((folder, leaves)) = copy else {
+        let mut lines = ceremony::differences(before, after);
+        let warning = "WARNING: it is not checked whether the log has admitted the added keys; give its copy with --from";
+        lines.extend((before.keys != after.keys).then(|| warning.to_owned()));
+        return Ok(lines);
+    };
+    let restored = Manifest {
+        keys: ceremony::restored_keys(before, &leaves),
+        ..before.clone()
+    };
+    let mut lines = ceremony::differences(&restored, after);
+    let times = leaves
+        .iter()
+        .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));
+    let zone = time_zone::of_folder(folder).unwrap_or(TimeZone::UTC);
+    lines.extend(
+        times
+            .max()
+            .map(|it| format!("the copy's newest entry was signed {}", in_words(it, &zone))),
+    );
+    for person in after.keys.iter().filter(|it| !before.keys.contains(it)) {
+        let (role, name) = (person.role, person.key.name());
+        lines.push(if restored.keys.contains(person) {
+            format!("{role} {name} is restored: the log had admitted this key")
+        } else {
+            format!("WARNING: {role} {name} is NEW: the log never admitted this key; sign only if you know who has it")
+        });
+    }
+    Ok(lines)
+}
+
+/// The leaves of a folder, if they are the recovered ones.
+fn leaves_of(folder: &Path, recovered: &Recovered) -> Option<Vec<Vec<u8>>> {
+    let leaves = Folder::at(folder).leaves().ok()?;
+    let mut tree = Frontier::new();
+    for leaf in &leaves {
+        tree.push(leaf_hash(leaf));
+    }
+    (tree.root() == recovered.root).then_some(leaves)
+}

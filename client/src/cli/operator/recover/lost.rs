@@ -1,0 +1,175 @@
+//! Collects the signed notes that a log lacks, from receipts, outboxes and other copies, in the order of their history.
+//!
+//! After a restored snapshot there are two histories, whose leaf numbers collide. So leaves are told apart by their
+//! hashes. The history that was cosigned first comes first.
+
+use std::collections::{BTreeSet, HashSet};
+use std::path::{Path, PathBuf};
+
+use auditor::log::folder::Folder;
+use auditor::log::verify::judge;
+use clap::Args;
+use merkle::{Frontier, LeafHash, leaf_hash};
+use note::{SignedNote, UnixSeconds};
+use receipt::{Election, Leaf, Receipt};
+
+use super::list;
+use crate::cli::auditor::log;
+use crate::cli::shared::trust::VerifiedElection;
+use crate::cli::shared::{Exit, Failure, Outcome, Output};
+
+// A doc comment here would replace the command's own in `--help`.
+#[derive(Debug, Args)]
+#[group(id = "sources", multiple = true, requires = "out")]
+pub(super) struct Sources {
+    /// Receipts, or folders with receipts (`*.receipt`) and with signed reports that have none (`*.note`).
+    #[arg(long, value_name = "PATH", num_args = 1..)]
+    receipts: Vec<PathBuf>,
+    /// Copies of the log that have lost leaves, as `tally backup restore` unpacks them.
+    #[arg(long = "log", value_name = "DIR", num_args = 1..)]
+    logs: Vec<PathBuf>,
+}
+
+/// A note that the log may lack.
+pub(super) struct LostNote {
+    /// Where it comes from, in words.
+    pub(super) name: String,
+    pub(super) note: SignedNote,
+    pub(super) leaf: Leaf,
+    /// Its number in the old log; `None` if it never got a receipt.
+    pub(super) index: Option<u64>,
+    /// Whether it came after the copy from which a recovery continued its log.
+    pub(super) follows_copy: bool,
+    /// Whether a lost leaf that nobody has handed in may have come before it.
+    pub(super) follows_gap: bool,
+}
+
+/// A copy of a log whose checkpoint a majority has cosigned.
+struct OtherLog<'p> {
+    folder: &'p Path,
+    leaves: Vec<Vec<u8>>,
+    cosigned: Option<UnixSeconds>,
+}
+
+impl Sources {
+    /// The notes in order, each once. `known` are the leaves of the log, of which `copied` come from the old one.
+    pub(super) fn notes(
+        &self,
+        opened: &VerifiedElection,
+        (known, copied): (&[Vec<u8>], usize),
+        output: Output,
+    ) -> Outcome<Vec<LostNote>> {
+        let election = &*opened.election;
+        let logs = self
+            .logs
+            .iter()
+            .map(|folder| OtherLog::read(folder, election));
+        let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
+        logs.sort_by_key(|log| log.cosigned);
+        let mut receipts = list::handed_in(&self.receipts, election, output)?;
+        // `start` cannot restore an amendment that depends on another lost act, such as a void.
+        receipts.extend(opened.bundle.lost_amendments(election));
+        let (in_log, in_copies) = (hashes(known), hashes(logs.iter().flat_map(|it| &it.leaves)));
+        let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
+        receipts.retain(|it| is_wanted(it) && !in_copies.contains(&it.leaf_hash()));
+
+        // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
+        let mut ranked = Vec::new();
+        let numbers: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
+        let ends = logs.iter().map(|log| log.leaves.len()).chain([copied]);
+        let ends: Vec<u64> = ends.filter_map(|end| u64::try_from(end).ok()).collect();
+        for receipt in &receipts {
+            let index = receipt.index().get();
+            let earlier = logs.iter().filter(|log| log.precedes(receipt)).count();
+            let first = ends.iter().filter(|end| **end <= index).max().unwrap_or(&0);
+            let name = format!("leaf {index} of the old log");
+            let found = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
+                follows_copy: receipt.lost().is_some(),
+                follows_gap: (*first..index).rev().any(|it| !numbers.contains(&it)),
+                ..note
+            });
+            ranked.extend(found.map(|note| (earlier.saturating_mul(2), note)));
+        }
+        let first_receipt = numbers.first().copied().unwrap_or(u64::MAX);
+        for (rank, log) in (1..).step_by(2).zip(&logs) {
+            // If it continues the recovered copy, its beginning is common to both histories.
+            let continues = copied > 0 && log.leaves.get(..copied) == known.get(..copied);
+            let lacking = (0..).zip(&log.leaves);
+            for (index, entry) in lacking.filter(|(_, it)| !in_log.contains(&leaf_hash(it))) {
+                let name = format!("leaf {index} of `{}`", log.folder.display());
+                let rank = if continues && rank == 1 && index < first_receipt {
+                    0
+                } else {
+                    rank
+                };
+                let found = LostNote::new(name, entry, Some(index));
+                let found = found.filter(|it| !is_test(&it.leaf, election));
+                ranked.extend(found.map(|note| (rank, note)));
+            }
+        }
+        ranked.sort_by_key(|(rank, note)| (*rank, note.index));
+        let waiting = list::waiting_notes(&self.receipts)?.into_iter();
+        let waiting = waiting.filter_map(|(file, note)| {
+            LostNote::new(format!("`{}`", file.display()), note.bytes(), None)
+        });
+        let mut seen = HashSet::new();
+        let all = ranked.into_iter().map(|(_, note)| note).chain(waiting);
+        Ok(all.filter(|it| seen.insert(it.note.leaf_hash())).collect())
+    }
+}
+
+impl LostNote {
+    /// `None` for totals, which the nodes calculate again.
+    pub(super) fn new(name: String, entry: &[u8], index: Option<u64>) -> Option<Self> {
+        let note = SignedNote::parse(entry).ok()?;
+        Some(Self {
+            name,
+            leaf: Leaf::parse(&note).ok()?,
+            note,
+            index,
+            follows_copy: false,
+            follows_gap: index.is_none(),
+        })
+    }
+}
+
+impl<'p> OtherLog<'p> {
+    fn read(folder: &'p Path, election: &Election) -> Outcome<Self> {
+        let leaves = log::read_leaves(folder)?;
+        let mut tree = Frontier::new();
+        for leaf in &leaves {
+            tree.push(leaf_hash(leaf));
+        }
+        let signed = Folder::at(folder).checkpoint().ok().flatten();
+        let signed = signed.filter(|it| it.checkpoint().root == tree.root());
+        let endorsed = signed
+            .and_then(|it| judge(&it, election).ok())
+            .ok_or_else(|| {
+                let what = format!("`{}` is no cosigned log of this election", folder.display());
+                Failure::new(Exit::Invalid, what)
+                    .now("`tally log verify --from DIR` names the cause")
+            })?;
+        let cosigned = endorsed.signers.into_iter().map(|(_, time)| time).min();
+        Ok(Self {
+            folder,
+            leaves,
+            cosigned,
+        })
+    }
+
+    fn precedes(&self, receipt: &Receipt) -> bool {
+        let index = usize::try_from(receipt.index().get()).unwrap_or(usize::MAX);
+        self.leaves.len() <= index && self.cosigned <= receipt.earliest()
+    }
+}
+
+/// Whether a leaf is about the canary's test line.
+pub(super) fn is_test(leaf: &Leaf, election: &Election) -> bool {
+    let roster = election.latest().roster();
+    let unit = leaf.unit().and_then(|id| roster.unit(id));
+    unit.is_some_and(|unit| roster.is_test_line(unit))
+}
+
+fn hashes<'l>(leaves: impl IntoIterator<Item = &'l Vec<u8>>) -> HashSet<LeafHash> {
+    leaves.into_iter().map(|leaf| leaf_hash(leaf)).collect()
+}

@@ -1,0 +1,41 @@
+//! Finds the new notes that a lost revocation, hold or confirmation would have stopped.
+
+use receipt::leaf::{KeyReference, Scope};
+use receipt::{Election, Leaf};
+
+use super::lost::{LostNote, is_test};
+
+/// Whether the lost note `guard` would have stopped `new`, which was recorded while it was missing.
+pub(super) fn stops(guard: &Leaf, new: &LostNote, election: &Election) -> bool {
+    if let Leaf::Revoke(revoke) = guard {
+        let mut signers = new.note.signatures().iter();
+        return signers.any(|line| KeyReference::of_line(line) == revoke.key);
+    }
+    let Leaf::Submission(report) = &new.leaf else {
+        return false;
+    };
+    if let Leaf::Hold(hold) = guard {
+        let county = || election.latest().roster().unit(&report.unit)?.county();
+        let is_covered = match &hold.scope {
+            Scope::All => true,
+            Scope::County(id) => county() == Some(id),
+            Scope::Unit(id) => report.unit == *id,
+        };
+        return is_covered && !is_test(&new.leaf, election);
+    }
+    let is_correction = guard.unit() == Some(&report.unit) && report.supersedes.is_some();
+    confirms(guard) && is_correction && election.latest().rules().has_safeguards()
+}
+
+/// Whether an act can stop other notes.
+pub(super) const fn is_guard(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Revoke(_) | Leaf::Hold(_)) || confirms(leaf)
+}
+
+/// Whether an act can confirm a unit's figures.
+const fn confirms(leaf: &Leaf) -> bool {
+    matches!(
+        leaf,
+        Leaf::Attest(_) | Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+    )
+}

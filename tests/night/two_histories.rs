@@ -1,0 +1,174 @@
+//! The log loses entries with receipts. The services notice, and the runbook's commands bring all entries back.
+
+use std::net::SocketAddr;
+use std::path::PathBuf;
+use std::time::Duration;
+
+use client_core::disk::files_ending;
+use serde_json::json;
+use testkit::{Contest, Night, Scale};
+use tests::ports;
+use tests::process::NodeProcess;
+use tests::stage::Stage;
+
+use crate::laptop::{Laptop, keys, sheet};
+use crate::recovery::{Folders, laptop, new_nodes};
+use crate::safeguards::sign;
+
+const PATIENCE: Duration = Duration::from_mins(1);
+
+/// Runs the backup service. It keeps one backup, and saves one every second.
+fn keep(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> NodeProcess {
+    let words = format!("backup keep --every 1 --copies 1 --metrics {metrics} --to backups");
+    let keep = stage
+        .cluster
+        .tally()
+        .line(&words)
+        .words(nodes)
+        .folder(stage.folder());
+    NodeProcess::spawn(keep.into_command().into(), &stage.folder().join("keep.log")).unwrap()
+}
+
+async fn shows(stage: &Stage, metrics: SocketAddr, line: &str) {
+    let has_line = async || {
+        let text = reqwest::get(format!("http://{metrics}/metrics")).await;
+        let text = text.ok()?.text().await.ok()?;
+        text.lines().any(|it| it == line).then_some(())
+    };
+    stage.cluster.wait(line, PATIENCE, has_line).await.unwrap();
+}
+
+/// Waits until the service has a checkpoint of this size on its disk.
+async fn remembers(stage: &Stage, part: &str) {
+    let has_part = async || {
+        let file = files_ending(&stage.folder().join("backups"), "json")
+            .ok()?
+            .pop()?;
+        std::fs::read_to_string(file)
+            .ok()?
+            .contains(part)
+            .then_some(())
+    };
+    stage.cluster.wait(part, PATIENCE, has_part).await.unwrap();
+}
+
+/// The chair of the unit with this index reports with `tally submit`.
+fn submit(laptop: &Laptop<'_>, n: usize, options: &[&str]) {
+    let (sheet, key) = sheet(laptop.stage, n, laptop.stage.folder());
+    let submit = laptop.program(&["submit", "--yes"]).word(sheet);
+    submit.word("--key").word(key).words(options).run().exits(0);
+}
+
+/// The first word of `tally receipt current` for each receipt in the stage's outbox, sorted.
+fn verdicts(laptop: &Laptop<'_>, options: &[&str]) -> Vec<String> {
+    let receipts = files_ending(&laptop.stage.folder().join("outbox"), "receipt").unwrap();
+    let verdict = |file| {
+        let current = laptop.program(&["receipt", "current"]).word(file);
+        let printed = current.words(options).run().stdout;
+        printed.split(':').next().unwrap().to_owned()
+    };
+    let mut verdicts: Vec<String> = receipts.iter().map(verdict).collect();
+    verdicts.sort();
+    verdicts
+}
+
+/// Two reports vanish, of which a backup has one, and three others take their numbers. Returns that backup.
+async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
+    let (stage, cluster) = (laptop.stage, &laptop.stage.cluster);
+    stage.report(0).await.unwrap();
+    cluster.snapshot(&[1, 2, 3]).unwrap();
+    let service = keep(stage, metrics, &[]);
+    stage.report(1).await.unwrap();
+    shows(stage, metrics, "tally_backup_leaves 3").await;
+    remembers(stage, "\\n3\\n").await;
+    shows(stage, metrics, "tally_backup_log_lost 0").await;
+    drop(service);
+    let backups = files_ending(&stage.folder().join("backups"), "tar").unwrap();
+    stage.report(2).await.unwrap();
+
+    cluster.restore(&[1, 2, 3]).await.unwrap();
+    let _service = keep(stage, metrics, &[]);
+    shows(stage, metrics, "tally_backup_log_lost 1").await;
+    // These chairs hand in no outbox.
+    (3..6).for_each(|n| submit(laptop, n, &[]));
+    shows(stage, metrics, "tally_backup_leaves 5").await;
+    // A further round has removed the backups that the newest one covers.
+    tokio::time::sleep(Duration::from_secs(2)).await;
+    shows(stage, metrics, "tally_backup_log_lost 1").await;
+    backups.into_iter().max().unwrap()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
+    let stage = Stage::open(7).await.unwrap();
+    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    let metrics = ports::free(1).unwrap()[0];
+    let first = lose_two_reports(&laptop, metrics).await;
+    assert_eq!(verdicts(&laptop, &[]), ["CURRENT", "LOST", "LOST"]);
+
+    let first = first.to_str().unwrap();
+    laptop.json(&["backup", "restore", first, "--out", &folders.copy], 0);
+    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let second = stage.folder().join("second").display().to_string();
+    let file = format!("{second}.tar");
+    laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
+    laptop.json(&["backup", "save", "--out", &file], 0);
+    laptop.json(&["backup", "restore", &file, "--out", &second], 0);
+    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let start = ["recover", "start", "--from", &folders.copy];
+    let sources = ["--receipts", &folders.receipts, "--log", &second];
+    let rest = ["--key", &keys(&stage, "admin")[0], "--out", &folders.again];
+    let started = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
+    assert_eq!(started["refill"]["sent"], 4, "{started}");
+    assert_eq!(verdicts(&laptop, &there), ["CURRENT"; 3]);
+    submit(&laptop, 6, &there);
+    let results = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
+    assert_eq!(results["units_reported"], 7, "{results}");
+
+    let _service = keep(&stage, metrics, &there);
+    remembers(&stage, "/r2").await;
+    shows(&stage, metrics, "tally_backup_log_lost 0").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
+    let mut night = Night::of(Contest::Count, 7, &Scale::units(3));
+    night.rules = night.rules.with_safeguards();
+    let stage = Stage::prepare_night_of(night, 3).unwrap();
+    let stage = stage.run().await.unwrap();
+    let (folders, laptop) = (Folders::of(&stage), laptop(&stage));
+    stage.report(0).await.unwrap();
+    stage.cluster.settled(2).await.unwrap();
+    laptop.json(&["log", "archive", &folders.copy], 0);
+    let (unit, _) = stage.unit(1).unwrap();
+    let stolen = stage.folder().join("stolen.pub").display().to_string();
+    let verifier = stage.chair(&unit).unwrap().verifier();
+    std::fs::write(&stolen, format!("{verifier}\n")).unwrap();
+    let revoke = ["revoke", "--verifier", &stolen, "--reason", "missing"];
+    sign(&laptop, "registrar", &revoke, 0);
+    let publish = ["publish", "--all", "--reason", "time"];
+    for act in [&publish[..], &["close", "--reason", "done"], &["certify"]] {
+        sign(&laptop, "publisher", act, 0);
+    }
+
+    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let with = |words: &[&str]| laptop.program(words).words(there);
+    let start = with(&["recover", "start", "--from", &folders.copy]);
+    start
+        .word("--key")
+        .word(&keys(&stage, "admin")[0])
+        .run()
+        .exits(0);
+    let elsewhere = [&there[..], &["--outbox", &folders.again]].concat();
+    submit(&laptop, 1, &elsewhere);
+    let refill = with(&["--json", "recover", "refill", "--out", &folders.again]);
+    let refilled = refill.word("--receipts").word(&laptop.outbox).run();
+    let refilled = refilled.exits(4).only_json();
+    let named = format!("leaf 3: submission of {unit}; stopped by leaf 2 of the old log: revoke");
+    assert_eq!(refilled["unguarded"], json!([named]), "{refilled}");
+    let to_sign = refilled["sign_again"].to_string();
+    assert!(to_sign.contains("the certification"), "{refilled}");
+    let statement = with(&["statement"]).folder(stage.folder()).run().stdout;
+    assert!(statement.contains("The log was recovered"), "{statement}");
+}
