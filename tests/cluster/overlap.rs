@@ -12,6 +12,7 @@ mod hidden;
 mod inside;
 mod lab;
 mod machine;
+mod newsroom;
 mod packets;
 mod search;
 mod traffic;

@@ -43,6 +43,8 @@ pub(super) enum Kind {
     TornLog,
     /// The node is lost for good, and administrators replace it with a spare.
     Replace,
+    /// The machine goes back to a snapshot. The node must refuse it, and is then replaced.
+    Restore,
     /// No flush and no write returns.
     StalledDisk,
     /// Flushes fail, which ends the node.
@@ -88,7 +90,8 @@ impl Draw {
     }
 
     pub(super) fn needs_spare(&self) -> bool {
-        self.faults().any(|fault| fault.kind == Kind::Replace)
+        let is_lost = |fault: Fault| [Kind::Replace, Kind::Restore].contains(&fault.kind);
+        self.faults().any(is_lost)
     }
 
     /// Whether a majority of the nodes work, and each of them can exchange large messages with all the others of that
@@ -135,6 +138,7 @@ impl Fault {
             (1, Kind::Starve),
             (2, Kind::TornLog),
             (2, Kind::Replace),
+            (2, Kind::Restore),
             (1, Kind::StalledDisk),
             (1, Kind::FailingDisk),
             (1, Kind::SlowDisk(flush_ms)),
@@ -153,10 +157,12 @@ impl Fault {
     fn allows(self, second: Self) -> bool {
         match (self.kind, second.kind) {
             // Two torn logs need a decision by an operator. Two wrong clocks of three are the cluster's time.
-            // Administrators replace one node at a time.
+            // Administrators replace one node at a time. After another fault, no running node may know a snapshot to be
+            // old.
             (Kind::TornLog, Kind::TornLog)
             | (Kind::WrongClock(_), Kind::WrongClock(_))
-            | (Kind::Replace, Kind::Replace) => false,
+            | (Kind::Replace | Kind::Restore, Kind::Replace)
+            | (_, Kind::Restore) => false,
             (Kind::Drop(_), _) => true,
             _ => self.place != second.place,
         }
@@ -176,6 +182,7 @@ impl Fault {
             | Kind::Starve
             | Kind::TornLog
             | Kind::Replace
+            | Kind::Restore
             | Kind::StalledDisk
             | Kind::FailingDisk
             | Kind::WrongClock(_)

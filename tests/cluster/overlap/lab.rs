@@ -227,6 +227,14 @@ impl Lab {
                 machine.kill().await?;
                 self.begin_replacement(node)?;
             }
+            Kind::Restore => {
+                machine.take_snapshot()?;
+                self.traffic.longest_gap_since(Instant::now()).await?;
+                // The nodes tell each other once a second what they have signed.
+                sleep(Duration::from_secs(2)).await;
+                machine.refuse_snapshot().await?;
+                self.begin_replacement(node)?;
+            }
             Kind::StalledDisk => machine.stall_disk()?,
             Kind::FailingDisk => machine.fail_disk()?,
             Kind::SlowDisk(flush_ms) => machine.slow_disk(flush_ms)?,

@@ -11,9 +11,11 @@ use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
+use tests::snapshots;
 use tests::trace::Line;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
+use super::deadline::STUCK;
 use super::inside::Inside;
 use crate::switched::compile;
 
@@ -26,6 +28,8 @@ const FAILED: i32 = 70;
 const DISK_FAILED: i32 = 74;
 /// The exit code of a node with a torn log that reaches too few others.
 const LOG_TORN: i32 = 75;
+/// The exit code of a node on an old copy of its data.
+const OLD_COPY: i32 = 78;
 
 /// The fields of `struct settings` in `faults/machine.c`, by their offsets.
 const CLOCK_AHEAD_SECONDS: u64 = 0;
@@ -170,6 +174,30 @@ impl Machine {
         self.expected_exit.set(Some(LOG_TORN));
         self.power_cuts.set(self.power_cuts.get() + 1);
         self.boot()
+    }
+
+    pub(super) fn take_snapshot(&self) -> anyhow::Result<()> {
+        self.signal(Signal::STOP)?;
+        snapshots::take(&self.node_folder)?;
+        self.signal(Signal::CONT)
+    }
+
+    /// Starts the node once on its snapshot, and demands that it ends.
+    pub(super) async fn refuse_snapshot(&self) -> anyhow::Result<()> {
+        self.kill().await?;
+        snapshots::put_back(&self.node_folder)?;
+        self.expected_exit.set(Some(OLD_COPY));
+        self.start();
+        self.restart_if_ended()?;
+        self.is_enabled.set(false);
+        let ended = async {
+            while self.process.borrow().is_some() {
+                sleep(Duration::from_millis(50)).await;
+            }
+        };
+        timeout(STUCK, ended)
+            .await
+            .context("the node runs on its snapshot")
     }
 
     pub(super) fn stall_disk(&self) -> anyhow::Result<()> {

@@ -1,11 +1,11 @@
 //! Chairs and readers that never give up, and the history of their calls.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::{bail, ensure};
+use anyhow::{Context, bail, ensure};
 use client_core::Client;
 use client_core::chair::Report;
 use client_core::connection::Connections;
@@ -20,9 +20,10 @@ use receipt::leaf::{Evidence, MediaType};
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tests::load::longest_gap;
 use tests::stage::{Stage, with_more};
-use tokio::time::{Instant, sleep};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::deadline;
+use super::newsroom::Newsroom;
 
 /// Each chair has its own unit, and corrects its report again and again.
 pub(super) const CHAIRS: usize = 3;
@@ -40,6 +41,8 @@ pub(super) struct Traffic {
     is_over: Cell<bool>,
     history: RefCell<History>,
     receipt_times: RefCell<Vec<Duration>>,
+    /// The leaves of all reports with a receipt.
+    receipted: RefCell<BTreeSet<u64>>,
     /// For each chair, when it first sent the newest large report that has a receipt.
     large_sent: [Cell<Instant>; CHAIRS],
 }
@@ -62,6 +65,7 @@ impl Traffic {
             is_over: Cell::default(),
             history: RefCell::default(),
             receipt_times: RefCell::default(),
+            receipted: RefCell::default(),
             large_sent: std::array::from_fn(|_| Cell::new(begun)),
         }
     }
@@ -71,8 +75,38 @@ impl Traffic {
         let chairs = try_join_all((0..CHAIRS).map(|chair| self.report(stage, chair)));
         let nodes = self.client.connections().addresses().count();
         let readers = async { Ok(join_all((0..nodes).map(|node| self.read(node))).await) };
-        tokio::try_join!(chairs, readers)?;
+        let mut newsroom = Newsroom::new(stage)?;
+        let following = self.follow(&mut newsroom, |_| self.is_over.get());
+        tokio::try_join!(chairs, readers, following)?;
+        let receipted = self.receipted.take();
+        let has_all = |it: &Newsroom| receipted.last().is_none_or(|last| it.cursor() > *last);
+        let following = timeout(deadline::STUCK, self.follow(&mut newsroom, has_all));
+        following
+            .await
+            .context("the feed does not reach the last report")??;
+        let fed = newsroom.reports;
+        ensure!(
+            fed.iter().eq(&receipted),
+            "the feed has {fed:?} of {receipted:?}"
+        );
         Ok(self.history.take())
+    }
+
+    async fn follow(
+        &self,
+        newsroom: &mut Newsroom,
+        is_done: impl Fn(&Newsroom) -> bool,
+    ) -> anyhow::Result<()> {
+        let nodes: Vec<_> = self.client.connections().addresses().collect();
+        for node in nodes.iter().cycle() {
+            if newsroom.events > 0 && is_done(newsroom) {
+                break;
+            }
+            newsroom.read_feed(node.as_str()).await?;
+            newsroom.read_events(node.as_str()).await?;
+            sleep(Duration::from_millis(50)).await;
+        }
+        Ok(())
     }
 
     pub(super) fn end(&self) {
@@ -144,6 +178,7 @@ impl Traffic {
             ids.insert(leaf_hash(note.bytes()), id);
             id
         };
+        self.receipted.borrow_mut().insert(receipt.index().get());
         let written = WriteOutcome::At(receipt.index().get());
         self.record(chair, sent, OperationKind::Write { id, written });
         // The receipt's tree has the new leaf, so it is also a read.
