@@ -112,9 +112,10 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let recovered = lose_and_recover(&stage).await;
     let nodes = &recovered.connections;
     let desks = Headquarters::elsewhere(nodes, &stage.cluster).unwrap();
-    until(async || is_mailbox_unread(&desks).await).await;
+    assert!(!is_mailbox_unread(&desks).await, "without a card for it");
 
     headquarters(&stage, nodes, &["restore", "--lists", &lists]).await;
+    until(async || is_mailbox_unread(&desks).await).await;
     headquarters(&stage, nodes, &bring).await;
     until(async || !is_mailbox_unread(&desks).await).await;
     let images = images.display().to_string();

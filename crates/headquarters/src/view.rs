@@ -305,11 +305,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(heard.map(|at| self.rows.now.saturating_sub(at) / 1_000))
     }
 
-    /// Whether the program that empties the mailbox has ever signed in.
-    pub fn has_read_mailbox(&self) -> Result<bool, Fault> {
-        let people = self.rows.all(PEOPLE)?;
-        let mut programs = people.iter().filter(|person| person.role == Role::Mailbox);
-        Ok(programs.any(|program| program.pin.is_some()))
+    /// Whether there is a card for the program that empties the mailbox, and no such program has ever signed in.
+    pub fn awaits_mailbox(&self) -> Result<bool, Fault> {
+        let mut programs = self.rows.all(PEOPLE)?;
+        programs.retain(|person| person.role == Role::Mailbox && !person.dismissed);
+        Ok(!programs.is_empty() && programs.iter().all(|program| program.pin.is_none()))
     }
 
     /// Everybody with a card, and what they work on.

@@ -156,7 +156,7 @@ fn mailbox_silent_since_recovery<T: Tables>(
     work: &Headquarters<'_, T>,
 ) -> Result<Option<u64>, Fault> {
     let view = View::new(tables);
-    if view.manifests()?.len() < 2 || work.has_read_mailbox()? {
+    if view.manifests()?.len() < 2 || !work.awaits_mailbox()? {
         return Ok(None);
     }
     let first = view.manifest_at(TreeSize::new(1))?;

@@ -111,13 +111,13 @@ fn queue(noun: &str, queue: Option<Queue>, most_seconds: u64, findings: &mut Fin
 
 fn mailbox(desks: &Desks, findings: &mut Findings) -> Option<Row> {
     let silent = desks.mailbox_silent_seconds?;
-    let says = format!("read {} ago", span(silent));
+    let says = format!("unread for {}", span(silent));
     if silent <= MAILBOX_SECONDS {
         return Some(Badge::GOOD.row("Mailbox", says));
     }
     findings.add(
         "TallyMailboxUnread",
-        &format!("the mailbox of photographs was last {says}"),
+        &format!("the mailbox of photographs has been {says}"),
     );
     Some(State::Warning.badge("Unread").row("Mailbox", says))
 }
