@@ -122,6 +122,9 @@ impl LogMemory {
                 Comparison::Unknown(format!("cannot keep `{}`: {error}", file.display()))
             }
             (None, _, None) => Comparison::Unknown("no majority has proven the log".to_owned()),
+            (None, _, Some(size)) if self.is_recovered() => Comparison::Same(format!(
+                "the log has kept all {size} entries since its recovery; receipts from before it are not checked"
+            )),
             (None, _, Some(size)) => {
                 Comparison::Same(format!("the log has kept all {size} entries"))
             }
@@ -200,6 +203,11 @@ impl LogMemory {
         }
         logs.retain(|log| is_valid(log, self.election.as_ref()));
         Some(logs)
+    }
+
+    fn is_recovered(&self) -> bool {
+        let mut versions = self.election.iter().flat_map(Election::versions);
+        versions.any(|it| it.manifest().recovered.is_some())
     }
 
     fn read(&mut self) -> io::Result<()> {

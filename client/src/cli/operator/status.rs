@@ -155,7 +155,7 @@ pub(crate) fn restartable_in_words(nodes: &[String]) -> String {
 pub(super) fn not_checked_in_words(nodes: &[impl Borrow<str>]) -> Option<String> {
     let names = nodes.join(", ");
     (!nodes.is_empty()).then(|| {
-        format!("not checked: {names} did not test the path of a report; earlier releases cannot")
+        format!("not checked: {names} did not test the path of a report; earlier releases and retired nodes cannot")
     })
 }
 

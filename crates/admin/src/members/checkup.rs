@@ -122,7 +122,8 @@ fn embargo(view: &View) -> Option<Check> {
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
 /// whole log always remains. Empty if there is no leader, or if one more loss would stop reporting. If the
 /// leader does not answer or gets no work done, only it may be stopped. A node whose files were deleted would
-/// not start again. The answer rests on a test only if the view is [tested](View::tested).
+/// not start again, and one in a refill would take new reports.
+/// The answer rests on a test only if the view is [tested](View::tested).
 pub fn restartable(view: &View) -> Vec<String> {
     if let Some(leader) = Outage::of(view).as_ref().and_then(Outage::node_to_stop) {
         return vec![leader.to_owned()];
@@ -139,8 +140,9 @@ pub fn restartable(view: &View) -> Vec<String> {
     if let Some(working) = Voters::of(view) {
         free.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
     }
-    let cannot_start = |it: Seen<'_>| faults::find(it.says, &[Cause::FilesDeleted]).is_some();
-    free.retain(|member| !view.node(&member.name).is_ok_and(cannot_start));
+    let must_run =
+        |it: Seen<'_>| faults::find(it.says, &[Cause::FilesDeleted, Cause::Refilling]).is_some();
+    free.retain(|member| !view.node(&member.name).is_ok_and(must_run));
     free.sort_by_key(|member| member.ordinal == leader.says.ordinal);
     free.into_iter().map(|member| member.name.clone()).collect()
 }

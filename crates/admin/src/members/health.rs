@@ -54,7 +54,8 @@ pub fn leaderless(view: &View) -> Option<String> {
         return None;
     }
     if awaits_init(view) {
-        let why = "the cluster has not been started: every node waits for `tally cluster init`";
+        let why = "the cluster has not been started: every node waits for `tally cluster init`, or in a recovery for \
+                   `tally recover start`";
         return Some(why.to_owned());
     }
     let mut statuses = view.seen().map(|seen| seen.says);

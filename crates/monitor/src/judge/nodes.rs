@@ -121,7 +121,7 @@ pub(super) fn path(view: &View) -> Row {
             .badge("Fails")
             .row(NAME, format!("on {failed}"))
     } else if !untested.is_empty() {
-        Badge::NOT_CHECKED.row(NAME, format!("the release of {untested} has no such test"))
+        Badge::NOT_CHECKED.row(NAME, format!("{untested} did not test it"))
     } else if passed.is_empty() {
         Badge::NOT_CHECKED.row(NAME, "no node has tested it")
     } else {

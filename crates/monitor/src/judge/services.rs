@@ -84,12 +84,10 @@ pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
     }
     // An earlier receipt says nothing about a cluster that has failed since.
     let has_failed = findings.effect >= Effect::NoReceipts;
-    let badge = if has_failed {
-        Badge::NOT_CHECKED
-    } else {
-        Badge::GOOD
-    };
-    badge.row(NAME, says)
+    if has_failed {
+        return Badge::NOT_CHECKED.row(NAME, format!("{says}, which may be before the fault"));
+    }
+    Badge::GOOD.row(NAME, says)
 }
 
 pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
