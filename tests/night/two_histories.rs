@@ -98,6 +98,18 @@ async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
     backups.into_iter().max().unwrap()
 }
 
+/// Copies each receipt of the stage into its own subfolder, under the name that a chair's page gives it.
+fn collect_outboxes(stage: &Stage) -> String {
+    let outboxes = stage.folder().join("outboxes");
+    let receipts = files_ending(&stage.folder().join("outbox"), "receipt").unwrap();
+    for (n, receipt) in receipts.iter().enumerate() {
+        let folder = outboxes.join(n.to_string());
+        std::fs::create_dir_all(&folder).unwrap();
+        std::fs::copy(receipt, folder.join("precinct.tlog-proof")).unwrap();
+    }
+    outboxes.display().to_string()
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let stage = Stage::open(7).await.unwrap();
@@ -116,8 +128,20 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     laptop.json(&["backup", "restore", &file, "--out", &second], 0);
     let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = ["recover", "start", "--from", &folders.copy];
-    let sources = ["--receipts", &folders.receipts, "--log", &second];
+    let outboxes = collect_outboxes(&stage);
+    let sources = ["--receipts", &outboxes, "--log", &second];
     let rest = ["--key", &keys(&stage, "admin")[0], "--out", &folders.again];
+    let swapped = [
+        "recover",
+        "start",
+        "--from",
+        &second,
+        "--log",
+        &folders.copy,
+    ];
+    laptop
+        .tally(&[&swapped[..], &rest, &there].concat())
+        .exits(10);
     let started = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
     assert_eq!(started["refill"]["sent"], 4, "{started}");
     assert_eq!(verdicts(&laptop, &there), ["CURRENT"; 3]);

@@ -11,6 +11,7 @@ use std::path::Path;
 
 use auditor::log::folder::Folder;
 use clap::Subcommand;
+use merkle::{Frontier, Hash, leaf_hash};
 
 use crate::cli::on_network;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
@@ -31,6 +32,15 @@ impl LogCommand {
             LogCommand::Monitor(monitor) => on_network(monitor.run(output)),
         }
     }
+}
+
+/// The root of the tree of these leaves.
+pub(crate) fn root_of(leaves: &[Vec<u8>]) -> Hash {
+    let mut tree = Frontier::new();
+    for leaf in leaves {
+        tree.push(leaf_hash(leaf));
+    }
+    tree.root()
 }
 
 /// Reads the leaves of an archived log in order, without verifying them.

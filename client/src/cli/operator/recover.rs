@@ -31,7 +31,7 @@ use serde_json::json;
 
 use self::refill::Refilled;
 use super::administrator::Administrator;
-use crate::cli::auditor::log;
+use crate::cli::auditor::log::{self, root_of};
 use crate::cli::on_network;
 use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::trust::VerifiedElection;
@@ -107,6 +107,7 @@ impl Start {
     async fn start(self, output: Output) -> Outcome {
         let (opened, leaves) = open_with(&self.remote.trust, self.from.as_deref())?;
         let manifest = recovering_version(&opened)?;
+        check_copy(manifest, &leaves)?;
         let key = self.administrator.key(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
         let start = cluster::Start {
@@ -218,6 +219,24 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
                 "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
             )
         })
+}
+
+/// The nodes store the leaves before they can compare them with the version, so a wrong copy would spoil them.
+fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
+    match &manifest.recovered {
+        Some(recovered) if recovered.root != root_of(leaves) => {
+            let (signed, given) = (recovered.size, leaves.len());
+            Err(Failure::new(
+                Exit::Invalid,
+                "this is not the copy that the authority has signed",
+            )
+            .why(format!(
+                "that copy has {signed} leaves; this one has {given}, and another root"
+            ))
+            .now("nothing was sent; give --from the folder that `tally recover manifest` got"))
+        }
+        _ => Ok(()),
+    }
 }
 
 impl Retire {

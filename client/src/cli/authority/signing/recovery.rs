@@ -5,10 +5,9 @@ use std::path::{Path, PathBuf};
 
 use auditor::log::folder::Folder;
 use jiff::tz::TimeZone;
-use merkle::{Frontier, leaf_hash};
 use receipt::{Leaf, Manifest, Recovered};
 
-use crate::cli::auditor::log::time_zone;
+use crate::cli::auditor::log::{root_of, time_zone};
 use crate::cli::shared::time::in_words;
 use crate::cli::shared::{Exit, Failure, Outcome};
 
@@ -66,9 +65,5 @@ pub(super) fn changes(
 /// The leaves of a folder, if they are the recovered ones.
 fn leaves_of(folder: &Path, recovered: &Recovered) -> Option<Vec<Vec<u8>>> {
     let leaves = Folder::at(folder).leaves().ok()?;
-    let mut tree = Frontier::new();
-    for leaf in &leaves {
-        tree.push(leaf_hash(leaf));
-    }
-    (tree.root() == recovered.root).then_some(leaves)
+    (root_of(&leaves) == recovered.root).then_some(leaves)
 }

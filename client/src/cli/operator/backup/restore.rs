@@ -61,7 +61,7 @@ impl RestoreBackup {
         };
         output.result("tally.backup-restored/v1", &restored, || {
             format!(
-                "{}\nunpacked into `{}`\n{}\nnext: `tally recover manifest --from {}`",
+                "{}\nunpacked into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
                 describe(&inventory),
                 restored.folder,
                 restored.after.words(),

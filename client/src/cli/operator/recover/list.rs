@@ -6,17 +6,17 @@ use std::path::{Path, PathBuf};
 
 use auditor::log::folder::CHECKPOINT;
 use clap::Args;
-use client_core::disk::files_ending;
 use client_core::text_repair::as_written;
 use client_core::verified;
-use merkle::{Frontier, leaf_hash};
+use merkle::leaf_hash;
 use note::{SignedCheckpoint, SignedNote};
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
+use walkdir::WalkDir;
 
 use crate::cli::auditor::log;
 use crate::cli::shared::args::Trust;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, warn};
 
 /// Show the size of a copy of the log, and its known missing leaves.
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ pub(crate) struct ListMissing {
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Handed in")]
 pub(crate) struct HandedIn {
-    /// Receipts, or folders with receipts (`*.receipt`) and with signed reports that have none (`*.note`).
+    /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`) and waiting reports (`*.note`).
     #[arg(long, value_name = "PATH", num_args = 1..)]
     receipts: Vec<PathBuf>,
     /// Other copies of the log, from a surviving node or from anyone who archived it.
@@ -112,11 +112,7 @@ impl HandedIn {
         election: &Election,
         output: Output,
     ) -> Outcome<CopySummary> {
-        let mut frontier = Frontier::new();
-        for leaf in leaves {
-            frontier.push(leaf_hash(leaf));
-        }
-        let size = frontier.size().get();
+        let size = u64::try_from(leaves.len()).unwrap_or(u64::MAX);
         let receipts = handed_in(&self.receipts, election, output)?;
         contradicts(leaves, &receipts)?;
         let mut missing = BTreeMap::new();
@@ -158,7 +154,7 @@ impl HandedIn {
         let known = u64::try_from(missing.len()).unwrap_or(u64::MAX);
         Ok(CopySummary {
             leaves: size,
-            root: note::b64::encode_hash(&frontier.root()),
+            root: note::b64::encode_hash(&log::root_of(leaves)),
             receipts: receipts.len(),
             unaccounted: lost.saturating_sub(known),
             waiting: waiting(&self.receipts, leaves)?,
@@ -309,11 +305,24 @@ fn waiting(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
     Ok(found)
 }
 
+/// The files with these extensions in a folder and in its subfolders, sorted by name.
+fn files_below(folder: &Path, extensions: &[&str]) -> Outcome<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
+        let file = entry.or_unreadable(folder)?.into_path();
+        let extension = file.extension().and_then(|it| it.to_str());
+        if file.is_file() && extension.is_some_and(|it| extensions.contains(&it)) {
+            found.push(file);
+        }
+    }
+    Ok(found)
+}
+
 /// The notes in outboxes that have neither a receipt nor a refusal.
 pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNote)>> {
     let mut found = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
-        for file in files_ending(path, "note").or_unreadable(path)? {
+        for file in files_below(path, &["note"])? {
             let answered = ["receipt", "refused"]
                 .iter()
                 .any(|ending| file.with_extension(ending).is_file());
@@ -339,10 +348,13 @@ pub(super) fn handed_in(
     let mut receipts = BTreeMap::new();
     for path in paths {
         let listed = if path.is_dir() {
-            files_ending(path, "receipt").or_unreadable(path)?
+            files_below(path, &["receipt", "tlog-proof"])?
         } else {
             vec![path.clone()]
         };
+        if listed.is_empty() {
+            warn(&format!("`{}` has no receipt", path.display()));
+        }
         for file in listed {
             let held = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
                 .map_err(|error| error.to_string())
@@ -373,8 +385,8 @@ fn contradicts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
             )
             .why(format!("the receipt's code is {}", receipt.code()))
             .now(
-                "if machines were restored from snapshots, the log has two histories: follow \
-                 ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
+                "if machines were restored from snapshots, the log has two histories: leave out --receipts here, \
+                 and follow ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
             ));
         }
     }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use auditor::log::folder::Folder;
 use auditor::log::verify::judge;
 use clap::Args;
-use merkle::{Frontier, LeafHash, leaf_hash};
+use merkle::{LeafHash, leaf_hash};
 use note::{SignedNote, UnixSeconds};
 use receipt::{Election, Leaf, Receipt};
 
@@ -22,7 +22,7 @@ use crate::cli::shared::{Exit, Failure, Outcome, Output};
 #[derive(Debug, Args)]
 #[group(id = "sources", multiple = true, requires = "out")]
 pub(super) struct Sources {
-    /// Receipts, or folders with receipts (`*.receipt`) and with signed reports that have none (`*.note`).
+    /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`) and waiting reports (`*.note`).
     #[arg(long, value_name = "PATH", num_args = 1..)]
     receipts: Vec<PathBuf>,
     /// Copies of the log that have lost leaves, as `tally backup restore` unpacks them.
@@ -136,12 +136,8 @@ impl LostNote {
 impl<'p> OtherLog<'p> {
     fn read(folder: &'p Path, election: &Election) -> Outcome<Self> {
         let leaves = log::read_leaves(folder)?;
-        let mut tree = Frontier::new();
-        for leaf in &leaves {
-            tree.push(leaf_hash(leaf));
-        }
         let signed = Folder::at(folder).checkpoint().ok().flatten();
-        let signed = signed.filter(|it| it.checkpoint().root == tree.root());
+        let signed = signed.filter(|it| it.checkpoint().root == log::root_of(&leaves));
         let endorsed = signed
             .and_then(|it| judge(&it, election).ok())
             .ok_or_else(|| {

@@ -28,7 +28,7 @@ recover refill`. If there is no receipt for the first report, no copy can be mad
 Example:
   tally recover rebuild --receipts outboxes campaign-a --bundle bundle --out copy")]
 pub(crate) struct Rebuild {
-    /// Receipts, or folders with receipts (`*.receipt`).
+    /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`).
     #[arg(long, value_name = "PATH", num_args = 1.., required = true)]
     receipts: Vec<PathBuf>,
     /// The folder for the copy; it must be new or empty.

@@ -299,7 +299,10 @@ impl Refilled {
     }
 
     pub(super) fn words(&self) -> String {
-        let mut lines = vec![format!("{} notes are in the log again", self.sent)];
+        let mut lines = vec![format!(
+            "lost notes that are in the log again: {}",
+            self.sent
+        )];
         let changed = "the certified results have changed; publishers must check them, then close and certify again";
         lines.extend(self.changes_certified.then(|| changed.to_owned()));
         for (heading, list) in self.lists() {
