@@ -145,6 +145,8 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let started = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
     assert_eq!(started["refill"]["sent"], 4, "{started}");
     assert_eq!(verdicts(&laptop, &there), ["CURRENT"; 3]);
+    let repeated = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
+    assert_eq!(repeated["refill"]["recorded"], 0, "{repeated}");
     submit(&laptop, 6, &there);
     let results = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(results["units_reported"], 7, "{results}");

@@ -122,12 +122,10 @@ impl LogMemory {
                 Comparison::Unknown(format!("cannot keep `{}`: {error}", file.display()))
             }
             (None, _, None) => Comparison::Unknown("no majority has proven the log".to_owned()),
-            (None, _, Some(size)) if self.is_recovered() => Comparison::Same(format!(
-                "the log has kept all {size} entries since its recovery; receipts from before it are not checked"
-            )),
-            (None, _, Some(size)) => {
-                Comparison::Same(format!("the log has kept all {size} entries"))
+            (None, _, Some(_)) if self.is_recovered() => {
+                Comparison::Same("it has kept all since its recovery".to_owned())
             }
+            (None, _, Some(size)) => Comparison::Same(format!("it has kept all {size} entries")),
         }
     }
 

@@ -256,7 +256,7 @@ impl Retire {
             let done = retired.iter();
             let done = done.map(|node| format!("{node} no longer signs or accepts anything"));
             let open = not_reached.iter();
-            let open = open.map(|node| format!("not reached: {node}"));
+            let open = open.map(|node| format!("not retired: {node}"));
             done.chain(open).collect::<Vec<_>>().join("\n")
         })?;
         Ok(Exit::NoAnswer.unless(not_reached.is_empty()))

@@ -15,7 +15,7 @@ const WITNESS_SECONDS: u64 = 120;
 
 /// The rows for the log and for the scripts.
 pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2] {
-    let log = ("Earlier receipts", "TallyLogLost", Effect::LogLost, "Lost");
+    let log = ("The log's entries", "TallyLogLost", Effect::LogLost, "Lost");
     let scripts = (
         "Pages' scripts",
         "TallyScriptsChanged",
@@ -25,7 +25,7 @@ pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2
     let both = [(&all.log, log), (&all.scripts, scripts)];
     both.map(
         |(comparison, (name, runbook, effect, label))| match comparison {
-            None => Badge::NOT_CHECKED.row(name, "only the canary checks this"),
+            None => Badge::NOT_CHECKED.row(name, "no canary checks this"),
             Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
             Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
             Some(Comparison::Differs(sentence)) => {
@@ -85,7 +85,7 @@ pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
     // An earlier receipt says nothing about a cluster that has failed since.
     let has_failed = findings.effect >= Effect::NoReceipts;
     if has_failed {
-        return Badge::NOT_CHECKED.row(NAME, format!("{says}, which may be before the fault"));
+        return Badge::NOT_CHECKED.row(NAME, format!("last {says}"));
     }
     Badge::GOOD.row(NAME, says)
 }

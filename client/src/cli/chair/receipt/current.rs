@@ -173,6 +173,6 @@ impl CurrentReportAnswer {
         if !self.lost {
             return String::new();
         }
-        format!(". In the lost log it was leaf {}", self.leaf_index)
+        format!(". Before the loss it was leaf {}", self.leaf_index)
     }
 }

@@ -363,7 +363,10 @@ pub(super) fn handed_in(
                 Ok(receipt) => {
                     receipts.insert((receipt.index(), receipt.leaf_hash()), receipt);
                 }
-                Err(why) => output.say(&format!("skipped `{}`: {why}", file.display())),
+                Err(why) => output.say(&format!(
+                    "skipped `{}`, which is no valid receipt: {why}",
+                    file.display()
+                )),
             }
         }
     }

@@ -96,6 +96,7 @@ impl Manifest {
             "cannot write a version that continues this log",
         )?;
         plan::warn_of_log_keys(&recovering.manifest);
+        files::Room::at(&self.out)?;
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;

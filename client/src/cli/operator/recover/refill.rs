@@ -213,6 +213,10 @@ impl Sorter<'_> {
 #[derive(Default, Serialize)]
 pub(super) struct Refilled {
     sent: usize,
+    /// How many of them the log lacked until now.
+    recorded: usize,
+    /// The last recorded leaf of the old log before which some leaves were not handed in.
+    gap_before: Option<u64>,
     not_sent: Vec<String>,
     sign_again: Vec<String>,
     after_certification: Vec<String>,
@@ -238,6 +242,10 @@ impl Refilled {
         let (name, is_new) = (name_of(lost), effect != Effect::AlreadyRecorded);
         let counts = is_new || lost.follows_copy || lost.index.is_none();
         self.sent = self.sent.saturating_add(counts.into());
+        if is_new {
+            self.recorded = self.recorded.saturating_add(1);
+            self.gap_before = self.gap_before.max(lost.index.filter(|_| lost.follows_gap));
+        }
         if !is_new || is_test(&lost.leaf, election) {
             return;
         }
@@ -300,9 +308,15 @@ impl Refilled {
 
     pub(super) fn words(&self) -> String {
         let mut lines = vec![format!(
-            "lost notes that are in the log again: {}",
-            self.sent
+            "lost notes that were recorded now: {}",
+            self.recorded
         )];
+        lines.extend(self.gap_before.map(|leaf| {
+            format!(
+                "this command got no receipt for some leaves before leaf {leaf} of the old log; ask the chairs of all \
+                 precincts without a report"
+            )
+        }));
         let changed = "the certified results have changed; publishers must check them, then close and certify again";
         lines.extend(self.changes_certified.then(|| changed.to_owned()));
         for (heading, list) in self.lists() {
