@@ -182,10 +182,11 @@ refusals! {
     Stale, Conflict, "stale",
         "a report, a hold or another change was recorded after this was signed",
         "look at the current state, and sign a new act if it is still right";
-    /// One key has sent too many reports for one unit that do not follow its head, or too many second entries.
+    /// One key has sent too many reports for one unit that do not follow its head, or too many second entries. An
+    /// operator whose paper entry differs from the head may send no further one.
     TooMany, Unfit, "too_many",
-        "too many reports by one key that do not follow the unit's report",
-        "stop sending and call headquarters: two reports for this unit contradict each other";
+        "this signer has sent too many records for the unit, or a paper entry that differs from its report",
+        "stop sending and call headquarters; if a sheet was mistyped, another operator types it, and reviewers decide";
     /// The sheet does not list exactly the contest's groups.
     WrongGroups, Unfit, "wrong_groups",
         "the sheet does not list exactly the candidates of this precinct",

@@ -61,6 +61,7 @@ pub fn apply_examined<T: Tables>(
                 if (authentic.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
                     amend::restore(&mut draft, files)?;
                 }
+                side::note_time(&mut draft, at, &outcome)?;
                 outcome
             }
             Err(Stop::Fault(fault)) => return Err(fault),

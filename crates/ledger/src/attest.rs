@@ -8,6 +8,7 @@ use crate::added_groups;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
+use crate::others_work;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS};
@@ -28,7 +29,7 @@ pub(crate) fn record<T: Tables>(
     if unit.is_none() {
         stray::check(draft, authentic, &attest.unit)?;
     } else if rules.has_safeguards() {
-        check_entries(draft, authentic)?;
+        check_entries(draft, authentic, attest)?;
     }
     added_groups::check_cells(draft, &rules, &attest.unit, &attest.figures.worksheet)?;
     let Some(unit) = unit else {
@@ -50,10 +51,17 @@ pub(crate) fn record<T: Tables>(
     Ok(draft.applied(authentic, leaf)?)
 }
 
-/// Limits a secretary to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be
+/// Limits a signer to as many entries as a chair may send rivals. Each one overtakes a waiting decision, and may be
 /// compared for the rest of the night.
-fn check_entries<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(), Stop> {
+fn check_entries<T: Tables>(
+    tables: &T,
+    authentic: &Authentic,
+    attest: &Attest,
+) -> Result<(), Stop> {
     for signer in &authentic.signers {
+        if signer.slot.is_none() {
+            others_work::check_operator(tables, &attest.unit, &signer.key)?;
+        }
         if signer.slot == Some(Slot::S)
             && rows::SIGNER_IDS.of(tables, &signer.key)?.len() >= MAX_RIVALS
         {

@@ -23,8 +23,14 @@ impl RuleLevel {
     /// The rules of the first release.
     pub const FIRST: Self = Self(0);
 
+    /// With safeguards, a certification or a hold ends the acts that were signed before it.
+    pub const BARRIERS: Self = Self(3);
+
+    /// With safeguards, an operator cannot replace her differing paper entry, and one reviewer cannot overturn two people.
+    pub const OTHERS_WORK: Self = Self(3);
+
     /// The highest level that this build supports. New clusters start with it.
-    pub const NEWEST: Self = Self(2);
+    pub const NEWEST: Self = Self(3);
 
     /// The level with this number.
     pub const fn new(level: u32) -> Self {
@@ -39,6 +45,11 @@ impl RuleLevel {
     /// Whether the rules of this level apply to the next entry.
     pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(rows::rule_level(tables)? >= self.0)
+    }
+
+    /// As [`Self::holds`], for a rule that only elections with safeguards have.
+    pub(crate) fn guards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+        Ok(self.holds(tables)? && rows::has_safeguards(tables)?)
     }
 }
 

@@ -1,15 +1,15 @@
 //! What the signers of an act had seen, and whether a later leaf has overtaken the act.
 //!
 //! An act [names](receipt::Header::name) the newest leaf that its first signer was shown. Released programs and offline
-//! signers name none. They count as having seen the leaves whose signed time is earlier than theirs.
+//! signers name none for some acts. They count as having seen the leaves that were signed and recorded before their time.
 //!
 //! ```text
 //! a publish                        is overtaken by a hold in force, and by a recovery
 //! accept, take, void, adopt,       are overtaken by a record of the unit: a report, a second entry,
 //! and the publish of one unit      a review, a void or a count
 //! ```
-//! Nothing overtakes a hold, because the emergency stop must always work. A dispute is no record, so that an observer
-//! cannot delay a decision.
+//! From [`RuleLevel::BARRIERS`] on, an act's [barrier](crate::barriers) overtakes it too. A dispute is no record, so that
+//! an observer cannot delay a decision.
 
 use alloc::vec::Vec;
 
@@ -20,8 +20,13 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, Scope};
 
 use crate::rows::{self, Release};
+use crate::rule_level::RuleLevel;
 use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
+use crate::{barriers, certified};
+
+/// How far the clock of the publishers who close the night may be behind, and still date the close.
+const SLOW_CLOCK_SECONDS: u64 = 300;
 
 /// How much of the log the signers of an act had seen.
 #[derive(Debug, Clone, Copy)]
@@ -47,7 +52,21 @@ impl Seen {
     pub(crate) fn includes<T: Tables>(self, tables: &T, leaf: LeafIndex) -> Result<bool, Fault> {
         match self.named {
             Some(named) => Ok(leaf <= named),
-            None => Ok(signed_at(tables, leaf)?.is_some_and(|time| time < self.time)),
+            None => Ok(
+                signed_at(tables, leaf)?.is_some_and(|time| time < self.time)
+                    && recorded_at(tables, leaf)? <= Some(self.time),
+            ),
+        }
+    }
+
+    /// As [`Self::includes`]. Released programs name no leaf for some acts that have a barrier. So neither the same
+    /// second nor a fast clock of the barrier's signers counts against them.
+    fn includes_barrier<T: Tables>(self, tables: &T, barrier: LeafIndex) -> Result<bool, Fault> {
+        match self.named {
+            Some(named) => Ok(barrier <= named),
+            None => Ok(
+                recorded_at(tables, barrier)?.or(signed_at(tables, barrier)?) <= Some(self.time),
+            ),
         }
     }
 
@@ -60,17 +79,36 @@ impl Seen {
     }
 }
 
-/// With safeguards, refuses an act that a later leaf has overtaken.
+/// With safeguards, refuses an act that a later leaf has overtaken, and a certification that is dated before its totals.
 pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), Stop> {
-    if can_be_overtaken(act) && rows::has_safeguards(tables)? && overtaking(tables, act)?.is_some()
+    // Reports are the most frequent notes, and nothing overtakes them.
+    if !matches!(act, Leaf::Submission(_))
+        && rows::has_safeguards(tables)?
+        && (overtaking(tables, act)?.is_some() || is_dated_early(tables, act)?)
     {
         return Err(Refusal::Stale.into());
     }
     Ok(())
 }
 
-fn can_be_overtaken(act: &Leaf) -> bool {
-    matches!(act, Leaf::Publish(_)) || decided_unit(act).is_some()
+/// Whether a certification's time precedes the act that has written its totals.
+pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
+    let Leaf::Close(close) = act else {
+        return Ok(false);
+    };
+    let end = LeafIndex::new(rows::FRONTIER.get(tables)?.unwrap_or_default().size().get());
+    let Some(totals) = close.certified() else {
+        return Ok(false);
+    };
+    if !RuleLevel::BARRIERS.guards(tables)? || !certified::has_totals(tables, &totals, end)? {
+        return Ok(false);
+    }
+    let written = LeafIndex::new(totals.index.get().saturating_sub(1));
+    let mut earliest = signed_at(tables, written)?.unwrap_or_default().get();
+    if let Some(recorded) = recorded_at(tables, written)?.map(UnixSeconds::get) {
+        earliest = earliest.clamp(recorded.saturating_sub(SLOW_CLOCK_SECONDS), recorded);
+    }
+    Ok(close.header.time.get() < earliest)
 }
 
 /// The newest leaf that has overtaken an act.
@@ -78,6 +116,12 @@ pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<Lea
     let seen = Seen::by(tables, act)?;
     let mut later = Vec::new();
     let mut newest = None;
+    if RuleLevel::BARRIERS.guards(tables)?
+        && let Some(barrier) = barriers::newest(tables, act)?
+        && !seen.includes_barrier(tables, barrier)?
+    {
+        newest = Some(barrier);
+    }
     if let Leaf::Publish(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
         let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
@@ -85,7 +129,7 @@ pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<Lea
         if let Some(recovery) = newest_recovery(tables)?
             && !seen.includes_recovery(tables, recovery)?
         {
-            newest = Some(recovery);
+            newest = newest.max(Some(recovery));
         }
     }
     if let Some(unit) = decided_unit(act) {
@@ -109,7 +153,7 @@ pub(crate) fn leaf_to_name<T: Tables>(
     act: &Leaf,
     others: &[Scope],
 ) -> Result<LeafIndex, Fault> {
-    let mut newest = newest_recovery(tables)?;
+    let mut newest = newest_recovery(tables)?.max(barriers::newest(tables, act)?);
     let mut units: Vec<&UnitId> = decided_unit(act).into_iter().collect();
     if let Leaf::Publish(_) | Leaf::Hold(_) = act {
         let gates = rows::GATES.all(tables)?.into_iter();
@@ -185,6 +229,12 @@ pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>
         }
     }
     Ok(None)
+}
+
+/// The nodes' time when a leaf was recorded. It is unknown for leaves from before the rule level, and for recovered ones.
+fn recorded_at<T: Tables>(tables: &T, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
+    let at = rows::RECORDED_AT.get(tables, &leaf)?;
+    Ok(at.map(|at| UnixSeconds::new(at.get() / 1_000)))
 }
 
 /// The time that a leaf's signers state. Totals have none.

@@ -1,5 +1,5 @@
-//! The replicated state that has no leaves: the last time, the rule level, and the authentic notes that were
-//! refused. Nothing here can change a published number.
+//! The replicated state that has no leaves: the last time, the times of leaves, the rule level, and the authentic notes
+//! that were refused. Nothing here can change a published number.
 //!
 //! A refused note is kept as evidence: two texts with one id, or a second use of a voucher, mean that a key or a
 //! voucher is shared or stolen. The last [`KEPT_A_KEY`] notes of each key are kept, so that one key cannot displace
@@ -13,6 +13,7 @@ use crate::changes::Changes;
 use crate::command::UnixMillis;
 use crate::draft::Draft;
 use crate::intake::Authentic;
+use crate::outcome::Outcome;
 use crate::rows::{self, RefusedRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
@@ -28,6 +29,20 @@ pub(crate) fn advance_time<T: Tables>(
 ) -> Result<(), Fault> {
     if at > rows::TIME.get(draft)?.unwrap_or_default() {
         draft.set(rows::TIME, at);
+    }
+    Ok(())
+}
+
+/// Records when a note became a leaf. The time that its signers state may be that of a wrong clock, or long ago.
+pub(crate) fn note_time<T: Tables>(
+    draft: &mut Draft<'_, T>,
+    at: UnixMillis,
+    outcome: &Outcome,
+) -> Result<(), Fault> {
+    if let Some(leaf) = outcome.leaf()
+        && RuleLevel::BARRIERS.guards(draft)?
+    {
+        draft.put(rows::RECORDED_AT, &leaf.index, at);
     }
     Ok(())
 }

@@ -15,6 +15,7 @@ use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
 use crate::certified;
 use crate::examined::ReadNote;
+use crate::others_work;
 use crate::person;
 use crate::release;
 use crate::rows::{self, GateRow, Grant, KeyRow, Release, Signer, Tenure};
@@ -129,7 +130,7 @@ const fn slot_of(place: &Place) -> Option<Slot> {
 pub(crate) fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, Fault> {
     if let Leaf::Review(review) = leaf
         && let Some(unit) = rows::UNITS.get(tables, &review.unit)?
-        && needs_two_reviewers(tables, &unit)?
+        && (needs_two_reviewers(tables, &unit)? || others_work::may_overturn_two(tables, review)?)
     {
         return Ok(2);
     }

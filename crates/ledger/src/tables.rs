@@ -98,7 +98,7 @@ tables! {
     PoolTotal = 19, "pool_total", Leaves;
     /// Leaf index → the leaf digest after the leaf.
     LeafDigest = 20, "leaf_digest", Leaves;
-    /// Single facts that have no leaves: the last time, the rule level, the side digest.
+    /// Facts that have no leaves: the last time, the rule level, the side digest, and when leaves were recorded.
     Side = 21, "side", Side;
     /// Key and slot → an authentic note that was refused.
     Refused = 22, "refused", Side;

@@ -1,16 +1,24 @@
-//! Tries every short order of acts through the real [`ledger::apply`], and checks the guarantees after each step.
+//! Tries orders of acts through the real [`ledger::apply`], and checks the guarantees after each step.
 //!
-//! Signing changes no state. So a step sends an act that was signed now, or once in a path in any earlier state.
+//! Signing changes no state. So a step sends an act that was signed now, or in any earlier state. The search tries every
+//! path of two steps from several starts, and long paths that are drawn from a seed.
 
 mod acts;
 mod guarantees;
+mod recount;
 mod stage;
 
 use std::collections::BTreeMap;
 
-use acts::{Act, Signed};
+use acts::Act;
 use guarantees::{Guarantee, Record};
-use stage::{Ids, SearchStage, Start, Unchecked};
+use ledger::RuleLevel;
+use stage::{Guards, Ids, STARTS, SearchStage, Unchecked};
+
+const SAFEGUARDS: Guards = Guards::Safeguards(RuleLevel::NEWEST);
+
+/// The steps of a drawn path.
+const DRAWN_STEPS: usize = 24;
 
 /// A state, and what the people who led to it know.
 #[derive(Clone)]
@@ -21,112 +29,204 @@ struct Point {
 
 struct Search<'s> {
     stage: &'s SearchStage,
-    /// The states from the start to the current one.
+    /// The states from the empty election to the current one.
     points: Vec<Point>,
-    /// The steps between them, in words.
-    path: Vec<String>,
+    /// The recorded acts between them, each with the step before which it was signed.
+    path: Vec<(Act, usize)>,
     /// The first path that breaks each guarantee.
-    broken: &'s mut BTreeMap<Guarantee, String>,
+    broken: BTreeMap<Guarantee, String>,
 }
 
-impl Search<'_> {
-    /// Tries every next step, and `depth - 1` more after each.
-    fn explore(&mut self, depth: usize, may_be_late: bool) {
-        let now = self.points.len() - 1;
-        for act in Act::ALL {
-            let first = if may_be_late && act.can_wait() {
-                0
+impl<'s> Search<'s> {
+    fn after(stage: &'s SearchStage, start: &[Act]) -> Self {
+        let (state, record) = (stage.state.clone(), Record::default());
+        let mut search = Self {
+            stage,
+            points: vec![Point { state, record }],
+            path: Vec::new(),
+            broken: BTreeMap::new(),
+        };
+        for act in start {
+            assert!(search.step(*act, search.path.len()), "{act:?}");
+        }
+        search
+    }
+
+    /// Tries every act from each state since the step `first`, and `depth - 1` more steps after each fresh one.
+    fn explore(&mut self, first: usize, depth: usize) {
+        let now = self.path.len();
+        for (act, made_in) in Act::all().flat_map(|act| (first..=now).map(move |it| (act, it))) {
+            if self.step(act, made_in) && made_in == now && depth > 1 {
+                self.explore(if first == 0 { now } else { first }, depth - 1);
+            }
+            self.back_to(now);
+        }
+    }
+
+    /// Goes on with drawn acts. Every third one was signed in a drawn earlier state.
+    fn wander(&mut self, seed: usize, acts: &[Act], mut visit: impl FnMut(&Self)) {
+        for step in 0..DRAWN_STEPS {
+            let drawn = merkle::sha256(format!("{seed} {step}").as_bytes());
+            let [act, late, earlier, ..] = drawn.as_bytes().map(usize::from);
+            let now = self.path.len();
+            let made_in = if late % 3 == 0 {
+                earlier % (now + 1)
             } else {
                 now
             };
-            for made_in in first..=now {
-                let point = &self.points[made_in];
-                let Some(signed) = act.sign(self.stage, &point.state, made_in, now) else {
-                    continue;
-                };
-                let late = format!(" (signed before step {})", made_in + 1);
-                let late = if made_in < now { late.as_str() } else { "" };
-                self.path.push(format!("{act:?}{late}"));
-                if let Some(next) = self.send(&signed).filter(|_| depth > 1) {
-                    self.points.push(next);
-                    self.explore(depth - 1, may_be_late && made_in == now);
-                    self.points.pop();
-                }
-                self.path.pop();
+            if self.step(acts[act % acts.len()], made_in) {
+                visit(self);
             }
         }
     }
 
-    /// The next point, unless the act is refused.
-    fn send(&mut self, signed: &Signed) -> Option<Point> {
-        let before = self.points.last().unwrap();
+    /// Returns whether the act was recorded. Only then the path is longer.
+    fn step(&mut self, act: Act, made_in: usize) -> bool {
+        let (now, at_signing) = (self.path.len(), &self.points[made_in].state);
+        let Some(signed) = act.sign(self.stage, at_signing, made_in, now) else {
+            return false;
+        };
+        let before = &self.points[now];
         let mut after = before.clone();
-        let outcome = after.state.send(&signed.note);
+        let outcome = self.stage.send(&mut after.state, &signed);
+        let size = |point: &Point| point.state.view().tree_size().unwrap();
+        let is_new = size(&after) > size(before);
+        if outcome.leaf().is_some() && !is_new {
+            return false;
+        }
         let step = guarantees::Step {
             stage: self.stage,
-            signed,
+            signed: &signed,
             outcome: &outcome,
-            at_signing: &self.points[signed.made_in].state,
+            at_signing,
             before: &before.state,
             after: &after.state,
         };
+        self.path.push((act, made_in));
         for guarantee in after.record.check(&step) {
-            let path = || format!("{}: {}", self.stage.name, self.path.join(", "));
-            self.broken.entry(guarantee).or_insert_with(path);
+            let path = self.in_words();
+            self.broken.entry(guarantee).or_insert(path);
         }
-        outcome.leaf().map(|_| after)
+        self.points.push(after);
+        if !is_new {
+            self.back_to(now);
+        }
+        is_new
+    }
+
+    fn back_to(&mut self, steps: usize) {
+        self.path.truncate(steps);
+        self.points.truncate(steps + 1);
+    }
+
+    fn in_words(&self) -> String {
+        let steps = self.path.iter().enumerate().map(|(step, (act, made_in))| {
+            let late = format!(" (signed before step {})", made_in + 1);
+            format!("{act:?}{}", if *made_in < step { &late } else { "" })
+        });
+        format!(
+            "{}{}",
+            self.stage.name,
+            steps.collect::<Vec<_>>().join(", ")
+        )
     }
 }
 
-/// The guarantees that some path breaks, each with the first such path.
-fn search(has_safeguards: bool, ids: Ids, depth: usize) -> BTreeMap<Guarantee, String> {
-    let mut broken = BTreeMap::new();
-    for has_embargo in [true, false] {
-        for start in [Start::Empty, Start::Confirmed, Start::Certified] {
-            let stage = SearchStage::new(has_safeguards, has_embargo, ids, start);
-            let state = stage.state.clone();
-            let record = Record::at_start(&state);
-            let mut search = Search {
-                stage: &stage,
-                points: vec![Point { state, record }],
-                path: Vec::new(),
-                broken: &mut broken,
-            };
-            search.explore(depth, true);
+/// The guarantees that some path breaks, each with such a path. `drawn` paths follow each start.
+fn search(guards: Guards, ids: Ids, depth: usize, drawn: usize) -> BTreeMap<Guarantee, String> {
+    let (mut broken, acts) = (BTreeMap::new(), Vec::from_iter(Act::all()));
+    for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
+        let stage = SearchStage::new(guards, has_embargo, ids);
+        let mut search = Search::after(&stage, start);
+        search.explore(0, depth);
+        for path in 0..drawn {
+            search.wander(number * drawn + path, &acts, |_| ());
+            search.back_to(start.len());
         }
+        search.broken.append(&mut broken);
+        broken = search.broken;
     }
     broken
 }
 
-fn depth() -> usize {
-    if std::env::var_os("TALLY_NIGHTLY").is_some() {
-        4
+fn is_nightly() -> bool {
+    std::env::var_os("TALLY_NIGHTLY").is_some()
+}
+
+fn assert_holds(ids: Ids, depth: usize) {
+    let (depth, drawn) = if is_nightly() {
+        (depth + 1, 2_000)
     } else {
-        3
-    }
+        (depth, 20)
+    };
+    let broken = search(SAFEGUARDS, ids, depth, drawn);
+    assert!(broken.is_empty(), "{broken:#?}");
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_with_safeguards() {
-    assert_eq!(search(true, Ids::NameLeaves, depth()), BTreeMap::new());
+    assert_holds(Ids::NameLeaves, 2);
 }
 
 #[test]
-fn search_finds_no_broken_guarantee_for_released_programs() {
-    assert_eq!(search(true, Ids::Random, depth()), BTreeMap::new());
+fn search_finds_no_broken_guarantee_for_the_first_release_with_safeguards() {
+    assert_holds(Ids::Mixed, 1);
+}
+
+#[test]
+fn search_finds_no_broken_guarantee_for_signers_without_a_network() {
+    assert_holds(Ids::Random, 1);
 }
 
 /// This shows that the search can fail, and that stored elections keep their rules.
 #[test]
-fn search_finds_the_known_faults_without_safeguards() {
-    let broken = search(false, Ids::NameLeaves, 2);
+fn search_finds_the_known_faults_of_rule_level_2() {
+    let broken = search(
+        Guards::Safeguards(RuleLevel::new(2)),
+        Ids::NameLeaves,
+        1,
+        60,
+    );
     let expected = [
-        Guarantee::OneKeyChangesNothing,
-        Guarantee::TwoSignaturesAreTwoPeople,
         Guarantee::EarlierActLiftsNoHold,
-        Guarantee::DecisionSettlesWhatItSaw,
-        Guarantee::CertifiedMeansTheseNames,
-        Guarantee::SecretaryCannotCopy,
+        Guarantee::EarlierDecisionChangesNoCertification,
+        Guarantee::CertificationCoversWhatItSaw,
+        Guarantee::CertificationFollowsItsTotals,
+        Guarantee::OperatorErasesNoDifference,
+        Guarantee::OneReviewerOverturnsNoTwo,
     ];
     assert!(broken.keys().eq(&expected), "{broken:#?}");
+}
+
+#[test]
+fn search_finds_the_known_faults_without_safeguards() {
+    let broken = search(Guards::Without, Ids::NameLeaves, 1, 0);
+    for guarantee in [
+        Guarantee::OneKeyChangesNothing,
+        Guarantee::TwoSignaturesAreTwoPeople,
+        Guarantee::DecisionSettlesWhatItSaw,
+        Guarantee::SecretaryCannotCopy,
+    ] {
+        assert!(
+            broken.contains_key(&guarantee),
+            "{guarantee:?}: {broken:#?}"
+        );
+    }
+}
+
+/// An act that is always refused would check nothing.
+#[test]
+fn search_records_every_act_that_is_allowed() {
+    let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
+    let (mut search, acts) = (Search::after(&stage, &[]), Vec::from_iter(Act::all()));
+    let mut missing = acts.clone();
+    for seed in 0..100 {
+        search.wander(seed, &acts, |_| ());
+        missing.retain(|act| search.path.iter().all(|(recorded, _)| recorded != act));
+        search.back_to(0);
+    }
+    assert_eq!(
+        missing,
+        [Act::PublishAllWithKeyAndCard, Act::CertifyBackdated]
+    );
 }

@@ -52,7 +52,8 @@ pub(crate) struct ShowCanvass {
 const NEXT_STEPS: [(PaperState, &str); 2] = [
     (
         PaperState::Differs,
-        "If the paper that differs is right, run `tally review UNIT --take ENTRY`.",
+        "If the paper that differs is right, run `tally review UNIT --take ENTRY`. If it was mistyped, let another \
+         operator type it, and then run `tally review UNIT --accept E_attest_differs`.",
     ),
     (
         PaperState::OnlyPaper,

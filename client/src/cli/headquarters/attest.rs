@@ -17,7 +17,8 @@ use crate::cli::shared::{Act, Exit, Failure, Outcome, SigningSession, evidence, 
 #[command(after_help = "\
 Type what the paper, the photograph or the caller says, without looking at the reported figures: the
 nodes compare them. If the figures are equal, the unit is confirmed, otherwise it is under review.
-`tally trace UNIT` then shows why. A secretary corrects her entry by running the command again.
+`tally trace UNIT` then shows why. A secretary corrects her entry by running the command again. An
+operator cannot replace her paper entry if it differs: another one types the sheet, and reviewers decide.
 For a cell that cannot be read, write \"-\" in the file, or type - at the questions.
 
 Examples:

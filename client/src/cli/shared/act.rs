@@ -115,7 +115,14 @@ fn acts(
     let is_decision = effect::gate(&leaf).is_some()
         || matches!(
             leaf,
-            Leaf::Review(_) | Leaf::Void(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+            Leaf::Review(_)
+                | Leaf::Answer(_)
+                | Leaf::Void(_)
+                | Leaf::Recanvass(_)
+                | Leaf::Recount(_)
+                | Leaf::Roster(_)
+                | Leaf::Amend(_)
+                | Leaf::Close(_)
         );
     let pending = |leaf: Leaf| match seen.filter(|_| is_decision) {
         Some(seen) => PendingAct::from(leaf.naming(&LeafHash::from_hash(seen))),

@@ -139,6 +139,8 @@ pub(crate) const CLOSED: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "close
 pub(crate) const TIME: NamedRow<UnixMillis> = NamedRow::new(Table::Side, "time");
 /// The rule level that applies to the next entry.
 pub(crate) const RULE_LEVEL: NamedRow<u64> = NamedRow::new(Table::Side, "rule_level");
+/// Leaf → the nodes' time when it was recorded. Only for [barriers](crate::barriers); no name begins like these keys.
+pub(crate) const RECORDED_AT: TypedTable<LeafIndex, UnixMillis> = TypedTable::new(Table::Side);
 pub(crate) const SIDE_DIGEST: NamedRow<Hash> = NamedRow::new(Table::Side, "digest");
 
 /// The rules in force. `None` before the first manifest.

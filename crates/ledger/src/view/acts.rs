@@ -37,9 +37,14 @@ impl<T: Tables> View<'_, T> {
         Seen::by(self.tables, act)?.includes(self.tables, leaf)
     }
 
-    /// The newest hold, recovery or record that the signers of an act should have seen, and had not. With safeguards
-    /// the act is then refused as stale.
+    /// The newest leaf that the signers of an act should have seen, and had not, such as a hold or a certification. With
+    /// safeguards the act is then refused as stale.
     pub fn overtaking(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
         seen::overtaking(self.tables, act)
+    }
+
+    /// Whether a certification is refused as stale, because its time precedes its totals.
+    pub fn is_dated_early(&self, act: &Leaf) -> Result<bool, Fault> {
+        seen::is_dated_early(self.tables, act)
     }
 }

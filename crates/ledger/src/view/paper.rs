@@ -21,7 +21,8 @@ caucus::words! {
     pub PaperState {
         /// A paper record differs from the current figures, and no reviewer has decided.
         Differs "differs",
-        /// A paper record differs, and a reviewer has accepted the current figures.
+        /// A paper record differs, and a reviewer has accepted the current figures. If another paper record had agreed
+        /// with them by then, the sheet was only mistyped, and the state is `Agrees`.
         Overruled "overruled",
         /// A complete paper record equals the current figures.
         Agrees "agrees",
@@ -80,11 +81,20 @@ impl<T: Tables> View<'_, T> {
         let head = sheet.head.as_ref();
         let figures = head.map(|head| rows::figures_of(self.tables, head));
         let figures = figures.transpose()?;
-        for index in self.trusted_records(unit, &sheet)?.into_iter().rev() {
+        let mut compared = Vec::new();
+        for index in self.trusted_records(unit, &sheet)? {
             let leaf = rows::content(self.tables, index)?;
-            let (state, overruled_by) = match compare(&leaf, figures.as_ref(), unit, &rules) {
+            compared.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
+        }
+        let was_seen_to_agree = |(index, it): &(LeafIndex, _)| {
+            matches!(it, Some((Channel::Paper, Comparison::Equal))) && Some(*index) < sheet.accepted
+        };
+        let is_mistyped = compared.iter().any(was_seen_to_agree);
+        for (index, comparison) in compared.into_iter().rev() {
+            let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
                     match self.accepted_after(&sheet, code, index)? {
+                        Some(_) if is_mistyped => continue,
                         Some(review) => (PaperState::Overruled, Some(review)),
                         None => (PaperState::Differs, None),
                     }

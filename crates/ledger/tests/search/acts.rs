@@ -1,42 +1,71 @@
 //! The acts that the search combines, as people sign them in front of one state.
 
-use merkle::{LeafHash, leaf_hash};
+use merkle::{LeafHash, sha256};
 use note::{SignedNote, UnixSeconds, b64};
-use receipt::Header;
+use receipt::{Leaf, LeafKind};
 
 use super::stage::{Ids, SearchStage, Unchecked};
-use crate::common::election::note_id;
+use crate::common::election::{note_id, voucher};
 
 const PUBLISHERS: &[&str] = &["publisher1", "publisher2"];
 const KEY_AND_CARD: &[&str] = &["publisher1", "person/7/x"];
 const REVIEWERS: &[&str] = &["reviewer1", "reviewer2"];
+const REGISTRARS: &[&str] = &["registrar1", "registrar2"];
+const AUTHORITY: &[&str] = &["A1", "A2"];
 
-/// Acts of a chair, a secretary or reviewers are about precinct A.
+const DAY: u64 = 86_400;
+
+/// Acts are about precinct A, unless their names say otherwise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Act {
+    NextManifest,
+    Activate,
     /// Her first report, or a correction of the current one.
     ChairCorrects,
     ChairSendsRival,
+    SpareCorrects,
+    OperatorsTakeCall,
     BReports,
     TestLineSendsVotes,
     SecretaryAgrees,
     SecretaryDiffers,
     SecretarySendsBlanks,
-    Accept,
+    PaperAgrees,
+    PaperDiffers,
+    CallAgrees,
+    OtherOperatorsPaperAgrees,
+    AcceptWithOneKey,
+    AcceptWithTwoKeys,
     TakeWithOneKey,
     TakeWithTwoKeys,
+    Ask,
+    Void,
+    Dispute,
+    Answer,
+    Recanvass,
+    AdoptRecount,
     PublishAll,
     PublishAllWithKeyAndCard,
     PublishA,
     HoldAllWithKeyAndCard,
+    HoldA,
+    EnrolChairAgain,
+    DoubtSecretary,
+    DoubtReviewer,
+    AddC,
+    CloseB,
+    Withdraw,
+    VouchersForC,
     Close,
     Certify,
+    CertifyBackdated,
     Rename,
 }
 
 /// An act with its signatures.
 pub(super) struct Signed {
     pub(super) act: Act,
+    pub(super) kind: LeafKind,
     pub(super) note: SignedNote,
     /// How many steps of the path came before its signing, and before its sending.
     pub(super) made_in: usize,
@@ -44,35 +73,82 @@ pub(super) struct Signed {
 }
 
 impl Act {
-    pub(super) const ALL: [Self; 17] = [
-        Self::ChairCorrects,
-        Self::ChairSendsRival,
-        Self::BReports,
-        Self::TestLineSendsVotes,
-        Self::SecretaryAgrees,
-        Self::SecretaryDiffers,
-        Self::SecretarySendsBlanks,
-        Self::Accept,
-        Self::TakeWithOneKey,
-        Self::TakeWithTwoKeys,
-        Self::PublishAll,
-        Self::PublishAllWithKeyAndCard,
-        Self::PublishA,
-        Self::HoldAllWithKeyAndCard,
-        Self::Close,
-        Self::Certify,
-        Self::Rename,
-    ];
-
-    /// Whether the search also sends it later than it was signed.
-    pub(super) fn can_wait(self) -> bool {
-        use Act::{Certify, HoldAllWithKeyAndCard, PublishAll};
-        self.decides_about_a() || [PublishAll, HoldAllWithKeyAndCard, Certify].contains(&self)
+    /// A new kind of leaf does not compile until it has an act here.
+    const fn of_kind(kind: LeafKind) -> &'static [Self] {
+        match kind {
+            LeafKind::Manifest => &[Self::NextManifest],
+            LeafKind::Activate => &[Self::Activate],
+            LeafKind::Submission => &[
+                Self::ChairCorrects,
+                Self::ChairSendsRival,
+                Self::SpareCorrects,
+                Self::OperatorsTakeCall,
+                Self::BReports,
+                Self::TestLineSendsVotes,
+            ],
+            LeafKind::Attest => &[
+                Self::SecretaryAgrees,
+                Self::SecretaryDiffers,
+                Self::SecretarySendsBlanks,
+                Self::PaperAgrees,
+                Self::PaperDiffers,
+                Self::CallAgrees,
+                Self::OtherOperatorsPaperAgrees,
+            ],
+            LeafKind::Review => &[
+                Self::AcceptWithOneKey,
+                Self::AcceptWithTwoKeys,
+                Self::TakeWithOneKey,
+                Self::TakeWithTwoKeys,
+                Self::Ask,
+            ],
+            LeafKind::Void => &[Self::Void],
+            LeafKind::Dispute => &[Self::Dispute],
+            LeafKind::Answer => &[Self::Answer],
+            LeafKind::Recanvass => &[Self::Recanvass],
+            LeafKind::Recount => &[Self::AdoptRecount],
+            LeafKind::Publish => &[
+                Self::PublishAll,
+                Self::PublishAllWithKeyAndCard,
+                Self::PublishA,
+            ],
+            LeafKind::Hold => &[Self::HoldAllWithKeyAndCard, Self::HoldA],
+            LeafKind::Enrol => &[Self::EnrolChairAgain],
+            LeafKind::Revoke => &[Self::DoubtSecretary, Self::DoubtReviewer],
+            LeafKind::Roster => &[Self::AddC, Self::CloseB, Self::Withdraw],
+            LeafKind::Vouchers => &[Self::VouchersForC],
+            LeafKind::Close => &[Self::Close, Self::Certify, Self::CertifyBackdated],
+            LeafKind::Amend => &[Self::Rename],
+            // The nodes derive them.
+            LeafKind::Totals => &[],
+        }
     }
 
-    pub(super) fn decides_about_a(self) -> bool {
-        use Act::{Accept, PublishA, TakeWithOneKey, TakeWithTwoKeys};
-        [Accept, TakeWithOneKey, TakeWithTwoKeys, PublishA].contains(&self)
+    pub(super) fn all() -> impl Iterator<Item = Self> {
+        LeafKind::ALL
+            .iter()
+            .flat_map(|kind| Self::of_kind(*kind))
+            .copied()
+    }
+
+    fn kind(self) -> LeafKind {
+        let mut kinds = LeafKind::ALL.iter().copied();
+        kinds
+            .find(|kind| Self::of_kind(*kind).contains(&self))
+            .unwrap()
+    }
+
+    pub(super) const fn decides_about_a(self) -> bool {
+        matches!(
+            self,
+            Self::AcceptWithOneKey
+                | Self::AcceptWithTwoKeys
+                | Self::TakeWithOneKey
+                | Self::TakeWithTwoKeys
+                | Self::Void
+                | Self::AdoptRecount
+                | Self::PublishA
+        )
     }
 
     /// `None` if a person who sees `state` cannot make this act.
@@ -83,69 +159,123 @@ impl Act {
         made_in: usize,
         sent_in: usize,
     ) -> Option<Signed> {
-        let moment = u64::try_from(stage.acts + made_in).unwrap();
-        let (kind, lines, signers) = self.content(state, moment)?;
-        let header = header(stage, state, moment, made_in < sent_in);
-        let text = format!("precinct-tally/{kind}/v1\n{header}{lines}");
+        let (kind, moment) = (self.kind(), SearchStage::moment(made_in));
+        let (lines, signers) = self.content(stage, state, moment)?;
+        // An act that waits was signed before the act that is sent in the same state.
+        let time = stage.time(made_in) - u64::from(made_in < sent_in);
+        let names_leaf = match stage.ids {
+            Ids::NameLeaves => true,
+            Ids::Mixed => ![
+                LeafKind::Close,
+                LeafKind::Roster,
+                LeafKind::Amend,
+                LeafKind::Answer,
+            ]
+            .contains(&kind),
+            Ids::Random => false,
+        };
+        let mut header = stage.header.clone();
+        header.id = note_id(&format!("{time} {self:?}"));
+        header.time = UnixSeconds::new(match (self, stage.ids) {
+            (Self::CertifyBackdated, _) => time - DAY,
+            (Self::Certify, _) => time,
+            (_, Ids::NameLeaves) => time - 20 * moment,
+            (_, Ids::Mixed) if names_leaf => time + DAY,
+            (_, Ids::Mixed | Ids::Random) => time,
+        });
+        let mut leaf =
+            Leaf::parse_text(&format!("precinct-tally/{kind}/v1\n{header}{lines}")).unwrap();
+        if names_leaf {
+            let seen = state.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&seen.hash);
+        }
         Some(Signed {
             act: self,
-            note: stage.note(&text, signers),
+            kind,
+            note: stage.note(&leaf.text(), signers),
             made_in,
             sent_in,
         })
     }
 
-    /// The kind, the lines after the header, and the signers. Every `moment` has figures of its own.
+    /// The lines after the header, and the signers. Every `moment` has figures of its own.
     fn content(
         self,
+        stage: &SearchStage,
         state: &Unchecked,
         moment: u64,
-    ) -> Option<(&'static str, String, &'static [&'static str])> {
-        let entry = |cells: String| format!("unit A\nchannel room\n{cells}");
-        let gate = |scope| format!("scope {scope}\nreason test\n");
-        Some(match self {
-            Self::ChairCorrects => ("submission", report(state, "A", 10 + moment), &["A/a"]),
-            Self::ChairSendsRival => ("submission", first("A", 30 + moment), &["A/a"]),
-            Self::BReports => ("submission", report(state, "B", 50 + moment), &["B/a"]),
-            Self::TestLineSendsVotes => ("submission", report(state, "canary", 500), &["canary/a"]),
-            Self::SecretaryAgrees => ("attest", entry(cells(votes(state, "A")?)), &["A/s"]),
-            Self::SecretaryDiffers => ("attest", entry(cells(70 + moment)), &["A/s"]),
-            Self::SecretarySendsBlanks => ("attest", entry(BLANKS.into()), &["A/s"]),
-            Self::Accept => ("review", accept(state)?, REVIEWERS),
-            Self::TakeWithOneKey => ("review", take(state)?, &["reviewer1"]),
-            Self::TakeWithTwoKeys => ("review", take(state)?, REVIEWERS),
-            Self::PublishAll => ("publish", gate("all"), PUBLISHERS),
-            Self::PublishAllWithKeyAndCard => ("publish", gate("all"), KEY_AND_CARD),
-            Self::PublishA => ("publish", gate("unit A"), PUBLISHERS),
-            Self::HoldAllWithKeyAndCard => ("hold", gate("all"), KEY_AND_CARD),
-            Self::Close => ("close", "reason test\n".into(), PUBLISHERS),
-            Self::Certify => {
+    ) -> Option<(String, &'static [&'static str])> {
+        let entry = |channel, cells: String| format!("unit A\nchannel {channel}\n{cells}");
+        let agreeing = |channel| Some(entry(channel, cells(votes(state, "A")?)));
+        let of_a = |lines: &str| {
+            Some(format!(
+                "unit A\nof {}\n{lines}",
+                written(state.head("A")?.hash)
+            ))
+        };
+        let count = |ash, adopt| format!("unit A\n{}adopt {adopt}\n", cells(ash));
+        let (lines, signers): (String, &[&str]) = match self {
+            Self::NextManifest => (stage.next_manifest(state), AUTHORITY),
+            Self::Activate => (format!("manifest {}\n", some_hash()), &["admin1", "admin2"]),
+            Self::ChairCorrects => (report(state, "A", 100 + moment), &["A/a"]),
+            Self::ChairSendsRival => (first("A", 200 + moment), &["A/a"]),
+            Self::SpareCorrects => (report(state, "A", 300 + moment), &["A/b"]),
+            Self::OperatorsTakeCall => {
+                let call = format!("channel phone\nvoucher {}\ncell", voucher(1));
+                let lines = report(state, "A", 400 + moment).replacen("cell", &call, 1);
+                (lines, &["operator2", "operator3"])
+            }
+            Self::BReports => (report(state, "B", 50 + moment), &["B/a"]),
+            Self::TestLineSendsVotes => (report(state, "canary", 500), &["canary/a"]),
+            Self::SecretaryAgrees => (agreeing("room")?, &["A/s"]),
+            Self::SecretaryDiffers => (entry("room", cells(600 + moment)), &["A/s"]),
+            Self::SecretarySendsBlanks => (entry("room", BLANKS.into()), &["A/s"]),
+            Self::PaperAgrees => (agreeing("paper")?, &["operator1"]),
+            Self::PaperDiffers => (entry("paper", cells(700 + moment)), &["operator1"]),
+            Self::CallAgrees => (agreeing("phone")?, &["operator1"]),
+            Self::OtherOperatorsPaperAgrees => (agreeing("paper")?, &["operator2"]),
+            Self::AcceptWithOneKey => (of_a(&accept(state)?)?, &["reviewer1"]),
+            Self::AcceptWithTwoKeys => (of_a(&accept(state)?)?, REVIEWERS),
+            Self::TakeWithOneKey => (of_a(&take(state)?)?, &["reviewer1"]),
+            Self::TakeWithTwoKeys => (of_a(&take(state)?)?, REVIEWERS),
+            Self::Ask => (of_a("decision ask\n")?, REVIEWERS),
+            Self::Void => (of_a("")?, REGISTRARS),
+            Self::Dispute => (of_a("cell votes ash 1\n")?, &["observer1"]),
+            Self::Answer => {
+                let dispute = written(state.unit("A").disputes.last()?.leaf.hash);
+                (format!("to {dispute}\nupheld yes\n"), &["reviewer1"])
+            }
+            Self::Recanvass => (count(800 + moment, "no"), REVIEWERS),
+            Self::AdoptRecount => (count(900 + moment, "yes"), REVIEWERS),
+            Self::PublishAll => ("scope all\n".into(), PUBLISHERS),
+            Self::PublishAllWithKeyAndCard | Self::HoldAllWithKeyAndCard => {
+                ("scope all\n".into(), KEY_AND_CARD)
+            }
+            Self::PublishA | Self::HoldA => ("scope unit A\n".into(), PUBLISHERS),
+            Self::EnrolChairAgain => (
+                format!("unit A\nslot a\nvkey {}\n", stage.key("A/a")),
+                REGISTRARS,
+            ),
+            Self::DoubtSecretary => (doubt(stage, "A/s"), REGISTRARS),
+            Self::DoubtReviewer => (doubt(stage, "reviewer2"), REGISTRARS),
+            Self::AddC => ("add unit C precinct C1 - Three\n".into(), REGISTRARS),
+            Self::CloseB => ("close unit B\n".into(), REGISTRARS),
+            Self::Withdraw => ("withdraw elm\n".into(), REGISTRARS),
+            Self::VouchersForC => (format!("unit C\nvoucher {}\n", some_hash()), REGISTRARS),
+            Self::Close => (String::new(), PUBLISHERS),
+            Self::Certify | Self::CertifyBackdated => {
                 let totals = state.view().newest_totals().unwrap()?;
-                ("close", format!("reason {}\n", totals.reason()), PUBLISHERS)
+                return Some((format!("reason {}\n", totals.reason()), PUBLISHERS));
             }
-            Self::Rename => {
-                let lines = format!("edit group ash Ash {moment}\nreason test\n");
-                ("amend", lines, &["A1", "A2"])
-            }
-        })
+            Self::Rename => (format!("edit group ash Ash {moment}\n"), AUTHORITY),
+        };
+        let has_reason =
+            ![LeafKind::Manifest, LeafKind::Submission, LeafKind::Attest].contains(&self.kind());
+        Some((
+            lines + if has_reason { "reason test\n" } else { "" },
+            signers,
+        ))
     }
-}
-
-/// An act that waits was signed before the act that is sent in the same state.
-fn header(stage: &SearchStage, state: &Unchecked, moment: u64, waits: bool) -> Header {
-    let seconds = 10 * moment + if waits { 1 } else { 2 };
-    let mut header = stage.header.clone();
-    header.id = note_id(&seconds.to_string());
-    let start = header.time.get();
-    match stage.ids {
-        Ids::Random => header.time = UnixSeconds::new(start + seconds),
-        Ids::NameLeaves => {
-            header.time = UnixSeconds::new(start - seconds);
-            let newest = state.view().tree_size().unwrap().last_leaf().unwrap();
-            header.name(&leaf_hash(&state.view().leaf(newest).unwrap().unwrap()));
-        }
-    }
-    header
 }
 
 const BLANKS: &str = "cell votes ash -\ncell votes elm -\n";
@@ -177,18 +307,28 @@ fn report(state: &Unchecked, unit: &str, ash: u64) -> String {
 
 fn accept(state: &Unchecked) -> Option<String> {
     let unit = state.unit("A");
-    let (of, code) = (written(unit.head?.hash), unit.held_for.first()?);
     Some(format!(
-        "unit A\nof {of}\ndecision accept\nfinding {code}\nreason test\n"
+        "decision accept\nfinding {}\n",
+        unit.held_for.first()?
     ))
 }
 
+/// Takes the newest rival or second entry.
 fn take(state: &Unchecked) -> Option<String> {
     let unit = state.unit("A");
-    let [of, takes] = [unit.head?.hash, unit.rivals.last()?.leaf.hash].map(written);
-    Some(format!(
-        "unit A\nof {of}\ndecision take\ntakes {takes}\nreason test\n"
-    ))
+    let rivals = unit.rivals.iter().map(|it| it.leaf.index);
+    let newest = rivals.chain(unit.attests.iter().map(|it| it.leaf)).max()?;
+    let hash = merkle::leaf_hash(&state.view().leaf(newest).unwrap()?);
+    Some(format!("decision take\ntakes {}\n", written(hash)))
+}
+
+fn doubt(stage: &SearchStage, name: &str) -> String {
+    let key = stage.key(name);
+    format!("key {} {}\nearlier doubt\n", key.name(), key.id())
+}
+
+fn some_hash() -> String {
+    b64::encode_hash(&sha256(b""))
 }
 
 fn written(hash: LeafHash) -> String {

@@ -1,12 +1,12 @@
 //! What must be true after every step. The checks use their own record of what was signed when, and never an id.
 
 use caucus::{Basis, Refusal, Standing};
-use ledger::{Outcome, Reach, Release};
+use ledger::{Outcome, PaperState, Reach, Release};
+use receipt::LeafKind;
 
 use super::acts::{Act, Signed, votes};
 use super::stage::{SearchStage, Unchecked, unit_id};
 
-/// The first seven are numbered as in the manual.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Guarantee {
     OneKeyChangesNothing,
@@ -16,8 +16,14 @@ pub(super) enum Guarantee {
     DecisionSettlesWhatItSaw,
     CertifiedMeansTheseNames,
     SecretaryCannotCopy,
+    EarlierDecisionChangesNoCertification,
+    CertificationCoversWhatItSaw,
+    CertificationFollowsItsTotals,
+    OperatorErasesNoDifference,
+    OneReviewerOverturnsNoTwo,
     EveryReportIsRecorded,
     FreshActIsNotStale,
+    EmergencyStopsAlwaysWork,
 }
 
 pub(super) struct Step<'s> {
@@ -29,8 +35,19 @@ pub(super) struct Step<'s> {
     pub(super) after: &'s Unchecked,
 }
 
-/// The figures of A and B, and the candidates' names.
-type Results = ([Option<u64>; 2], Vec<String>);
+/// The figures of A and B, the candidates' names, and the numbers of units and withdrawals.
+type Results = ([Option<u64>; 2], Vec<String>, [usize; 2]);
+
+/// The kinds with which people decide about figures, precincts or names.
+const DECISIONS: [LeafKind; 7] = [
+    LeafKind::Review,
+    LeafKind::Answer,
+    LeafKind::Recanvass,
+    LeafKind::Recount,
+    LeafKind::Void,
+    LeafKind::Roster,
+    LeafKind::Amend,
+];
 
 /// What has happened on a path.
 #[derive(Clone, Default)]
@@ -41,39 +58,41 @@ pub(super) struct Record {
     is_confirmed: bool,
     /// Whether these figures were ever confirmed.
     was_confirmed: bool,
-    /// The steps that have sent the hold in force, and A's newest record.
+    /// Whether two people have signed A's figures or a decision about them.
+    has_two_signers: bool,
+    is_closed: bool,
+    /// The steps that have sent the newest hold, certification, stolen key, and record of A.
     hold: Option<usize>,
+    certification: Option<usize>,
+    doubt: Option<usize>,
     newest_of_a: Option<usize>,
     /// Whether A's secretary could read a report under an embargo.
     has_read: bool,
 }
 
 impl Record {
-    pub(super) fn at_start(state: &Unchecked) -> Self {
-        let is_certified = state.view().has_certification().unwrap();
-        Self {
-            certified: is_certified.then(|| results(state)),
-            is_confirmed: is_confirmed(state),
-            was_confirmed: is_confirmed(state),
-            ..Self::default()
-        }
-    }
-
     /// Adds a step to the record, and returns the guarantees that it breaks.
     pub(super) fn check(&mut self, step: &Step<'_>) -> Vec<Guarantee> {
         use Guarantee as G;
-        let Signed { act, note, .. } = step.signed;
+        let &Signed { act, kind, .. } = step.signed;
         let is_recorded = step.outcome.leaf().is_some();
-        let is = |kind: &str| note.text().starts_with(&format!("precinct-tally/{kind}/"));
-        let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.made_in);
+        let is_of_chair = kind == LeafKind::Submission && act != Act::OperatorsTakeCall;
+        let is_stop = [LeafKind::Hold, LeafKind::Revoke].contains(&kind);
         let mut checks = vec![
             (G::TwoSignaturesAreTwoPeople, step.miscounts_people()),
-            (G::EveryReportIsRecorded, is("submission") && !is_recorded),
+            (G::EveryReportIsRecorded, is_of_chair && !is_recorded),
             (G::FreshActIsNotStale, step.is_fresh_and_stale()),
+            (G::EmergencyStopsAlwaysWork, is_stop && step.is_stale()),
         ];
         if is_recorded {
-            let lifts = is("publish") && followed_signing(self.hold);
+            let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.made_in);
+            let certifies = act == Act::Certify;
+            let lifts = (kind == LeafKind::Publish || certifies) && followed_signing(self.hold);
             let settles = act.decides_about_a() && followed_signing(self.newest_of_a);
+            let is_late =
+                (DECISIONS.contains(&kind) || certifies) && followed_signing(self.certification);
+            let is_unseen =
+                || followed_signing(self.doubt) || outcome(step.at_signing) != outcome(step.before);
             checks.extend([
                 (G::OneKeyChangesNothing, self.has_one_key_changed(step)),
                 (
@@ -83,6 +102,17 @@ impl Record {
                 (G::EarlierActLiftsNoHold, lifts),
                 (G::DecisionSettlesWhatItSaw, settles),
                 (G::SecretaryCannotCopy, self.has_secretary_copied(step)),
+                (G::EarlierDecisionChangesNoCertification, is_late),
+                (G::CertificationCoversWhatItSaw, certifies && is_unseen()),
+                (
+                    G::CertificationFollowsItsTotals,
+                    act == Act::CertifyBackdated,
+                ),
+                (G::OperatorErasesNoDifference, step.has_operator_erased()),
+                (
+                    G::OneReviewerOverturnsNoTwo,
+                    self.has_one_reviewer_overturned(step),
+                ),
             ]);
             self.add(step);
             checks.push((G::CertifiedMeansTheseNames, self.misleads(step.after)));
@@ -93,16 +123,29 @@ impl Record {
 
     fn add(&mut self, step: &Step<'_>) {
         let Signed {
-            act, note, sent_in, ..
+            act,
+            kind,
+            note,
+            sent_in,
+            ..
         } = step.signed;
-        if note.text().contains("\nunit A\n") {
+        let is_record = ![LeafKind::Dispute, LeafKind::Enrol].contains(kind);
+        if is_record && note.text().contains("\nunit A\n") {
             self.newest_of_a = Some(*sent_in);
+            let is_by_two = note.signatures().len() > 1;
+            self.has_two_signers = if step.changes("A") {
+                is_by_two && *kind != LeafKind::Void
+            } else {
+                self.has_two_signers || is_by_two && *kind == LeafKind::Review
+            };
         }
-        if *act == Act::HoldAllWithKeyAndCard {
+        self.is_closed |= *kind == LeafKind::Close;
+        if *kind == LeafKind::Hold {
             self.hold = Some(*sent_in);
-        } else if note.text().contains("\nscope all\n") {
-            self.hold = None;
-        } else if *act == Act::Certify {
+        } else if *kind == LeafKind::Revoke {
+            self.doubt = Some(*sent_in);
+        } else if [Act::Certify, Act::CertifyBackdated].contains(act) {
+            self.certification = Some(*sent_in);
             self.certified = Some(results(step.at_signing));
         }
         let is_withdrawn = [Act::SecretaryDiffers, Act::SecretarySendsBlanks].contains(act);
@@ -113,11 +156,15 @@ impl Record {
     }
 
     fn has_one_key_changed(&self, step: &Step<'_>) -> bool {
-        let Signed { act, note, .. } = step.signed;
-        let is_chair = [Act::ChairCorrects, Act::ChairSendsRival].contains(act);
-        let is_alone = note.signatures().len() == 1;
+        let is_alone = step.signed.note.signatures().len() == 1;
+        let is_chair = is_alone && step.signed.kind == LeafKind::Submission;
         is_chair && self.was_confirmed && step.changes("A")
             || is_alone && self.certified.is_some() && (step.changes("A") || step.changes("B"))
+    }
+
+    fn has_one_reviewer_overturned(&self, step: &Step<'_>) -> bool {
+        let is_guarded = self.is_closed || self.was_confirmed || self.has_two_signers;
+        step.signed.act == Act::TakeWithOneKey && step.changes("A") && is_guarded
     }
 
     fn has_secretary_copied(&self, step: &Step<'_>) -> bool {
@@ -147,19 +194,62 @@ impl Step<'_> {
             || act == Act::HoldAllWithKeyAndCard && !is_recorded
     }
 
-    /// A certification is left out: it may name totals that are outdated.
+    /// A certification may name totals that are outdated.
     fn is_fresh_and_stale(&self) -> bool {
-        let is_fresh = self.signed.made_in == self.signed.sent_in;
-        let is_stale =
-            matches!(self.outcome, Outcome::Refused { refusal, .. } if *refusal == Refusal::Stale);
-        is_fresh && is_stale && self.signed.act != Act::Certify
+        let (act, view) = (self.signed.act, self.before.view());
+        let has_current_totals = || {
+            view.are_current(&view.newest_totals().unwrap().unwrap())
+                .unwrap()
+        };
+        self.signed.made_in == self.signed.sent_in
+            && self.is_stale()
+            && act != Act::CertifyBackdated
+            && (act != Act::Certify || has_current_totals())
+    }
+
+    fn is_stale(&self) -> bool {
+        matches!(self.outcome, Outcome::Refused { refusal, .. } if *refusal == Refusal::Stale)
+    }
+
+    fn has_operator_erased(&self) -> bool {
+        let differs = |state| [PaperState::Differs, PaperState::Overruled].contains(&paper(state));
+        let ends_review = || {
+            self.before.standing("A") == Standing::Held
+                && self.after.standing("A") != Standing::Held
+        };
+        let is_operator = self.signed.note.signatures()[0]
+            .name
+            .as_str()
+            .contains("operator");
+        self.signed.kind == LeafKind::Attest
+            && is_operator
+            && differs(self.before)
+            && (!differs(self.after) || ends_review())
     }
 }
 
 fn results(state: &Unchecked) -> Results {
-    let rules = state.view().shared_rules().unwrap().unwrap();
+    let view = state.view();
+    let rules = view.shared_rules().unwrap().unwrap();
     let names = rules.groups().iter().map(|group| group.name.clone());
-    (["A", "B"].map(|unit| votes(state, unit)), names.collect())
+    let counts = [
+        view.units().unwrap().len(),
+        view.withdrawals().unwrap().len(),
+    ];
+    (
+        ["A", "B"].map(|unit| votes(state, unit)),
+        names.collect(),
+        counts,
+    )
+}
+
+/// What a publisher reads about A beside its figures.
+fn outcome(state: &Unchecked) -> (bool, PaperState) {
+    (state.standing("A") == Standing::Held, paper(state))
+}
+
+fn paper(state: &Unchecked) -> PaperState {
+    state.view().paper(&state.unit("A").unit).unwrap().state
 }
 
 fn is_confirmed(state: &Unchecked) -> bool {

@@ -6,10 +6,10 @@ use caucus::{Rules, Standing, UnitId};
 use ledger::{Command, Fault, Head, Memory, Outcome, Shared, Table, Tables, UnitView, UnixMillis};
 use ledger::{RuleLevel, Value, View, Visit, apply, raise_rule_level};
 use merkle::Hash;
-use note::{SignatureLine, SignedNote, UnixSeconds, VerifierKey};
+use note::{SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
 use receipt::{Header, ReadRequest};
 
-use super::acts::Act;
+use super::acts::{Act, Signed};
 use crate::common::election::Election;
 
 const FORM: &str = "column votes Votes\nresult votes\ngroup ash Ash\ngroup elm Elm\n";
@@ -24,97 +24,160 @@ unit canary precinct canary - Test line
 ";
 
 /// Everybody who signs, by the names of [`Election::key`].
-const PEOPLE: &str = "A/a A/s B/a canary/a A1 A2 publisher1 publisher2 person/7/x registrar1 registrar2 reviewer1 reviewer2";
+const PEOPLE: &str = "A/a A/b A/s B/a canary/a A1 A2 admin1 admin2 observer1 operator1 operator2 operator3 publisher1 \
+                      publisher2 person/7/x registrar1 registrar2 reviewer1 reviewer2";
 
-/// What has happened to precinct A before the search.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Start {
-    Empty,
-    Confirmed,
-    Certified,
-}
+/// Whether the election has an embargo, and the acts before the search.
+pub(super) type Start = (bool, &'static [Act]);
+
+pub(super) const STARTS: [Start; 9] = {
+    use Act::{
+        AdoptRecount, BReports, Certify, ChairCorrects, ChairSendsRival, Close, Dispute,
+        HoldAllWithKeyAndCard as Hold, PaperDiffers, PublishAll, SecretaryAgrees, SecretaryDiffers,
+    };
+    [
+        (true, &[]),
+        (true, &[ChairCorrects, SecretaryDiffers]),
+        (false, &[ChairCorrects, SecretaryAgrees]),
+        (false, &[ChairCorrects, PaperDiffers]),
+        (false, &[ChairCorrects, ChairSendsRival, AdoptRecount]),
+        (false, &[PublishAll, ChairCorrects, Hold, PublishAll]),
+        (
+            false,
+            &[PublishAll, ChairCorrects, BReports, Close, ChairSendsRival],
+        ),
+        (true, &[ChairCorrects, SecretaryAgrees, Close, Certify]),
+        (
+            false,
+            &[
+                PublishAll,
+                ChairCorrects,
+                ChairSendsRival,
+                Dispute,
+                Close,
+                Certify,
+            ],
+        ),
+    ]
+};
 
 /// How people's programs make the ids of their acts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Ids {
-    /// An id names the newest leaf. The clocks run backwards, so that no rule can rely on them.
+    /// An id names the leaf that the nodes ask for. The clocks run backwards, so that no rule can rely on them.
     NameLeaves,
-    /// As in released programs. The clocks are right.
+    /// As in release 1.1.0, where only some kinds name a leaf. Their signers' clocks are a day ahead.
+    Mixed,
+    /// As without a network. The clocks are right.
     Random,
+}
+
+/// The rules of an election.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Guards {
+    Without,
+    Safeguards(RuleLevel),
 }
 
 pub(super) struct SearchStage {
     pub(super) name: String,
+    pub(super) election: Election,
     pub(super) header: Header,
     pub(super) ids: Ids,
+    /// The state before the acts of the start.
     pub(super) state: Unchecked,
-    /// How many acts have led to `state`.
-    pub(super) acts: usize,
     /// A request to read, and a time at which it is valid.
     pub(super) secretarys_request: (SignedNote, UnixSeconds),
-    keys: BTreeMap<&'static str, VerifierKey>,
+    /// Signing would take much of the search's time.
+    pub(super) has_real_signatures: bool,
+    keys: BTreeMap<&'static str, SignerKey>,
 }
 
 impl SearchStage {
-    /// Without an embargo everything is published.
-    pub(super) fn new(has_safeguards: bool, has_embargo: bool, ids: Ids, start: Start) -> Self {
+    pub(super) fn new(guards: Guards, has_embargo: bool, ids: Ids) -> Self {
         let line = |has, text| if has { text } else { "" };
         let embargo = line(
             has_embargo,
             "first-results 2028-01-31T21:00-06:00\nembargo\n",
         );
-        let safeguards = line(has_safeguards, "safeguards\n");
+        let (safeguards, level) = match guards {
+            Guards::Without => ("", RuleLevel::NEWEST),
+            Guards::Safeguards(level) => ("safeguards\n", level),
+        };
         let rules = format!("precinct-tally/rules/v1\ntitle Poll\n{embargo}{safeguards}{FORM}");
         let election = Election::with_rules("search", Rules::parse(&rules).unwrap(), ROSTER);
-        let key = |name| (name, election.key(name).verifier().clone());
         let mut state = Memory::new();
         state.absorb(apply(&state, &election.begin()).unwrap().1);
-        state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
+        state.absorb(raise_rule_level(&state, level).unwrap());
         let request = ReadRequest::new(election.header("read"));
         let text = request.to_string();
         let note = SignedNote::assemble(&text, vec![election.key("A/s").sign(&text)]);
         let mut stage = Self {
             secretarys_request: (note.unwrap(), request.header.time),
-            name: format!("{start:?}{}", line(has_embargo, " under an embargo")),
-            keys: PEOPLE.split(' ').map(key).collect(),
+            name: line(has_embargo, "under an embargo: ").to_owned(),
+            keys: PEOPLE
+                .split(' ')
+                .map(|name| (name, election.key(name)))
+                .collect(),
             state: Unchecked(state),
-            acts: 0,
             header: election.header("card"),
+            has_real_signatures: true,
+            election,
             ids,
         };
         stage.enrol_card();
-        let acts = [
-            (Act::PublishAll, !has_embargo),
-            (Act::ChairCorrects, start >= Start::Confirmed),
-            (Act::SecretaryAgrees, start >= Start::Confirmed),
-            (Act::Close, start == Start::Certified),
-            (Act::Certify, start == Start::Certified),
-        ];
-        for (act, _) in acts.into_iter().filter(|(_, is_due)| *is_due) {
-            let signed = act.sign(&stage, &stage.state, 0, 0).unwrap();
-            assert!(stage.state.send(&signed.note).leaf().is_some(), "{act:?}");
-            stage.acts += 1;
-        }
+        stage.has_real_signatures = false;
         stage
     }
 
     /// Gives the first publisher a desk's key beside her key file.
     fn enrol_card(&mut self) {
-        let (header, key) = (&self.header, &self.keys["person/7/x"]);
+        let (header, key) = (&self.header, self.key("person/7/x"));
         let text =
             format!("precinct-tally/enrol/v1\n{header}role publisher\nvkey {key}\nreason card\n");
         let note = self.note(&text, &["registrar1", "registrar2"]);
-        assert!(self.state.send(&note).leaf().is_some());
+        assert!(self.state.send(&note, header.time.get()).leaf().is_some());
     }
 
-    /// A note whose signatures only [`Unchecked`] accepts.
+    pub(super) fn key(&self, name: &str) -> &VerifierKey {
+        self.keys[name].verifier()
+    }
+
+    pub(super) fn moment(step: usize) -> u64 {
+        u64::try_from(step).unwrap() + 1
+    }
+
+    /// The nodes' time at a step, in seconds.
+    pub(super) fn time(&self, step: usize) -> u64 {
+        self.header.time.get() + 10 * Self::moment(step)
+    }
+
+    /// Sends an act at the time of its step.
+    pub(super) fn send(&self, state: &mut Unchecked, signed: &Signed) -> Outcome {
+        state.send(&signed.note, self.time(signed.sent_in))
+    }
+
+    /// The lines after the header of a version that changes nothing.
+    pub(super) fn next_manifest(&self, state: &Unchecked) -> String {
+        let mut next = self.election.manifest.clone();
+        let versions = state.view().manifests().unwrap();
+        let newest = versions.last().unwrap();
+        (next.version, next.previous) = (newest.version + 1, Some(newest.text_hash));
+        next.text().split_inclusive('\n').skip(5).collect()
+    }
+
     pub(super) fn note(&self, text: &str, signers: &[&str]) -> SignedNote {
-        let lines = signers.iter().map(|name| SignatureLine {
-            name: self.keys[name].name().clone(),
-            id: self.keys[name].id(),
-            body: vec![0; 64],
-        });
-        SignedNote::assemble(text, lines.collect()).unwrap()
+        let line = |name: &&str| {
+            if self.has_real_signatures {
+                return self.keys[name].sign(text);
+            }
+            SignatureLine {
+                name: self.key(name).name().clone(),
+                id: self.key(name).id(),
+                body: vec![0; 64],
+            }
+        };
+        SignedNote::assemble(text, signers.iter().map(line).collect()).unwrap()
     }
 }
 
@@ -123,8 +186,8 @@ impl SearchStage {
 pub(super) struct Unchecked(Memory);
 
 impl Unchecked {
-    pub(super) fn send(&mut self, note: &SignedNote) -> Outcome {
-        let command = Command::note(UnixMillis::default(), note.bytes());
+    pub(super) fn send(&mut self, note: &SignedNote, seconds: u64) -> Outcome {
+        let command = Command::note(UnixMillis::new(1_000 * seconds + 500), note.bytes());
         let (outcome, changes) = apply(self, &command).unwrap();
         self.0.absorb(changes);
         outcome

@@ -106,6 +106,9 @@ impl<T: Tables> Warnings<'_, T> {
         } else if self.effect.totals_outdated {
             let text = "the results have changed since the totals in the log";
             self.add(Code::TotalsOutdated, text);
+        } else if view.is_dated_early(self.leaf)? {
+            let text = "it is dated before the close, so the first signer's clock is behind";
+            self.add(Code::Refused, text);
         } else if let Some(refusal) = refusal {
             let is_amendment = matches!(self.leaf, Leaf::Amend(_));
             let code = if is_amendment {
@@ -149,6 +152,8 @@ impl<T: Tables> Warnings<'_, T> {
         let what = match (&later, names.first()) {
             (_, Some(name)) => format!("{name} got a new record"),
             (Some(Leaf::Publish(_)), _) => "these results were published".to_owned(),
+            (Some(Leaf::Close(_)), _) => "the results were certified".to_owned(),
+            (Some(Leaf::Revoke(_)), _) => "a key was revoked".to_owned(),
             (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
             _ => "results were withheld".to_owned(),
         };

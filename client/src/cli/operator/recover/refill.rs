@@ -33,8 +33,8 @@ the command sends the reports and second entries in the outboxes that never got 
 
 It publishes and certifies nothing, and sends no other act without a receipt, because its signers
 may have changed their minds. It lists those acts under \"sign again\". With safeguards, reports that
-followed a lost certification are sent only after a new one, and so are their reviews. Withhold the
-results meanwhile if those reviews had changed them.
+followed a lost certification are sent only after a new one, and reviewers must decide about them
+again. Withhold the results meanwhile if their lost reviews had changed them.
 
 It ends with 4 if it has left out an act, or if a result may differ from the one in the lost log.
 

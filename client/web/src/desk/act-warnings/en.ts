@@ -14,7 +14,7 @@ export const en = {
   quoted: (name: string) => `“${name}”`,
   codes: {
     overtaken: ({ names, time }: Values) =>
-      `${names === "" ? "Results were withheld, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,
+      `${names === "" ? "Results were withheld or certified, a key was revoked, or the log was recovered," : `${names} got a new record`} at ${time}, after this was first signed. It cannot be signed any more; begin again if it is still right.`,
     totals_outdated: (_: Values) =>
       "The results or names have changed since the totals in the log. Choose “Close the night” first, also if it was closed before, and certify then.",
     embargoed: (_: Values) => "Under embargo you can only show everything.",

@@ -6,7 +6,7 @@ export const es: typeof en = {
   quoted: (name) => `«${name}»`,
   codes: {
     overtaken: ({ names, time }) =>
-      `${names === "" ? "Se retuvieron resultados, o se recuperó el registro," : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Esto ya no se puede firmar; empiece de nuevo si sigue siendo correcto.`,
+      `${names === "" ? "Se retuvieron o certificaron resultados, se revocó una clave, o se recuperó el registro," : `${names} recibió un registro nuevo`} a las ${time}, después de la primera firma. Esto ya no se puede firmar; empiece de nuevo si sigue siendo correcto.`,
     totals_outdated: () =>
       "Los resultados o los nombres han cambiado desde los totales del registro. Primero cierre la noche, aunque ya la haya cerrado, y luego certifique.",
     embargoed: () => "Bajo embargo solo se puede mostrar todo.",

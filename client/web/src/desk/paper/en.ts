@@ -24,7 +24,7 @@ export const en = {
   discards: "Leave this sheet? What you have typed is discarded.",
   leavesSigned: "Leave this sheet? Your entry may not be recorded. Scan the sheet again later to find out.",
   typedAlready: (day: string, time: string) =>
-    `This precinct's paper was typed already, on ${day} (${time}). A new entry replaces your own, but not another person's.`,
+    `This precinct's paper was typed already, on ${day} (${time}). If your own entry differs, you cannot replace it: another operator types the sheet, and reviewers decide.`,
   ownReport:
     "You signed this precinct's current figures, so you cannot check them. Give the sheet to another operator or to a supervisor.",
   areSigned: "Have chair and secretary signed?",
@@ -49,7 +49,7 @@ export const en = {
   allEqual: "All figures equal those of the report.",
   proofread: "This precinct has no report to compare with. Check each figure against the paper before you sign.",
   willAgree: "Sign to record that the paper agrees.",
-  willDiffer: "Signing sends the precinct to review. It changes no total.",
+  willDiffer: "Signing sends the precinct to review, and you cannot take it back. It changes no total.",
   willWait: "Your figures count once two reviewers adopt them.",
   overtaken: "Nothing is signed yet, because the precinct has just changed. Your figures were compared again.",
   keyWaits: "Nothing is signed yet. Sign again once the registrars have confirmed you.",

@@ -24,7 +24,7 @@ export const es: typeof en = {
   discards: "¿Dejar esta hoja? Se descarta lo que escribió.",
   leavesSigned: "¿Dejar esta hoja? Puede que sus cifras no se registren. Escanéela más tarde para comprobarlo.",
   typedAlready: (day, time) =>
-    `La hoja de este precinto ya se transcribió el ${day} (${time}). Un registro nuevo reemplaza el suyo, pero no el de otra persona.`,
+    `La hoja de este precinto ya se transcribió el ${day} (${time}). Si su propio registro difiere, no puede reemplazarlo: otro operador transcribe la hoja y los revisores deciden.`,
   ownReport:
     "Usted firmó las cifras actuales de este precinto, así que no puede cotejarlas. Dé la hoja a otro operador o a un supervisor.",
   areSigned: "¿Firmaron el presidente y el secretario?",

@@ -1,0 +1,94 @@
+//! Barriers: leaves after which an earlier signature is worth nothing, even if the state returns to what its signer saw.
+//!
+//! ```text
+//! a review, answer, count, void,   ends with a certification
+//! roster change or amendment
+//! a publication                    ends with a hold of any scope, also once that is lifted
+//! a certification                  ends with both, and with every leaf that can change what its first signer has read
+//! ```
+//! Nothing ends a hold or a revocation, because the emergency stops must always work.
+
+use caucus::Standing;
+use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::Channel;
+
+use crate::certified;
+use crate::rows::{self, UnitChange};
+use crate::tables::{Fault, Tables};
+
+/// The newest barrier for this act.
+pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+    let certification = || Ok(certified::newest(tables)?.map(|(by, ..)| by));
+    match act {
+        Leaf::Review(_)
+        | Leaf::Answer(_)
+        | Leaf::Recanvass(_)
+        | Leaf::Recount(_)
+        | Leaf::Void(_)
+        | Leaf::Roster(_)
+        | Leaf::Amend(_) => certification(),
+        Leaf::Publish(_) => newest_hold(tables),
+        Leaf::Close(close) => match close.certified() {
+            Some(totals) => newest_change(tables, totals.index),
+            None => Ok(None),
+        },
+        Leaf::Hold(_)
+        | Leaf::Revoke(_)
+        | Leaf::Manifest(_)
+        | Leaf::Activate(_)
+        | Leaf::Submission(_)
+        | Leaf::Attest(_)
+        | Leaf::Dispute(_)
+        | Leaf::Enrol(_)
+        | Leaf::Vouchers(_)
+        | Leaf::Totals(_) => Ok(None),
+    }
+}
+
+/// A gate has only its newest act, so the trails of the gates are searched.
+fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
+    let mut newest = None;
+    for (scope, _) in rows::GATES.all(tables)? {
+        for (index, ()) in rows::TRAILS.of(tables, &scope)? {
+            if Some(index) > newest && matches!(*rows::content(tables, index)?, Leaf::Hold(_)) {
+                newest = Some(index);
+            }
+        }
+    }
+    Ok(newest)
+}
+
+/// The newest barrier for a certification. Its signers have seen all leaves up to the totals that they name.
+fn newest_change<T: Tables>(tables: &T, totals: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
+    let end = rows::FRONTIER.get(tables)?.unwrap_or_default().size().get();
+    for index in (totals.get()..end).rev().map(LeafIndex::new) {
+        let changes = rows::MOVED.get(tables, &index)?.unwrap_or_default();
+        if changes.iter().any(changes_review) || ends_certification(&*rows::content(tables, index)?)
+        {
+            return Ok(Some(index));
+        }
+    }
+    Ok(None)
+}
+
+fn changes_review(change: &UnitChange) -> bool {
+    (change.before.standing == Standing::Held) != (change.after.standing == Standing::Held)
+}
+
+/// Other changes of figures, names and the roster make the totals outdated.
+fn ends_certification(leaf: &Leaf) -> bool {
+    let is_paper = |channel| matches!(channel, Channel::Paper | Channel::Photo);
+    matches!(leaf, Leaf::Close(close) if close.certified().is_some())
+        || matches!(leaf, Leaf::Attest(entry) if is_paper(entry.channel))
+        || matches!(leaf, Leaf::Submission(report) if report.channel.is_some_and(is_paper))
+        || matches!(
+            leaf,
+            Leaf::Hold(_)
+                | Leaf::Revoke(_)
+                | Leaf::Review(_)
+                | Leaf::Void(_)
+                | Leaf::Recanvass(_)
+                | Leaf::Recount(_)
+        )
+}

@@ -1,0 +1,86 @@
+//! One key does not undo what other people have done about a precinct, nor a difference that they must decide about.
+
+use alloc::vec::Vec;
+
+use caucus::{Refusal, Standing, UnitId};
+use merkle::LeafIndex;
+use receipt::Leaf;
+use receipt::leaf::{Channel, Decision, KeyReference, Review, Scope};
+
+use crate::person::is_one_witness;
+use crate::rows::{self, MAX_RIVALS};
+use crate::rule_level::RuleLevel;
+use crate::second_entry::{attested, differs_from, signers_of_leaf};
+use crate::stop::Stop;
+use crate::tables::{Fault, Tables};
+
+/// Refuses an operator's entry if she has sent too many for this unit, or if her paper entry differs from the current
+/// figures. Any new entry would replace it, and end the review.
+pub(crate) fn check_operator<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+    key: &KeyReference,
+) -> Result<(), Stop> {
+    if !RuleLevel::OTHERS_WORK.guards(tables)? {
+        return Ok(());
+    }
+    let (mut entries, mut paper) = (0_usize, None);
+    for index in trail(tables, unit)? {
+        if let Leaf::Attest(entry) = &*rows::content(tables, index)?
+            && signers_of_leaf(tables, index)?
+                .iter()
+                .any(|it| is_one_witness(it, key))
+        {
+            entries = entries.saturating_add(1);
+            paper = paper.max((entry.channel == Channel::Paper).then_some(index));
+        }
+    }
+    let differs = match (paper, rows::sheet(tables, unit)?.head) {
+        (Some(paper), Some(head)) => {
+            differs_from(&attested(tables, paper)?, &rows::figures_of(tables, &head)?)
+        }
+        (None, _) | (_, None) => false,
+    };
+    if differs || entries >= MAX_RIVALS {
+        return Err(Refusal::TooMany.into());
+    }
+    Ok(())
+}
+
+/// Whether a review could overturn two people. One reviewer decides only between two people who differ, about a precinct
+/// that was never confirmed, and while the night is open.
+pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result<bool, Fault> {
+    let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
+    if !decides || !RuleLevel::OTHERS_WORK.guards(tables)? {
+        return Ok(false);
+    }
+    let mut people: Vec<KeyReference> = Vec::new();
+    for index in trail(tables, &review.unit)? {
+        let leaf = rows::content(tables, index)?;
+        if leaf.unit() != Some(&review.unit) || matches!(*leaf, Leaf::Dispute(_)) {
+            continue;
+        }
+        let changes = rows::MOVED.get(tables, &index)?.unwrap_or_default();
+        if changes
+            .iter()
+            .any(|it| it.unit == review.unit && it.after.standing == Standing::Verified)
+        {
+            return Ok(true);
+        }
+        let signers = signers_of_leaf(tables, index)?;
+        if matches!(*leaf, Leaf::Review(_)) && signers.len() == 1 {
+            continue;
+        }
+        for signer in signers {
+            if !people.iter().any(|it| is_one_witness(it, &signer)) {
+                people.push(signer);
+            }
+        }
+    }
+    Ok(people.len() > 2 || rows::CLOSED.get(tables)?.is_some())
+}
+
+fn trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<impl Iterator<Item = LeafIndex>, Fault> {
+    let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+    Ok(trail.into_iter().map(|(index, ())| index))
+}

@@ -1,0 +1,84 @@
+//! Gives the second verifier the states of the search, each with the results that the nodes would publish.
+
+use std::io::Write as _;
+use std::process::{Command, Stdio};
+
+use export::{Edition, Format, Issuer, Moment, Publication};
+use ledger::RuleLevel;
+use merkle::LeafIndex;
+use serde_json::{Value, json};
+
+use super::Search;
+use super::acts::Act;
+use super::stage::{Guards, Ids, STARTS, SearchStage};
+
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+
+fn state_of(search: &Search<'_>) -> Value {
+    let view = search.points.last().unwrap().state.view();
+    let generated = Moment::from_unix(0).unwrap();
+    let edition = Edition {
+        issuer: Issuer {
+            name: String::new(),
+            abbreviation: String::new(),
+            state: String::new(),
+        },
+        day: generated.day(),
+        generated,
+        build: String::new(),
+    };
+    let publication = Publication::of(&view, edition).unwrap().unwrap();
+    let text = |bytes| String::from_utf8(bytes).unwrap();
+    let leaf = |index| text(view.leaf(LeafIndex::new(index)).unwrap().unwrap());
+    json!({
+        "path": search.in_words(),
+        "entries": Vec::from_iter((0..view.tree_size().unwrap().get()).map(leaf)),
+        "results": text(export::checked(Format::Json, &publication).unwrap()),
+    })
+}
+
+/// Each election with its files and its states.
+fn elections() -> Vec<Value> {
+    // A later manifest is in a bundle only with its receipt.
+    let acts = Vec::from_iter(Act::all().filter(|act| *act != Act::NextManifest));
+    let drawn = if super::is_nightly() { 40 } else { 2 };
+    let all = [
+        super::SAFEGUARDS,
+        Guards::Safeguards(RuleLevel::new(2)),
+        Guards::Without,
+    ];
+    let starts = all
+        .into_iter()
+        .flat_map(|guards| STARTS.map(|start| (guards, start)));
+    let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[Act])))| {
+        let mut stage = SearchStage::new(guards, has_embargo, Ids::NameLeaves);
+        stage.has_real_signatures = true;
+        let mut search = Search::after(&stage, start);
+        let mut states = vec![state_of(&search)];
+        for path in 0..drawn {
+            search.wander(number * drawn + path, &acts, |it| states.push(state_of(it)));
+            search.back_to(start.len());
+        }
+        let files = stage
+            .election
+            .files
+            .values()
+            .map(|it| String::from_utf8_lossy(it));
+        json!({ "files": Vec::from_iter(files), "states": states })
+    };
+    starts.enumerate().map(election).collect()
+}
+
+#[test]
+fn recount_confirms_every_state_and_refuses_every_changed_one() {
+    let built = Command::new(format!("{ROOT}/ops/dev/verifier.sh"))
+        .arg("build")
+        .status();
+    assert!(built.unwrap().success());
+    let mut node = Command::new("node");
+    node.arg(format!("{ROOT}/client/verifier/test/recount/states.mjs"));
+    let mut node = node.stdin(Stdio::piped()).spawn().unwrap();
+    let elections = serde_json::to_vec(&elections()).unwrap();
+    node.stdin.take().unwrap().write_all(&elections).unwrap();
+    assert!(node.wait().unwrap().success());
+}
