@@ -9,12 +9,11 @@ use client_core::disk::Directory;
 use client_core::outbox::{Entry, EntryName, Outbox, State};
 use client_core::shell;
 use note::SignedNote;
-use proto::v1::Warning;
-use proto::warning::Code;
 use receipt::Leaf;
 use serde::Serialize;
 
 use crate::cli::on_network;
+use crate::cli::shared::effect::Effect;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
@@ -49,8 +48,9 @@ pub(crate) struct ListOutbox {
 /// Send every entry without a receipt, with the same bytes as before.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Holds are sent first, then all others in the order of signing. The command asks before it sends an
-act that would undo a later one. A publication from before a hold must be signed again.
+Holds are sent first, then all others in the order of signing. Before it sends an act, the command
+shows its effect as the nodes compute it now, and asks. Reports, second entries and holds are sent
+without a question. An act from before a hold or a certification may have to be signed again.
 
 Examples:
   tally outbox send
@@ -63,7 +63,7 @@ pub(crate) struct Send {
     /// Also send entries that were refused.
     #[arg(long)]
     refused: bool,
-    /// Also send acts that undo later ones, without asking.
+    /// Send acts without asking.
     #[arg(long, short)]
     yes: bool,
     #[command(flatten)]
@@ -194,10 +194,7 @@ impl Send {
         let (mut all, mut acts) = (Vec::new(), Vec::new());
         for (name, note) in in_order(open) {
             let leaf = Leaf::parse(&note).ok();
-            let sent = match self
-                .objection(output, &client, &name, leaf.as_ref())
-                .await?
-            {
+            let sent = match self.objection(output, &client, leaf.as_ref()).await? {
                 None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
                 Some(exit) => held_back(output, &outbox, (&name, &note), exit),
             };
@@ -212,42 +209,51 @@ impl Send {
         Ok(worst(&all))
     }
 
-    /// The exit if an act is not to be sent, because of what was recorded since its signing. Its signers have read all
-    /// other warnings.
+    /// Shows an act with its effect, and asks. Returns the exit if it is not to be sent.
     async fn objection(
         &self,
         output: Output,
         client: &Client,
-        name: &EntryName,
         leaf: Option<&Leaf>,
     ) -> Outcome<Option<Exit>> {
         let Some(leaf) = leaf.filter(|it| !matches!(it, Leaf::Submission(_) | Leaf::Attest(_)))
         else {
             return Ok(None);
         };
-        // The nodes' own refusal is saved with the note.
+        effect::sign_in(client.connections(), leaf).await;
         let answer = effect::fetch(client.connections(), &leaf.text()).await;
-        let answer = answer
-            .filter(|it| it.refusal.is_empty())
-            .unwrap_or_default();
-        let replaces = matches!(leaf, Leaf::Enrol(enrol) if enrol.replaces.is_some());
-        let is_new = |it: &&Warning| {
-            it.stops() || it.is(Code::MayUndo) || replaces && it.is(Code::OtherKeyStays)
-        };
+        // The nodes' own refusal is saved with the note.
+        if answer
+            .as_ref()
+            .is_some_and(|it| it.recorded || !it.refusal.is_empty())
+        {
+            return Ok(None);
+        }
         let wording = Wording::of(client.election().latest().rules());
-        let why = match answer.warnings.iter().find(is_new) {
-            Some(warning) => warnings::words(warning, &wording),
-            None if effect::lacks_warnings(&answer) && answer.undoes > 0 => {
-                "it would undo an act that was recorded after it was made".to_owned()
-            }
-            None => return Ok(None),
+        let wording = wording.with_zone_of(&self.remote.network).await;
+        let mut says = describe::says(leaf, client.election(), &wording);
+        says.extend(match &answer {
+            Some(answer) => Effect { leaf, answer }.changes(&wording),
+            None => vec!["No node shows the effect of this act.".to_owned()],
+        });
+        let aloud = Output {
+            quiet: output.quiet && self.yes,
+            ..output
         };
-        output.say(&describe::says(leaf, client.election(), &wording).join("\n"));
-        warn(&format!("{name}: {why}"));
+        aloud.say(&says.join("\n"));
+        let answer = answer.unwrap_or_default();
+        for warning in &answer.warnings {
+            warnings::say(warning, &wording);
+        }
+        if effect::lacks_warnings(&answer) && answer.undoes > 0 {
+            warn("it would undo an act that was recorded after it was made");
+        }
         if warnings::stop(&answer).is_some() {
             return Ok(Some(Exit::Refused));
         }
-        let is_wanted = self.yes || output.ask("Send it all the same?")?;
+        // The emergency stop must not wait for a person.
+        let is_urgent = matches!(leaf, Leaf::Hold(_)) && answer.undoes == 0;
+        let is_wanted = self.yes || is_urgent || output.ask("Send it?")?;
         Ok((!is_wanted).then_some(Exit::Interrupted))
     }
 }

@@ -259,6 +259,7 @@ impl Teller<'_> {
                 Some(totals) => vec![
                     "Certify the results; reports from here on are marked as late".to_owned(),
                     row("totals", format!("leaf {}", totals.index)),
+                    row("dated", self.wording.time(close.header.time)),
                 ],
                 None => vec!["Mark all reports from here on as late".to_owned()],
             },

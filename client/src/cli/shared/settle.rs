@@ -100,7 +100,7 @@ impl SigningSession {
         }
         let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
         signers.needed = signers.needed.max(needed.unwrap_or_default());
-        let wording = self.wording_for(answer).await;
+        let wording = self.wording_for(leaf, answer).await;
         let says = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
             self.aloud().say(&says.join("\n"));
@@ -125,9 +125,11 @@ impl SigningSession {
         self.with_state(sent, leaf).await.tell(self.output)
     }
 
-    /// The session's wording, with the election's time zone if a warning has a time.
-    async fn wording_for(&self, answer: Option<&ActEffect>) -> Wording {
-        if answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0)) {
+    /// The session's wording, with the election's time zone if a warning or a certification has a time.
+    async fn wording_for(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Wording {
+        let certifies = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+        if certifies || answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0))
+        {
             self.wording_with_zone().await
         } else {
             self.wording()
@@ -137,7 +139,7 @@ impl SigningSession {
     /// The acts and their effect in words.
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
-        let mut says = self.says(leaf);
+        let mut says = describe::says(leaf, &self.election, wording);
         let gates = acts.named.iter().filter_map(|act| effect::gate(&act.leaf));
         let names = gates.map(|gate| describe::scope(&self.election, &gate.scope, wording));
         let names: Vec<String> = names.collect();
@@ -162,7 +164,7 @@ impl SigningSession {
     /// the act alone, so only the warnings that stay true are printed.
     pub(crate) async fn say_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
-            let wording = self.wording_for(Some(answer)).await;
+            let wording = self.wording_for(leaf, Some(answer)).await;
             self.aloud()
                 .say(&Effect { leaf, answer }.changes(&wording).join("\n"));
             let warnings = answer.warnings.iter();

@@ -59,6 +59,7 @@ export const en = {
   secondSigns: "Nothing changes until a second publisher signs.",
   signedBy: (name: string | null, at: string) =>
     name === null ? `You signed this at ${at}.` : `${name} signed this at ${at}.`,
+  dated: (day: string, at: string) => `The certification is dated ${day}, ${at}.`,
   because: (reason: string) => `Reason: ${reason}`,
   waitsForSecond: "A second person has to sign at a desk; a command cannot do it.",
   signToo: "Sign as the second of two",

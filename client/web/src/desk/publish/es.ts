@@ -60,6 +60,7 @@ export const es: PublishWords = {
   sign: "Poner la primera de dos firmas",
   secondSigns: "Nada cambia hasta que firme otra persona.",
   signedBy: (name, at) => (name === null ? `Usted lo firmó a las ${at}.` : `${name} lo firmó a las ${at}.`),
+  dated: (day, at) => `La certificación lleva la fecha del ${day}, ${at}.`,
   because: (reason) => `Motivo: ${reason}`,
   waitsForSecond: "Falta la firma de otra persona en una mesa; no sirve un comando.",
   signToo: "Poner la segunda de dos firmas",

@@ -1,7 +1,8 @@
 /** The page of an act that has one publisher's signature and needs the other's. */
 import { useEffect, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
-import { time } from "../../shared/words/index.ts";
+import { valueIn } from "../../shared/lines.ts";
+import { date, time } from "../../shared/words/index.ts";
 import { effectOf, stopIn, textIn, useEffectOf } from "../act-effect.ts";
 import { sentenceOf as warningOf } from "../act-warnings/sentence.ts";
 import { alsoSigned, type SigningKey } from "../keys.ts";
@@ -79,12 +80,13 @@ export function Waiting({ opened, publisher }: { opened: Proposed; publisher: Pu
     for (const note of notes) dropped.add(note);
     for (const { id } of [...named, proposal]) await does({ drop_proposal: { id } }, setProblem);
   };
+  const dated = new Date(1000 * Number(valueIn(proposal.note, "time")));
   const question = say.removes(sentence);
   return (
     <SigningPage title={sentence} leave={leave} isUnsigned={!isOwn && !isSending}>
       <p>
         {say.signedBy(isOwn ? null : proposal.name, time(new Date(proposal.at)))}{" "}
-        {act.kind !== "certify" && say.because(act.reason)}
+        {act.kind === "certify" ? say.dated(date(dated), time(dated)) : say.because(act.reason)}
       </p>
       {!hasLapsed && act.kind !== "certify" && (
         <p class="soft">
