@@ -5,25 +5,28 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { printable } from "../dist/bytes.js";
 import { parseFingerprint } from "../dist/code.js";
+import { useEquation } from "../dist/ed25519.js";
 import { causeOf, EXIT, Problem, recount } from "../dist/recount/index.js";
+import { nodesEquation } from "./equation.mjs";
 
-const USAGE = "recount.mjs ARCHIVE RESULTS.json... --fingerprint CODE";
-const HELP = `Check every published figure against its signed record, and add up the totals again
+const USAGE = "recount.mjs ARCHIVE [RESULTS.json...] --fingerprint CODE";
+const HELP = `Derive the results from the signed records of the log, and compare the published ones with them
 
 Usage: ${USAGE}
 
   ARCHIVE             The folder that \`tally log archive\` wrote
-  RESULTS.json        The file of \`tally export --format json\`, one for each contest
+  RESULTS.json        The file of \`tally export --format json\`, one for each contest. Without
+                      any, the results of every contest in the archive are recounted
   --fingerprint CODE  The election's fingerprint, as published before the night
 
-It does not decide which record counts or is confirmed, judge revoked keys, or award delegates.
+It does not check a caucus's arithmetic or award delegates.
 
 Exit codes:
   0   confirmed
   1   failed; the message says why
   2   the command line is wrong, or a file cannot be read
   10  the results differ from the log, or the archive is not valid
-  11  the archive lacks leaves, or this program is too old`;
+  11  the recount cannot decide, the archive lacks leaves or results, or this program is too old`;
 
 /** @type {(why: string) => Problem} */
 const wrongCommand = (why) => new Problem(EXIT.usage, "the command line is wrong", why, `run ${USAGE}`);
@@ -53,7 +56,7 @@ function run() {
   const { values, positionals } = readArguments();
   if (values.help) return { lines: [HELP], exit: EXIT.done };
   const [archive, ...results] = positionals;
-  if (results.length === 0) throw wrongCommand("it needs an archive and at least one file of results");
+  if (archive === undefined) throw wrongCommand("it needs an archive");
   if (values.fingerprint === undefined) throw wrongCommand("--fingerprint is missing");
   const pinned = parseFingerprint(values.fingerprint);
   if (pinned === null) {
@@ -67,6 +70,7 @@ function run() {
     list: (path) =>
       readdirSync(join(archive, path), { withFileTypes: true }).flatMap((one) => (one.isDirectory() ? [] : one.name)),
   };
+  useEquation(nodesEquation);
   return recount(folder, results.map(readResults), pinned);
 }
 

@@ -14,6 +14,7 @@
  * The 914 edge cases of CCTV distinguish such rules. This rule accepts the same 43 cases as the nodes.
  */
 import { ed25519 } from "@noble/curves/ed25519.js";
+import { numberToBytesLE } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { concat, hex } from "./bytes.js";
 
@@ -46,21 +47,40 @@ export function verifyStrict(key: Uint8Array, message: Uint8Array, signature: Ui
   const question = hex(concat(digest, signature.subarray(32)));
   const known = answers.get(question);
   if (known !== undefined) return known;
-  const answer = equationHolds(key, digest, signature);
+  const answer = equationHolds(key, message, digest, signature);
   if (answers.size >= MOST_ANSWERS) answers.clear();
   answers.set(question, answer);
   return answer;
 }
 
-function equationHolds(key: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean {
+function equationHolds(key: Uint8Array, message: Uint8Array, digest: Uint8Array, signature: Uint8Array): boolean {
   const encodedR = signature.subarray(0, 32);
   const s = littleEndian(signature.subarray(32));
   if (s >= L) return false;
   const a = sound(key);
   const r = sound(encodedR);
   if (a === null || r === null) return false;
+  if (platform !== null) return platform(key, message, signature);
   const k = littleEndian(digest) % L;
   return Point.BASE.multiplyUnsafe(s).equals(r.add(a.multiplyUnsafe(k)));
+}
+
+/** Checks the equation of a signature whose encodings and orders are right. */
+export type Equation = (key: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
+
+let platform: Equation | null = null;
+
+/** Lets faster code check the equation from now on, unless it multiplies by the cofactor. Returns whether it does so. */
+export function useEquation(faster: Equation): boolean {
+  const [key, message] = [Point.BASE.toBytes(), new Uint8Array(1)];
+  const accepts = (r: Point): boolean => {
+    const s = (1n + littleEndian(sha512(concat(r.toBytes(), key, message)))) % L;
+    return faster(key, message, concat(r.toBytes(), numberToBytesLE(s, 32)));
+  };
+  const ofOrderTwo = Point.fromAffine({ x: 0n, y: 2n ** 255n - 20n });
+  platform = accepts(Point.BASE) && !accepts(Point.BASE.add(ofOrderTwo)) ? faster : null;
+  answers.clear();
+  return platform !== null;
 }
 
 /** Whether a key may be used: canonical, not of small order, and in the prime-order group. */

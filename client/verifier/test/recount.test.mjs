@@ -6,9 +6,8 @@ import { test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { fromUtf8, parseFingerprint, utf8 } from "../dist/index.js";
 import { entriesPath, openArchive } from "../dist/recount/archive.js";
-import { compareCertified } from "../dist/recount/certified.js";
 import { recount } from "../dist/recount/index.js";
-import { Night } from "../dist/recount/night.js";
+import { Precincts } from "../dist/recount/precincts.js";
 import { Records } from "../dist/recount/records.js";
 
 /** @typedef {Record<string, any>} Json */
@@ -86,7 +85,7 @@ test("recount confirms contests after an added candidate, a renamed contest and 
 test("recount leaves the test line out of the total, and names a total that includes it", () => {
   const [governor, levy] = contests("test-line");
   area(governor, "").results = area(contests("certified")[0], "").results;
-  governor.result_status = "certified";
+  governor.result_status = levy.result_status = "certified";
   check(run("contests", [governor, levy]), 0, "Jo Park: 60", "✓ The sums equal");
   area(governor, "").results.reported[0].votes += 500;
   check(run("contests", [governor, levy]), 10, "the total, Jo Park, `votes`: the file has 560, the recount has 60");
@@ -95,30 +94,41 @@ test("recount leaves the test line out of the total, and names a total that incl
 test("recount refuses `certified` after an adopted recount or a renaming, and without a certification", () => {
   check(run("caucus", [caucus("corrected")]), 0, "– The results were corrected");
   const claim = (file) => [{ ...file, result_status: "certified" }];
-  check(
-    run("caucus", claim(caucus("corrected"))),
-    10,
-    /says "certified", but totals leaf \d+ has `row ash .*`row ash /,
-  );
-  check(run("contests", claim(contests("renamed")[1])), 10, /says "certified", but leaf \d+ has changed a name/);
-  check(run("caucus", claim(caucus("early"))), 10, "the log has no certification");
+  const status = (word) => `\`result_status\`: the file has certified, the log has ${word}`;
+  check(run("caucus", claim(caucus("corrected"))), 10, status("corrected"), "campus (Campus) has other figures");
+  check(run("contests", claim(contests("renamed")[1])), 10, status("corrected"), /leaf \d+ has changed a name/);
+  check(run("caucus", claim(caucus("early"))), 10, status("unofficial"));
 });
 
-function caucusNight() {
-  const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
-  return new Night(new Records(archive), archive.entries.length);
+function caucusRecords() {
+  return new Records(openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus"))));
 }
 
-test("compareCertified refuses `certified` while a precinct is withheld", () => {
-  const night = Object.assign(caucusNight(), { isPublished: () => false });
-  const heads = new Map([[night.roster.units.get("mill"), null]]);
-  const judge = (status) =>
-    compareCertified(night, [{ heads, file: { json: { ...caucus("certified"), result_status: status } } }]).result;
-  assert.deepEqual(["certified", "unofficial"].map(judge), ["failed", "not_checked"]);
+test("Precincts does not decide about a correction of a sheet whose arithmetic it cannot judge", () => {
+  const records = caucusRecords();
+  const head = () => {
+    const precincts = new Precincts(records, records.all.length);
+    return precincts.head(precincts.night.roster.units.get("mill"));
+  };
+  const { source, seq } = head();
+  assert.equal(seq, 2n);
+  // One delegate too many, in the report and in the secretary's entry.
+  for (const { figures } of records.all.slice(source.index, source.index + 2)) figures.cells.at(-1).count += 1n;
+  assert.throws(head, { exit: 11, message: /cannot decide which record counts in precinct mill/ });
+});
+
+test("recount takes the results from the archive, and only those of its whole log", () => {
+  const withResults = (name) => ({
+    ...folder("caucus"),
+    read: (path) =>
+      path === "results/results.json" ? utf8(JSON.stringify(caucus(name))) : folder("caucus").read(path),
+  });
+  check(run("caucus", [], withResults("corrected")), 0, "\nCONFIRMED: ");
+  assert.throws(() => run("caucus", [], withResults("certified")), { exit: 11, message: /newest results/ });
 });
 
 test("Night keeps the reports of a precinct that is no longer on the roster", () => {
-  const night = caucusNight();
+  const { night } = new Precincts(caucusRecords(), 20);
   const units = () => new Set(night.reportsOfRemovedUnits().map(({ unit }) => unit));
   assert.ok(!units().has("mill"));
   night.roster.units.delete("mill");
@@ -141,9 +151,11 @@ const FORGERIES = [
   [
     "another day of the certification",
     (file) => Object.assign(file, { certified_at: "2026-12-01T00:00:00Z" }),
-    /`certified_at` is 2026-12-01T00:00:00Z, but leaf \d+ has /,
+    /`certified_at`: the file has 2026-12-01T00:00:00Z, the log has /,
   ],
-  ["a denied certification", (file) => Object.assign(file, { result_status: "unofficial" }), 'says "unofficial"'],
+  ["a denied certification", (file) => Object.assign(file, { result_status: "unofficial" }), "the file has unofficial"],
+  ["a false correction", (file) => Object.assign(file, { result_status: "corrected" }), "the file has corrected"],
+  ["a false confirmation", (file) => replace(file, "school", { standing: "verified" }), "`standing`: the file has ver"],
   [
     "swapped names",
     ({ groups: [ash, elm] }) => ([ash.name, elm.name] = [elm.name, ash.name]),
@@ -156,7 +168,11 @@ const FORGERIES = [
     /barn \(Barn\), Di Aşh, `first`: the file has 18, leaf \d+ has 22/,
   ],
   ["a missing precinct", (file) => file.units.splice(1, 1), "precinct barn: it is missing from the file"],
-  ["a precinct shown as silent", (file) => replace(file, "barn", SILENT), /barn \(Barn\): the file has no report, but/],
+  [
+    "a precinct shown as silent",
+    (file) => replace(file, "barn", SILENT),
+    /barn \(Barn\): the file counts no report, but/,
+  ],
   [
     "a precinct shown as withheld",
     (file) => replace(file, "barn", { published: "withheld", figures: null }),
@@ -171,22 +187,22 @@ const FORGERIES = [
   [
     "a version that the chair has corrected",
     (file) => replace(file, "mill", unit(caucus("early"), "mill")),
-    "mill (Old Mill): the file counts an old version, leaf 2;",
+    "mill (Old Mill): the file counts leaf 2, but by the log leaf",
   ],
   [
     "a version that reviewers have replaced",
     (file) => replace(file, "hall", unit(caucus("early"), "hall")),
-    "hall (Hall): the file counts an old version, leaf 3;",
+    "hall (Hall): the file counts leaf 3, but by the log leaf",
   ],
   [
     "a voided report",
     (file) => replace(file, "shed", unit(caucus("early"), "shed")),
-    /shed .*, which leaf \d+ has voided/,
+    /shed .*, but by the log no report counts/,
   ],
   [
     "the report of another precinct",
     (file) => replace(file, "barn", { head: unit(file, "school").head }),
-    /barn \(Barn\): leaf \d+ is no report/,
+    /barn \(Barn\): the file counts leaf \d+, but by the log leaf/,
   ],
   [
     "a wrong ratio",
@@ -244,8 +260,7 @@ test("Records refuses leaves that the listed keys have not signed, even if the n
   const archive = openArchive(folder("caucus"), parseFingerprint(fingerprint("caucus")));
   const verifyWith = (pattern, text) => () => {
     const entries = archive.entries.map((entry) => utf8(fromUtf8(entry).replace(pattern, text)));
-    const records = new Records({ ...archive, entries });
-    records.verify(records.all[2]);
+    return new Records({ ...archive, entries });
   };
   assert.throws(verifyWith("attendees 50", "attendees 51"), { why: /a signature of leaf 2 \(submission\)/ });
   assert.throws(verifyWith("unit mill\n", "unit hall\n"), { why: /mill\/a` has no key that may sign leaf 2/ });
@@ -261,11 +276,12 @@ test("entriesPath follows tlog-tiles", () => {
 test("recount.mjs confirms a night, and gives a cause and a remedy for each wrong input", () => {
   const [archive, results] = [at("caucus/archive"), at("caucus/certified.json")];
   const pin = ["--fingerprint", fingerprint("caucus")];
-  check(command(archive, results, ...pin), 0, "\nCONFIRMED: ", "does not decide");
+  check(command(archive, results, ...pin), 0, "\nCONFIRMED: ", "does not check");
   const otherPin = ["--fingerprint", fingerprint("contests")];
   const wrong = [
     [[archive, results], 2, "--fingerprint is missing"],
-    [[archive, ...pin], 2, "at least one file"],
+    [[archive, ...pin], 11, "has no results to compare"],
+    [pin, 2, "needs an archive"],
     [[archive, results, "--bundle", ...pin], 2, "--bundle"],
     [[archive, results, "--fingerprint", "ABCD"], 2, "mistyped"],
     [[archive, results, ...otherPin], 10, "does not have the fingerprint"],

@@ -1,15 +1,14 @@
 /**
- * Compares the recounted sums with the totals that two publishers have certified. A totals leaf has the rows of the
- * state, and the hash of a file with the rows of all areas. Both include the test line.
+ * Derives how official the results are, and recounts the totals that two publishers have certified. A totals leaf has the
+ * rows of the state, and the hash of a file with the rows of all areas. Both include the test line.
  */
 import { base64, sha256, utf8 } from "../bytes.js";
-import type { Figures } from "../figures.js";
 import type { ContestRecount } from "./contest.js";
 import { exact } from "./fraction.js";
-import { changesFigures } from "./heads.js";
-import { type Certification, type Night, type Part, rowOf } from "./night.js";
-import { shown } from "./published.js";
+import { type Certification, label, type Night, type Part, rowOf } from "./night.js";
+import { Precincts } from "./precincts.js";
 import { field, type LogRecord } from "./records.js";
+import { hasVotes, printOf } from "./sheets.js";
 import { areasOf, type Row, ratios, rowsOf, type Sheets, sumOf } from "./sums.js";
 
 export interface Outcome {
@@ -17,94 +16,79 @@ export interface Outcome {
   sentence: string;
 }
 
-/** All contests are of this night. */
-export function compareCertified(night: Night, contests: ContestRecount[]): Outcome {
-  const says = (status: string): boolean => contests.some(({ file }) => shown(file.json.result_status) === status);
-  const { certification } = night;
-  if (certification === null) {
-    return says("certified") || says("corrected") || contests.some(({ file }) => file.json.certified_at)
-      ? {
-          result: "failed",
-          sentence: "The file says that the results were certified, but the log has no certification.",
-        }
-      : { result: "not_checked", sentence: "The results are not certified." };
+/** Adds a difference to each contest whose file has another status or date. All contests are of these precincts. */
+export function compareCertified(now: Precincts, contests: ContestRecount[]): Outcome {
+  const { certification, records } = now.night;
+  const then = certification && new Precincts(records, certification.totals.index);
+  const change = certification && then && changeSince(certification, then, now);
+  const time = certification && new Date(1000 * Number(field(certification.by, "time")));
+  const lacksPrecincts = ({ heads, night }: ContestRecount): boolean =>
+    [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit));
+  for (const contest of contests) {
+    const unchanged = certification === null || lacksPrecincts(contest) ? "unofficial" : "certified";
+    contest.differences.members("the election", contest.file.json, {
+      result_status: change === null ? unchanged : "corrected",
+      certified_at: time?.toISOString().replace(".000Z", "Z"),
+    });
   }
-  const signed = new Date(1000 * Number(field(certification.by, "time"))).toISOString().replace(".000Z", "Z");
-  const dated = contests.map(({ file }) => shown(file.json.certified_at)).find((time) => time !== signed);
-  if (dated !== undefined) {
-    const sentence = `The file's \`certified_at\` is ${dated}, but leaf ${certification.by.index} has ${signed}.`;
-    return { result: "failed", sentence };
-  }
+  if (certification === null || then === null)
+    return { result: "not_checked", sentence: "The results are not certified." };
   const totals = `the totals that were certified in leaf ${certification.by.index}`;
-  const withheld = contests.filter(({ heads }) =>
-    [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit)),
-  );
-  if (withheld.some(({ file }) => file.json.result_status === "certified")) {
-    return { result: "failed", sentence: 'The file says "certified", but it lacks precincts that are withheld.' };
+  const wrong = wrongSum(certification.totals, then);
+  if (wrong !== null) return { result: "failed", sentence: `The log's records do not give ${totals}: ${wrong}.` };
+  if (change !== null) {
+    return {
+      result: "not_checked",
+      sentence: `The results were corrected after leaf ${certification.by.index}: ${change}.`,
+    };
   }
-  if (withheld.length > 0) {
-    return { result: "not_checked", sentence: `Precincts are withheld, so the sums were not compared with ${totals}.` };
-  }
-  if (says("unofficial")) {
-    return { result: "failed", sentence: `The file says "unofficial", but the log has ${totals}.` };
-  }
-  const change = changeSince(certification, night, contests);
-  if (change === null) return { result: "passed", sentence: `The sums equal ${totals}.` };
-  return says("certified")
-    ? { result: "failed", sentence: `The file says "certified", but ${change}.` }
-    : {
-        result: "not_checked",
-        sentence: `The results were corrected after leaf ${certification.by.index}: ${change}.`,
-      };
+  return contests.some(lacksPrecincts)
+    ? { result: "not_checked", sentence: `Precincts are withheld, so the published sums are not ${totals}.` }
+    : { result: "passed", sentence: `The sums equal ${totals}.` };
 }
 
-function changeSince(certification: Certification, night: Night, contests: ContestRecount[]): string | null {
-  const amendment = night.records.all.slice(certification.by.index, night.size).find(changesNames);
+function changeSince({ by }: Certification, then: Precincts, now: Precincts): string | null {
+  const { records, size, roster } = now.night;
+  const amendment = records.all.slice(by.index, size).find(changesNames);
   if (amendment !== undefined) return `leaf ${amendment.index} has changed a name, a candidate or the roster`;
-  const sheets = new Map(contests.flatMap(({ heads }) => [...heads].map(([{ id }, { figures }]) => [id, figures])));
-  const parts = night.parts.filter((part) => contests.some((contest) => contest.part === part));
-  const changes = withTestLines(night, certification, sheets).map((one) =>
-    changedSum(certification, night, parts, one),
+  const [before, after] = [then.sheets(), now.sheets()];
+  const units = [...then.night.roster.units.values(), ...roster.units.values()].filter(
+    (unit) => !now.night.isTestLine(unit),
   );
-  return changes.includes(null) ? null : (changes[0] ?? null);
+  const changed = units.find(({ id }) => figuresOf(before.get(id)) !== figuresOf(after.get(id)));
+  return changed === undefined ? null : `${label(changed)} has other figures`;
 }
 
 const changesNames = ({ type, edits }: LogRecord): boolean =>
   type === "roster" || edits.some(({ kind }) => kind !== "telephone");
 
-/** The test line may report after a certification. So its last report before the totals is tried too, and none. */
-function withTestLines(night: Night, { totals }: Certification, sheets: Sheets): Sheets[] {
-  const [earlier, without] = [new Map<string, Figures>(sheets), new Map<string, Figures>(sheets)];
-  for (const unit of night.roster.units.values()) {
-    if (!night.isTestLine(unit)) continue;
-    const last = night.history(unit).filter((record) => record.index < totals.index && changesFigures(record));
-    const figures = last.at(-1)?.figures;
-    if (figures) earlier.set(unit.id, figures);
-    else earlier.delete(unit.id);
-    without.delete(unit.id);
-  }
-  return [earlier, sheets, without];
+/** A sheet of zeros changes no figure. */
+function figuresOf(sheet: LogRecord | undefined): string {
+  return sheet !== undefined && hasVotes(sheet) ? `${printOf(sheet)} ${sheet.text.match(/^tie .*/gm)}` : "";
 }
 
-function changedSum({ totals }: Certification, night: Night, parts: Part[], sheets: Sheets): string | null {
-  const certified = totals.text.split("\n");
+function wrongSum(totals: LogRecord, then: Precincts): string | null {
+  const { night } = then;
+  const [certified, sheets] = [totals.text.split("\n"), then.sheets()];
   const header = `precinct-tally/results/v1\nelection ${totals.election}\ngenesis ${totals.genesis}\n`;
   let file = `${header}of ${field(totals, "of")}\n`;
-  for (const part of parts) {
+  if (night.has("safeguards") && night.has("embargo")) {
+    file += `salt ${base64(sha256(night.records.archive.entries[totals.index - 1] ?? new Uint8Array()))}\n`;
+  }
+  for (const part of night.parts) {
     const areas = sumsOf(night, part, sheets);
     for (const row of areas.get("state") ?? []) {
       if (row.group === null) continue;
       const line = `row ${rowOf(part, row.group)} ${numbersOf(row)}`;
       if (certified.includes(line)) continue;
-      const then = certified.find((one) => one.startsWith(`row ${rowOf(part, row.group ?? "")} `)) ?? "no such row";
-      return `totals leaf ${totals.index} has \`${then}\`, and the recount \`${line}\``;
+      const stated = certified.find((one) => one.startsWith(`row ${rowOf(part, row.group ?? "")} `)) ?? "no such row";
+      return `totals leaf ${totals.index} has \`${stated}\`, and the recount \`${line}\``;
     }
     if (part.id !== null) file += `contest ${part.id}\n`;
     for (const [area, rows] of areas)
       file += rows.map((row) => `${area} ${row.group ?? "-"} ${numbersOf(row)}\n`).join("");
   }
-  // The hash covers all contests.
-  if (parts.length < night.parts.length || base64(sha256(utf8(file))) === field(totals, "results")) return null;
+  if (base64(sha256(utf8(file))) === field(totals, "results")) return null;
   return `the recounted sums of the areas do not have the hash in totals leaf ${totals.index}`;
 }
 

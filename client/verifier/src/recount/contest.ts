@@ -3,10 +3,11 @@ import { fromBase64, hex } from "../bytes.js";
 import { latest } from "../election.js";
 import type { Unit } from "../files.js";
 import { number } from "../lines.js";
+import type { Head } from "./course.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
-import { contradiction, type Head, namedHead } from "./heads.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
+import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
 
@@ -24,15 +25,18 @@ export class ContestRecount {
   readonly differences = new Differences();
   /** The units with a current report, published or not. */
   readonly heads = new Map<Unit, Head>();
+  readonly night: Night;
   /** The rows of the state on the reported basis, without the test line. */
   readonly totals: Row[];
   private readonly counted = new Map<Unit, Counted>();
 
   constructor(
-    readonly night: Night,
+    private readonly precincts: Precincts,
     readonly part: Part,
     readonly file: Published,
   ) {
+    const { night } = precincts;
+    this.night = night;
     this.compareNames();
     this.compareUnits();
     const areas = this.differences.pairs(file.json.areas, areasOf(night, part), {
@@ -76,15 +80,14 @@ export class ContestRecount {
       ofEntry: ({ unit }) => shown(unit),
       where: (id) => `precinct ${id}`,
     });
-    for (const [unit, entry] of units) {
-      const head = namedHead(night, unit, entry, differences);
+    for (const unit of night.unitsOf(this.part)) {
+      const head = this.precincts.head(unit);
       if (head !== null) this.heads.set(unit, head);
-      const wrong = contradiction(night.history(unit), head, entry);
-      if (wrong !== null) differences.add(label(unit), wrong);
     }
-    const ratioOf = ratios(night, new Map([...this.heads].map(([{ id }, { figures }]) => [id, figures])));
+    const ratioOf = ratios(night, this.precincts.sheets());
     for (const [unit, entry] of units) {
       const head = this.heads.get(unit);
+      this.compareHead(unit, entry, head);
       const isShown = head !== undefined && night.isPublished(unit);
       differences.members(label(unit), entry, {
         name: unit.name,
@@ -97,10 +100,26 @@ export class ContestRecount {
     }
   }
 
-  private compareFigures(unit: Unit, entry: Json, { figures, source }: Head, ratio: Fraction): void {
+  private compareHead(unit: Unit, entry: Json, head: Head | undefined): void {
+    const [where, named, standings] = [label(unit), object(entry.head), this.precincts.standings(unit)];
+    const [ours, theirs] = [head?.record.index, named.leaf].map((leaf) =>
+      leaf === undefined ? "no report" : `leaf ${shown(leaf)}`,
+    );
+    if (ours !== theirs) {
+      this.differences.add(where, `the file counts ${theirs}, but by the log ${ours} counts`);
+    } else if (head !== undefined) {
+      const hash = hex(fromBase64(head.record.hash) ?? new Uint8Array());
+      this.differences.members(where, named, { leaf_hash: hash, seq: head.seq });
+    }
+    if (!standings.includes(shown(entry.standing))) {
+      this.differences.members(where, entry, { standing: standings.join(" or ") });
+    }
+  }
+
+  private compareFigures(unit: Unit, entry: Json, { source }: Head, ratio: Fraction): void {
     const { rules } = this.night;
     const [where, leaf, stated] = [label(unit), `leaf ${source.index}`, object(entry.figures)];
-    const reported = rowsOf(rules, this.part, figures, ratio);
+    const reported = rowsOf(rules, this.part, source, ratio);
     const groups = reported.filter(({ group }) => group !== null);
     this.differences.members(where, stated, Object.fromEntries(reported.at(-1)?.numbers ?? []), leaf);
     this.compareRows(where, stated.groups, groups, leaf);

@@ -7,12 +7,13 @@ import { rootOf } from "../merkle.js";
 import { type Archive, type Folder, openArchive } from "./archive.js";
 import { compareCertified } from "./certified.js";
 import { ContestRecount } from "./contest.js";
+import type { Head } from "./course.js";
 import { rounded } from "./fraction.js";
-import { changesFigures, type Head, uncounted } from "./heads.js";
-import { label, Night, type Part } from "./night.js";
-import { EXIT, Problem } from "./problem.js";
+import { label, type Night, type Part } from "./night.js";
+import { Precincts } from "./precincts.js";
+import { causeOf, EXIT, Problem } from "./problem.js";
 import { EXPORT, object, type Published, readPublished, shown } from "./published.js";
-import { Records } from "./records.js";
+import { field, type LogRecord, Records } from "./records.js";
 
 export { causeOf, EXIT, Problem } from "./problem.js";
 
@@ -27,27 +28,62 @@ const MARKS = { passed: "✓", failed: "✗", not_checked: "–" };
 const MAX_DIFFERENCES = 20;
 
 const CONFIRMED = [
-  "CONFIRMED: every published figure is in a signed record of this log, and the totals are their sums.",
-  "The recount does not decide which record counts or is confirmed, judge revoked keys, or award delegates.",
-  "`tally log verify` does that. Only the paper sheets show whether the signed figures are true.",
+  "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
+  "The recount does not check a caucus's arithmetic or award delegates; `tally log verify` does that.",
+  "Only the paper sheets show whether the signed figures are true.",
 ];
 
-/** Throws a `Problem` if the archive is not valid, or a file does not belong to it. */
-export function recount(folder: Folder, files: { name: string; bytes: Uint8Array }[], pinned: Fingerprint): Report {
-  const published = files.map(({ name, bytes }) => readPublished(name, bytes));
+type ResultsFile = { name: string; bytes: Uint8Array };
+
+/**
+ * Without `files`, the results in the archive are recounted. Throws a `Problem` if the archive is not valid, if a file
+ * does not belong to it, or if the recount cannot decide.
+ */
+export function recount(folder: Folder, files: ResultsFile[], pinned: Fingerprint): Report {
+  const given = files.map(({ name, bytes }) => readPublished(name, bytes));
   const archive = openArchive(folder, pinned);
+  const published = given.length > 0 ? given : ownResults(folder, archive);
   for (const file of published) checkLog(archive, file);
-  const records = new Records(archive);
-  const lines = aboutArchive(archive, pinned);
+  const { lines, exit } = compare(new Records(archive), published);
+  return { lines: [...aboutArchive(archive, pinned), ...lines], exit };
+}
+
+/** The results of every contest that `tally log archive` has put into the folder. */
+function ownResults(folder: Folder, { election, entries }: Archive): Published[] {
+  const contests = latest(election).rules?.contests ?? [];
+  const folders = contests.length > 0 ? contests.map(({ id }) => `results/contest/${id}`) : ["results"];
+  const again = `write the archive again with the newest \`tally log archive\`, or name the files of ${EXPORT}`;
+  return folders.map((place, at) => {
+    const name = `${place}/results.json`;
+    let bytes: Uint8Array;
+    try {
+      bytes = folder.read(name);
+    } catch (error) {
+      throw new Problem(EXIT.incomplete, "the archive has no results to compare with its log", causeOf(error), again);
+    }
+    const file = readPublished(name, bytes);
+    if (file.size === entries.length && file.json.contest === contests[at]?.id) return file;
+    const why = `it is of the contest ${shown(file.json.contest)} and of ${file.size} leaves; the log has ${entries.length}`;
+    throw new Problem(EXIT.incomplete, `\`${name}\` does not have the archive's newest results`, why, again);
+  });
+}
+
+/** Compares files that name this log. */
+export function compare(records: Records, published: Published[]): Report {
+  const lines: string[] = [];
   let differences = 0;
   for (const size of new Set(published.map((file) => file.size))) {
-    const night = new Night(records, size);
+    const precincts = new Precincts(records, size);
+    const { night } = precincts;
     const own = published.filter((file) => file.size === size);
-    const contests = own.map((file) => new ContestRecount(night, partOf(night, file), file));
-    const { result, sentence } = compareCertified(night, contests);
-    lines.push(...contests.flatMap(aboutContest), "", `${MARKS[result]} ${sentence}`);
+    const contests = own.map((file) => new ContestRecount(precincts, partOf(night, file), file));
+    const { result, sentence } = compareCertified(precincts, contests);
+    const found = contests.reduce((sum, one) => sum + one.differences.found.length, 0);
+    lines.push(...contests.flatMap(aboutContest), "");
+    // The sentence is about the log, and must not seem to be about a false file.
+    if (found === 0 || result !== "passed") lines.push(`${MARKS[result]} ${sentence}`);
     lines.push(...remarks(night, contests).map((remark) => `${MARKS.not_checked} ${remark}`));
-    differences += contests.reduce((sum, one) => sum + one.differences.found.length, Number(result === "failed"));
+    differences += found + Number(result === "failed");
   }
   if (differences === 0) return { lines: [...lines, "", ...CONFIRMED], exit: EXIT.done };
   const verdict = [
@@ -141,5 +177,15 @@ function remarks(night: Night, contests: ContestRecount[]): string[] {
     ...listed("Precincts with newer records", real.filter(({ id }) => changed.has(id)).map(label)),
   ];
 }
+
+/** The reports that neither count nor were corrected. */
+function uncounted(history: LogRecord[], head: Head | null): LogRecord[] {
+  const corrected = new Set(history.map(({ report }) => report?.supersedes));
+  return history.filter((record) => record.report !== null && record !== head?.source && !corrected.has(record.hash));
+}
+
+/** Whether a record can give a precinct other figures. */
+const changesFigures = (record: LogRecord): boolean =>
+  ["submission", "void"].includes(record.type) || field(record, "takes") !== null || field(record, "adopt") === "yes";
 
 const counted = (count: number, one: string, several = `${one}s`): string => `${count} ${count === 1 ? one : several}`;

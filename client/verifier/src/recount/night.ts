@@ -20,6 +20,9 @@ export interface Certification {
 }
 
 export class Night {
+  /** The number of leaves that were applied. */
+  size = 0;
+  private readonly ruleLines: string[];
   readonly rules: Rules;
   readonly roster: Roster;
   readonly parts: Part[];
@@ -30,20 +33,31 @@ export class Night {
   private readonly gates = new Map<string, boolean>();
   private readonly histories = new Map<string, LogRecord[]>();
 
-  constructor(
-    readonly records: Records,
-    readonly size: number,
-  ) {
+  constructor(readonly records: Records) {
     // Every manifest names the same rules and roster. They are read again, because the leaves change them.
     const { manifest } = latest(records.archive.election);
     this.rules = parseRules(records.archive.file(manifest.rules));
     this.roster = parseRoster(records.archive.file(manifest.roster.hash));
     const { contests, groups } = this.rules;
     this.parts = contests.length > 0 ? contests : [{ id: null, name: null, groups }];
-    for (const record of records.all.slice(0, size)) this.apply(record);
+    this.ruleLines = records.archive.file(manifest.rules).split("\n");
   }
 
-  /** The records about a unit, the oldest first. */
+  has(line: "safeguards" | "embargo" | "rounding up"): boolean {
+    return this.ruleLines.includes(line);
+  }
+
+  /** The rest of each line of the rule file with this keyword. The parser has checked its grammar. */
+  ruleValues(keyword: string): string[] {
+    return this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : []));
+  }
+
+  /** The contests on a unit's sheet. */
+  partsOf({ sheet }: Unit): Part[] {
+    return this.parts.filter(({ id }) => sheet === null || this.rules.sheets.get(sheet)?.includes(id ?? ""));
+  }
+
+  /** The records about a unit, and the leaves about its keys and its publication, the oldest first. */
   history(unit: Unit): LogRecord[] {
     return this.histories.get(unit.id) ?? [];
   }
@@ -56,9 +70,7 @@ export class Night {
 
   /** The units that have this contest on their sheet. */
   unitsOf(part: Part): Unit[] {
-    const has = ({ sheet }: Unit): boolean =>
-      sheet === null || (this.rules.sheets.get(sheet) ?? []).includes(part.id ?? "");
-    return [...this.roster.units.values()].filter(has);
+    return [...this.roster.units.values()].filter((unit) => this.partsOf(unit).includes(part));
   }
 
   countyOf(unit: Unit): County | undefined {
@@ -77,9 +89,12 @@ export class Night {
     return scopes.map((scope) => this.gates.get(scope)).find((gate) => gate !== undefined) ?? false;
   }
 
-  private apply(record: LogRecord): void {
-    const { type, unit } = record;
-    if (unit !== null) {
+  apply(record: LogRecord): void {
+    const { type, text } = record;
+    this.size = record.index + 1;
+    const named = /^(?:unit|scope unit|add unit|merge \S+) (\S+)|^key [^/]+\/([^/]+)\/[abs] /m.exec(text);
+    const unit = type === "vouchers" || type === "manifest" ? undefined : (named?.[1] ?? named?.[2]);
+    if (unit !== undefined) {
       const history = this.histories.get(unit) ?? [];
       history.push(record);
       this.histories.set(unit, history);
@@ -110,7 +125,8 @@ export class Night {
   private changeRoster(record: LogRecord): void {
     const added = readUnit(field(record, "add unit") ?? "");
     if (added !== null) this.roster.units.set(added.id, added);
-    const [merged = ""] = (field(record, "merge") ?? "").split(" ");
+    const [merged = "", into = "", size = "0"] = (field(record, "merge") ?? "").split(" ");
+    Object.assign(this.roster.units.get(into) ?? {}, { size: BigInt(size) || null });
     this.roster.units.delete(field(record, "close unit") ?? merged);
     const withdrawn = field(record, "withdraw");
     if (withdrawn !== null) this.withdrawn.add(withdrawn);

@@ -1,4 +1,4 @@
-/** The leaves of an archive, and the check of their signatures. Revocations are not judged. */
+/** The leaves of an archive, and the check of their signatures. */
 import { base64, sha256, utf8 } from "../bytes.js";
 import { chairKey, type Version } from "../election.js";
 import { isOf, type Leaf, parseEntry, unknownKind } from "../leaf.js";
@@ -12,6 +12,17 @@ export interface LogRecord extends Leaf {
   /** Its leaf hash, as signed texts write it. */
   hash: string;
   note: SignedNote | null;
+  /** Their signatures are verified. Empty for manifests, which the bundle proves, and for totals. */
+  signedBy: Signer[];
+}
+
+export interface Signer {
+  /** The name and the id, as a revocation writes them. */
+  key: string;
+  /** `a`, `b` or `s` for the key of a precinct. */
+  slot: string | null;
+  /** The leaf that last gave it its place. */
+  since: number;
 }
 
 /** The value of a record's first line with this keyword. The parser has checked its grammar. */
@@ -25,25 +36,27 @@ interface Grant {
   role: string | null;
   unit: string | null;
   slot: string | null;
+  since: number;
 }
 
-/** The kinds of leaves that change a name, the roster, a key, or which figures are published. */
-const ACTS = ["amend", "close", "enrol", "hold", "publish", "recanvass", "recount", "review", "roster", "void"];
-
-/** The acts' signatures are checked at once. A report's are checked by `verify`, when its figures are used. */
+/** Throws if a leaf lacks valid signatures of keys that the log had listed for it, and had not revoked. */
 export class Records {
   readonly all: LogRecord[] = [];
   private readonly byHash = new Map<string, LogRecord>();
   private readonly manifests: { index: number; version: Version }[] = [];
-  private readonly enrolled: (Grant & { index: number })[] = [];
-  private readonly verified = new Set<LogRecord>();
+  /** The newest first. */
+  private readonly enrolled: Grant[] = [];
+  private readonly revoked = new Set<string | null>();
+  /** The keys of the rolls by their text. Checking a key takes longer than checking a signature. */
+  private readonly chairs = new Map<string | undefined, VerifierKey | null>();
 
   constructor(readonly archive: Archive) {
     for (const [index, entry] of archive.entries.entries()) {
       const record = this.parse(entry, index);
       if (record.type === "manifest") this.addManifest(record);
-      if (ACTS.includes(record.type)) this.verify(record);
+      else if (record.type !== "totals") record.signedBy = this.verify(record);
       if (record.type === "enrol") this.enrol(record);
+      if (record.type === "revoke") this.revoked.add(field(record, "key"));
       this.all.push(record);
       this.byHash.set(record.hash, record);
     }
@@ -53,41 +66,37 @@ export class Records {
     return this.byHash.get(hash ?? "");
   }
 
-  /** Throws unless enough keys have signed that were listed for this kind of leaf before it. */
-  verify(record: LogRecord): void {
-    if (this.verified.has(record)) return;
+  private verify(record: LogRecord): Signer[] {
     const { index, type, signers, unit, text } = record;
-    const lines = record.note?.signatures ?? [];
-    const keys = new Set<string>();
-    for (const line of lines) {
-      const grant = this.grants(line.name, index).find((one) => claims(one.key, line) && allows(signers, unit, one));
-      if (grant === undefined)
+    const found = new Map<string, Signer>();
+    for (const line of record.note?.signatures ?? []) {
+      const grant = this.grants(line.name).find((one) => claims(one.key, line) && allows(signers, unit, one));
+      const key = `${line.name} ${line.id}`;
+      if (grant === undefined || this.revoked.has(key))
         throw invalidArchive(`\`${line.name}\` has no key that may sign leaf ${index} (${type})`);
       if (!verifies(grant.key, text, line)) throw invalidArchive(`a signature of leaf ${index} (${type}) is not valid`);
-      keys.add(base64(grant.key.public));
+      found.set(base64(grant.key.public), { key, slot: grant.slot, since: grant.since });
     }
-    if (keys.size < this.needed(record)) throw invalidArchive(`too few keys have signed leaf ${index} (${type})`);
-    this.verified.add(record);
+    if (found.size < this.needed(record)) throw invalidArchive(`too few keys have signed leaf ${index} (${type})`);
+    return [...found.values()];
   }
 
-  private needed({ signers, index }: LogRecord): number {
+  private needed({ signers }: LogRecord): number {
     if (signers.who !== "role") return 1;
-    const manifest = this.versionsBefore(index).at(-1)?.manifest;
+    const manifest = this.manifests.at(-1)?.version.manifest;
     return signers.role === "authority" ? Number(manifest?.threshold ?? 1n) : signers.least;
   }
 
-  private grants(name: string, index: number): Grant[] {
+  private grants(name: string): Grant[] {
     const [, unit = "", slot = ""] = name.split("/");
-    const listed = this.versionsBefore(index).flatMap((version): Grant[] => {
-      const key = chairKey(version, unit, slot);
-      const officials = version.manifest.keys.map((official) => ({ ...official, unit: null, slot: null }));
-      return key === null ? officials : [{ key, role: null, unit, slot }, ...officials];
+    const listed = this.manifests.flatMap(({ index: since, version }): Grant[] => {
+      const text = version.roll.keys.get(`${unit} ${slot}`);
+      const key = this.chairs.get(text) ?? chairKey(version, unit, slot);
+      this.chairs.set(text, key);
+      const officials = version.manifest.keys.map((official) => ({ ...official, unit: null, slot: null, since }));
+      return key === null ? officials : [{ key, role: null, unit, slot, since }, ...officials];
     });
-    return [...listed, ...this.enrolled.filter((grant) => grant.index < index)];
-  }
-
-  private versionsBefore(index: number): Version[] {
-    return this.manifests.filter((manifest) => manifest.index < index).map(({ version }) => version);
+    return [...this.enrolled, ...listed];
   }
 
   private addManifest({ index, text }: LogRecord): void {
@@ -100,7 +109,7 @@ export class Records {
   private enrol(record: LogRecord): void {
     const key = parseKey(field(record, "vkey") ?? "");
     const [role, unit, slot] = [field(record, "role"), field(record, "unit"), field(record, "slot")];
-    if (key !== null) this.enrolled.push({ key, role, unit, slot, index: record.index });
+    if (key !== null) this.enrolled.unshift({ key, role, unit, slot, since: record.index });
   }
 
   private parse(entry: Uint8Array, index: number): LogRecord {
@@ -108,7 +117,7 @@ export class Records {
     try {
       const { leaf, note } = parseEntry(entry);
       if (!isOf(leaf, election.id, election.genesisText)) throw invalidArchive(`leaf ${index} is of another election`);
-      return { ...leaf, note, index, hash: base64(hashes[index] ?? new Uint8Array()) };
+      return { ...leaf, note, signedBy: [], index, hash: base64(hashes[index] ?? new Uint8Array()) };
     } catch (error) {
       if (!(error instanceof Malformed)) throw error;
       const kind = unknownKind(entry, election.id, election.genesisText);

@@ -1,12 +1,12 @@
 /** Turns sheets into rows, and adds them up by area. */
-import type { Figures } from "../figures.js";
 import type { Unit } from "../files.js";
 import type { Rules } from "../rules.js";
 import { type Fraction, fraction, plus, times, ZERO } from "./fraction.js";
 import { type Night, type Part, rowOf } from "./night.js";
+import type { LogRecord } from "./records.js";
 
-/** The figures of each unit that has a current report, by the unit's id. */
-export type Sheets = ReadonlyMap<string, Figures>;
+/** The record with the figures that count, by the id of its unit. */
+export type Sheets = ReadonlyMap<string, LogRecord>;
 
 /** A candidate's numbers by column, in the order of the form. `group` is null for the numbers of the room. */
 export interface Row {
@@ -34,7 +34,7 @@ export function columnsOf({ form }: Rules): { room: string[]; groups: string[]; 
 /** The worth of one delegate or vote of each unit. A satellite's depends on all sheets of its pool, published or not. */
 export function ratios(night: Night, sheets: Sheets): (unit: Unit) => Fraction {
   const { pools, satellites } = night.rules;
-  const attendees = (id: string): bigint => sheets.get(id)?.totals.get("attendees") ?? 0n;
+  const attendees = (id: string): bigint => sheets.get(id)?.figures?.totals.get("attendees") ?? 0n;
   const attendance = new Map<string | null, bigint>();
   for (const { id, pool } of night.roster.units.values()) {
     attendance.set(pool, (attendance.get(pool) ?? 0n) + attendees(id));
@@ -49,7 +49,8 @@ export function ratios(night: Night, sheets: Sheets): (unit: Unit) => Fraction {
 }
 
 /** One row for each candidate, and then the room's. A sheet that is older than an added candidate has 0 for her. */
-export function rowsOf(rules: Rules, part: Part, { cells }: Pick<Figures, "cells">, ratio: Fraction): Row[] {
+export function rowsOf(rules: Rules, part: Part, sheet: LogRecord | null, ratio: Fraction): Row[] {
+  const cells = sheet?.figures?.cells ?? [];
   const columns = columnsOf(rules);
   const counts = new Map(cells.map(({ column, group, count }) => [`${column} ${group}`, count]));
   const rows = part.groups.map(({ id }): Row => {
@@ -64,7 +65,7 @@ export function rowsOf(rules: Rules, part: Part, { cells }: Pick<Figures, "cells
 
 /** Adds up the rows of units. Only a count adds up the numbers of the room. */
 export function sumOf(rules: Rules, part: Part, units: Row[][]): Row[] {
-  const sums = rowsOf(rules, part, { cells: [] }, ZERO);
+  const sums = rowsOf(rules, part, null, ZERO);
   for (const rows of units) {
     for (const [at, sum] of sums.entries()) {
       const { numbers, worth } = rows[at] ?? { numbers: [], worth: ZERO };

@@ -1,0 +1,195 @@
+/**
+ * Follows a precinct through its records, and derives which one counts and whether it is confirmed.
+ *
+ * A chair cannot correct a report that is confirmed. A sheet with a fault in its arithmetic is not confirmed, and the
+ * recount does not know every such fault. So a precinct can have several courses, until a later record names its head.
+ */
+import { field, type LogRecord, type Signer } from "./records.js";
+import { areOthers, differsFrom, printOf } from "./sheets.js";
+
+/** The record that counts, and the record with its figures. They differ if reviewers took another record. */
+export interface Head {
+  record: LogRecord;
+  source: LogRecord;
+  seq: bigint;
+  signers: Signer[];
+}
+
+/** What the rest of the log says about a precinct, at the record that is being followed. */
+export interface Surroundings {
+  /** Whether the election has safeguards, and this is no test line. */
+  isGuarded: boolean;
+  isCertified: boolean;
+  isPublished: boolean;
+  withHash(hash: string | null): LogRecord | undefined;
+  /** The last leaf that revoked one of these keys as stolen; -1 if there is none. */
+  doubtedBy(signers: Signer[]): number;
+  isSuspended(signer: Signer): boolean;
+  /** True only if the nodes surely find no fault in these figures. */
+  isSound(sheet: LogRecord): boolean;
+  /** Whether a second entry states enough to confirm a report. */
+  isWhole(entry: LogRecord): boolean;
+  /** Those of a signer's entries that are compared with the head. */
+  compared(entries: LogRecord[]): LogRecord[];
+}
+
+export class Course {
+  head: Head | null = null;
+  /** The reports beside the head, and whether each has differed from a head since reviewers looked at it. */
+  private rivals = new Map<LogRecord, boolean>();
+  /** The hashes of corrected reports that have not arrived. */
+  private awaited = new Set<string>();
+  private entries = new Map<string, LogRecord[]>();
+  /** For each code of a finding, the last review of this head that has accepted it. */
+  private settled = new Map<string, LogRecord>();
+  private asked = -1;
+  private kept = -1;
+  /** The last record after which the precinct was surely confirmed, and possibly so. */
+  private confirmed = { surely: -1, possibly: -1 };
+
+  /** The courses after a record. There is none if the record names another head. */
+  after(record: LogRecord, around: Surroundings): Course[] {
+    const of = field(record, "of");
+    if (of !== null && of !== this.head?.record.hash) return [];
+    const courses = record.type === "submission" ? this.report(record, around) : [this];
+    if (record.type === "attest") this.enter(record);
+    if (record.type === "review") this.review(record, around);
+    if (record.type === "void") this.void(record, around);
+    if (field(record, "adopt") === "yes") this.decide(record, record, record.signedBy);
+    for (const course of courses) course.compare(record.index, around);
+    return courses;
+  }
+
+  /** The standings that the precinct can have, as a results file writes them. */
+  standings(around: Surroundings): string[] {
+    if (this.head === null) return ["silent"];
+    const { isHeld, isAgreed } = this.judge(this.head, around);
+    if (isHeld) return ["held"];
+    return [isAgreed ? "verified" : "received", ...(around.isSound(this.head.source) ? [] : ["held"])];
+  }
+
+  private report(record: LogRecord, around: Surroundings): Course[] {
+    const { seq = 0n, supersedes = "" } = record.report ?? {};
+    if (this.awaited.delete(record.hash)) {
+      this.supersede(supersedes, around);
+      return [this];
+    }
+    const { head } = this;
+    const follows = head === null || (seq === head.seq + 1n && supersedes === head.record.hash);
+    const isRival = !follows || record.signedBy.some(around.isSuspended) || this.isSettled(around);
+    const beside = isRival === "perhaps" ? this.copy() : this;
+    if (isRival !== false) beside.rivals.set(record, false);
+    if (isRival === true) return [this];
+    if (head === null) this.supersede(supersedes, around);
+    const seen = this.settled.get("E_rival_differs")?.index ?? -1;
+    this.replace({ record, source: record, seq, signers: record.signedBy }, seen);
+    if (beside === this) return [this];
+    beside.confirmed.surely = beside.confirmed.possibly;
+    return [this, beside];
+  }
+
+  /** Whether a new report waits for reviewers. */
+  private isSettled(around: Surroundings): boolean | "perhaps" {
+    const { head } = this;
+    if (around.isGuarded && around.isCertified) return true;
+    if (head === null) return false;
+    if (head.record.type !== "submission") return true;
+    if (!around.isGuarded) {
+      const standings = this.standings(around);
+      return around.isPublished && standings.includes("verified") && (standings.length === 1 || "perhaps");
+    }
+    if (this.judge(head, around).isAgreed || this.confirmed.surely >= head.record.index) return true;
+    return this.confirmed.possibly >= head.record.index && "perhaps";
+  }
+
+  /** A report that the head corrects is no rival, and neither are those that it corrects in turn. */
+  private supersede(hash: string, around: Surroundings): void {
+    const earlier = around.withHash(hash);
+    if (hash !== "" && earlier === undefined) this.awaited.add(hash);
+    if (earlier !== undefined && this.rivals.delete(earlier)) this.supersede(earlier.report?.supersedes ?? "", around);
+  }
+
+  private enter(entry: LogRecord): void {
+    for (const { key } of entry.signedBy) this.entries.set(key, [...(this.entries.get(key) ?? []), entry]);
+  }
+
+  private review(record: LogRecord, around: Surroundings): void {
+    const decision = field(record, "decision");
+    const taken = around.withHash(field(record, "takes"));
+    if (taken !== undefined) this.decide(record, taken, [...taken.signedBy, ...record.signedBy]);
+    if (decision === "ask") this.asked = record.index;
+    if (decision === "hold") this.kept = record.index;
+    const accepted = decision === "accept" ? record.text.matchAll(/^finding (\S+)$/gm) : [];
+    for (const [, code = ""] of accepted) this.settled.set(code, record);
+  }
+
+  private decide(record: LogRecord, source: LogRecord, signers: Signer[]): void {
+    this.replace({ record, source, seq: (this.head?.seq ?? 0n) + 1n, signers }, record.index);
+  }
+
+  /** The oldest rival of other people takes the place of a voided report. */
+  private void({ index }: LogRecord, around: Surroundings): void {
+    const record = [...this.rivals.keys()].find(({ signedBy }) => areOthers(this.head?.signers ?? [], signedBy));
+    if (record?.report) {
+      this.rivals.delete(record);
+      this.supersede(record.report.supersedes, around);
+    }
+    const head = record?.report && { record, source: record, seq: record.report.seq, signers: record.signedBy };
+    this.replace(head ?? null, index);
+  }
+
+  /** The rivals before the leaf `seen` are compared anew. Only a reviewer's hold outlasts its head. */
+  private replace(head: Head | null, seen: number): void {
+    for (const rival of this.rivals.keys()) if (rival.index < seen) this.rivals.set(rival, false);
+    if ((this.settled.get("E_held_by_review")?.index ?? -1) > this.kept) this.kept = -1;
+    [this.head, this.settled, this.asked] = [head, new Map(), -1];
+  }
+
+  private compare(index: number, around: Surroundings): void {
+    if (this.head === null) return;
+    for (const rival of this.rivals.keys())
+      if (printOf(rival) !== printOf(this.head.source)) this.rivals.set(rival, true);
+    const standings = this.standings(around);
+    if (!standings.includes("verified")) return;
+    this.confirmed = { surely: standings.length === 1 ? index : this.confirmed.surely, possibly: index };
+  }
+
+  /** Whether the records keep the precinct under review, and whether another person has agreed with its head. */
+  private judge(head: Head, around: Surroundings): { isHeld: boolean; isAgreed: boolean } {
+    const raised: [string, number][] = [
+      ["E_key_doubted", around.doubtedBy(head.signers)],
+      ["E_asked", this.asked],
+      ["E_held_by_review", this.kept],
+    ];
+    const agreeing: LogRecord[] = [];
+    for (const [rival, differs] of this.rivals) {
+      if (differs) raised.push(["E_rival_differs", rival.index]);
+      else agreeing.push(rival);
+    }
+    for (const entries of this.entries.values()) {
+      const differing = around.compared(entries).filter((entry) => differsFrom(entry, head.source));
+      raised.push(["E_attest_differs", differing.at(-1)?.index ?? -1]);
+      if (differing.length === 0) agreeing.push(...entries.slice(-1).filter(around.isWhole));
+    }
+    const isTrusted = (record: LogRecord | undefined): record is LogRecord =>
+      record !== undefined && around.doubtedBy(record.signedBy) < 0;
+    const reviews = [...this.settled.values()];
+    for (const { signedBy } of [...agreeing, ...reviews]) raised.push(["E_key_doubted", around.doubtedBy(signedBy)]);
+    const isOpen = ([code, by]: [string, number]): boolean => {
+      const review = this.settled.get(code);
+      return by > (isTrusted(review) ? review.index : -1);
+    };
+    const witnesses = agreeing.filter(({ signedBy }) => areOthers(head.signers, signedBy));
+    return { isHeld: raised.some(isOpen), isAgreed: [...witnesses, ...reviews].some(isTrusted) };
+  }
+
+  private copy(): Course {
+    return Object.assign(new Course(), this, {
+      rivals: new Map(this.rivals),
+      awaited: new Set(this.awaited),
+      entries: new Map(this.entries),
+      settled: new Map(this.settled),
+      confirmed: { ...this.confirmed },
+    });
+  }
+}

@@ -1,0 +1,39 @@
+/** Compares the records of a precinct: their figures, and the people who signed them. */
+import type { Cell } from "../figures.js";
+import type { LogRecord, Signer } from "./records.js";
+
+const nameOf = ({ column, group }: Cell): string => `${column} ${group}`;
+
+const cellsOf = ({ figures }: LogRecord): readonly Cell[] => figures?.cells ?? [];
+
+export const hasVotes = (record: LogRecord): boolean => cellsOf(record).some(({ count }) => count > 0n);
+
+/** The cells as a text, for comparisons. */
+export const printOf = (record: LogRecord): string =>
+  cellsOf(record)
+    .map((cell) => `${nameOf(cell)} ${cell.count}`)
+    .join();
+
+/** The cells of a second entry that were not marked as unreadable. */
+export function statedIn(entry: LogRecord): Cell[] {
+  const lines = entry.text.split("\n").filter((line) => /^(cell|attendees|votes|delegates) /.test(line));
+  return cellsOf(entry).filter((_, at) => !lines[at]?.endsWith(" -"));
+}
+
+/** A sheet that is older than an added candidate has 0 for her. */
+export function differsFrom(entry: LogRecord, sheet: LogRecord): boolean {
+  const counts = new Map(cellsOf(sheet).map((cell) => [nameOf(cell), cell.count]));
+  return statedIn(entry).some((cell) => cell.count !== (counts.get(nameOf(cell)) ?? 0n));
+}
+
+/** Whether two records have no person in common. The secretary may have the envelope with the chair's spare key. */
+export const areOthers = (some: Signer[], others: Signer[]): boolean =>
+  some.every((one) => others.every((other) => !isOnePerson(one, other)));
+
+function isOnePerson(one: Signer, other: Signer): boolean {
+  if (one.slot !== null && other.slot !== null) return one.slot === other.slot || [one.slot, other.slot].includes("b");
+  // Each browser of a person has its own key. Two keys with the older name `desk` count as two people.
+  const [first, second] = [one, other].map(({ key }) => /^[^/]+\/(desk|person)\/(\d+) /.exec(key));
+  const isNamedAlike = first && second && first[2] === second[2] && [first[1], second[1]].includes("person");
+  return one.key === other.key || isNamedAlike === true;
+}
