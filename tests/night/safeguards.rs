@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use caucus::{Cell, ColumnId};
 use client_core::sheet::Sheet;
 use serde_json::Value;
-use testkit::{Night, Scale};
+use testkit::{Night, Program, Scale};
 use tests::stage::Stage;
 
 use crate::laptop::{Laptop, keys, row, sheet};
@@ -136,6 +136,19 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     sign(&laptop, "publisher", &publish, 0);
     laptop.json(&["log", "archive", &archive], 0);
     assert!(others_read(&archive));
+
+    let verifier = Program::new(xtask::root().join("ops/dev/verifier.sh"));
+    verifier.word("build").run().exits(0);
+    let recount = Program::new(xtask::root().join("client/verifier/bin/recount.mjs"));
+    let fingerprint = stage.cluster.made.fingerprint.to_string();
+    let recount = recount
+        .words([&archive, "--fingerprint", &fingerprint])
+        .run();
+    let said = recount.exits(0).stdout;
+    assert!(
+        said.contains("equal the totals that were certified"),
+        "{said}"
+    );
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -144,6 +144,28 @@ fn recount_confirms_a_stored_night(root: &Path) {
     ];
     let said = run(root.join("usr/share/tally/recount.mjs"), &words);
     assert!(said.contains("\nCONFIRMED: "), "{said}");
+
+    let folder = tempfile::tempdir().unwrap();
+    let verifier = root.join("usr/share/tally/tally-verifier.tgz");
+    let (prefix, verifier) = (folder.path().to_str().unwrap(), verifier.to_str().unwrap());
+    run(
+        "npm",
+        &[
+            "install",
+            "--offline",
+            "--no-audit",
+            "--prefix",
+            prefix,
+            verifier,
+        ],
+    );
+    assert_eq!(
+        run(
+            folder.path().join("node_modules/.bin/tally-recount"),
+            &words
+        ),
+        said
+    );
 }
 
 /// Of two packages from one day, the one of the later commit must have the higher version.

@@ -55,9 +55,9 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             None => format!("manifest-{}", manifest.version),
             Some(code) => format!("manifest-{}-{code}", manifest.version),
         };
-        std::fs::write(folder.join(format!("{name}.note")), note.note.bytes())?;
+        replace(&folder.join(format!("{name}.note")), note.note.bytes())?;
         if let Some(receipt) = &note.receipt {
-            std::fs::write(folder.join(format!("{name}.receipt")), receipt)?;
+            replace(&folder.join(format!("{name}.receipt")), receipt)?;
         }
         for (place, hash) in places(&manifest) {
             names.entry(hash).or_insert_with(|| match &shared {
@@ -72,9 +72,19 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             .cloned()
             .or_else(|| Some(amendment_name(Bundle::amendment_in(bytes)?.index())))
             .unwrap_or_else(|| format!("{}.txt", hash.to_hex()));
-        std::fs::write(folder.join(name), bytes)?;
+        replace(&folder.join(name), bytes)?;
     }
     Ok(())
+}
+
+/// Writes a file so that a web server never serves a part of it.
+fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
+    if std::fs::read(file).is_ok_and(|old| old == bytes) {
+        return Ok(());
+    }
+    let beside = file.with_added_extension("new");
+    std::fs::write(&beside, bytes)?;
+    std::fs::rename(beside, file)
 }
 
 /// The manifests of a bundle, ascending by version. Other notes are left out.

@@ -33,6 +33,9 @@ impl About {
                 "with the fingerprint that was published before the night, not the one above: \
                  anyone who can change this folder can also change this page."
                     .to_owned(),
+                "If the folder has `results/`, Tally's second verifier recounts them with Node.js alone:"
+                    .to_owned(),
+                "    recount.mjs DIR --fingerprint CODE".to_owned(),
             ],
         }
     }

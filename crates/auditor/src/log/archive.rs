@@ -18,7 +18,7 @@ use note::{Origin, SignedCheckpoint};
 use receipt::leaf::Amend;
 use receipt::{Bundle, Election, UnverifiedReceipt};
 
-use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder};
+use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder, RESULTS};
 use super::hashes::Hashes;
 use super::source::Source;
 use super::verify::{VerifyError, judge};
@@ -331,7 +331,10 @@ impl Archive {
         self.write_amendments(signed)?;
         let about = super::about::About::of(election, signed.checkpoint());
         self.folder.write("README.txt", about.text().as_bytes())?;
-        self.folder.write("index.html", about.page().as_bytes())?;
+        // With documents, this file is the results page, and a web server may be serving it.
+        if !self.folder.path().join(RESULTS).is_dir() {
+            self.folder.write("index.html", about.page().as_bytes())?;
+        }
         Ok(())
     }
 

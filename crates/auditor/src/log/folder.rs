@@ -12,6 +12,9 @@ pub const CHECKPOINT: &str = "checkpoint";
 /// The folder of manifests and of the files they name.
 pub const BUNDLE: &str = "bundle";
 
+/// The folder of the published results, which `tally log archive` computes from the leaves.
+pub const RESULTS: &str = "results";
+
 /// The largest file of tiles: 256 entries with two bytes of length each.
 const LARGEST: u64 = 256 * (65_535 + 2);
 

@@ -4,7 +4,9 @@
 
 use std::collections::{BTreeMap, HashMap};
 use std::ops::ControlFlow;
+use std::sync::{Arc, OnceLock};
 
+use caucus::Roster;
 use ledger::{Absorb, Changes, Fault, Memory, Row, Shared, Table, Tables, Value, Visit};
 use merkle::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
@@ -39,6 +41,8 @@ pub struct State<'f> {
     /// The newest leaf digest with its key. Each digest is made from the previous one, so no other is
     /// read.
     digest: Option<(Vec<u8>, Value)>,
+    /// The roster in force, once it was read.
+    roster: OnceLock<Arc<Roster>>,
 }
 
 impl<'f> State<'f> {
@@ -54,6 +58,7 @@ impl<'f> State<'f> {
             places: Vec::new(),
             fresh: BTreeMap::new(),
             digest: None,
+            roster: OnceLock::new(),
         }
     }
 
@@ -129,6 +134,7 @@ impl<'f> State<'f> {
 
 impl Absorb for State<'_> {
     fn absorb(&mut self, changes: Changes) {
+        self.roster.take();
         for row in changes.rows {
             self.put(row);
         }
@@ -188,6 +194,14 @@ impl Tables for State<'_> {
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
         self.memory.recall(hash)
+    }
+
+    fn kept_roster(&self) -> Option<Arc<Roster>> {
+        self.roster.get().cloned()
+    }
+
+    fn keep_roster(&self, roster: &Arc<Roster>) {
+        self.roster.get_or_init(|| Arc::clone(roster));
     }
 }
 

@@ -207,11 +207,20 @@ impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
         let view = &view.of_contest(None);
-        let (Some(worth), Some(recorded)) = (Worth::read(view)?, view.unit(id)?) else {
+        Worth::read(view)?.map_or(Ok(None), |worth| Self::with_worth(view, &worth, id))
+    }
+
+    /// As [`Self::read`], for a caller that reads many units. `view` and `worth` are those of the whole election.
+    pub fn with_worth<T: Tables>(
+        view: &View<'_, T>,
+        worth: &Worth,
+        id: &UnitId,
+    ) -> Result<Option<Self>, Fault> {
+        let Some(recorded) = view.unit(id)? else {
             return Ok(None);
         };
         let (reason, sheet) = match recorded.release {
-            Release::Released => (None, PageSheet::read(view, &worth, &recorded)?),
+            Release::Released => (None, PageSheet::read(view, worth, &recorded)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.by;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;

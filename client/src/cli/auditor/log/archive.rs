@@ -21,6 +21,7 @@ The folder has the newest checkpoint, the tree and the leaves as c2sp.org/tlog-t
 out, and the election bundle with a receipt for every manifest. Any web server can serve it
 unchanged, and `tally log verify --from DIR` needs nothing else, even without the cluster.
 Its index.html is the results page, with the published results as they follow from these leaves.
+The second verifier recounts the folder with nothing but the fingerprint.
 
 Run the command again to fetch new leaves or to continue after an interruption. If the log is not
 the one in the folder, nothing is overwritten: the command saves both signed checkpoints in

@@ -2,13 +2,15 @@
 //!
 //! ```text
 //! index.html, assets/   the page
-//! results/              its documents and two tables, computed from the folder's own leaves
+//! results/              its documents, two tables and the recount's `results.json`, computed from the folder's own leaves
 //! results/contest/ID/   the same for each contest, if the election has several
 //! ```
 
+use std::collections::HashSet;
 use std::io;
+use std::path::PathBuf;
 
-use auditor::log::folder::Folder;
+use auditor::log::folder::{Folder, RESULTS};
 use auditor::log::packed;
 use auditor::log::verify::{Verified, VerifyError, verify_and_read};
 use export::canvass::{PaperCounts, PaperStates};
@@ -16,15 +18,14 @@ use export::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
 use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
-use ledger::{Fault, Tables, View};
+use ledger::{Fault, Tables, View, Worth};
 use merkle::LeafIndex;
 use pages::{PageFiles, policy};
 use receipt::Fingerprint;
 use serde::Serialize;
+use walkdir::WalkDir;
 
 use crate::cli::shared::page_files::unpacked;
-
-const DOCUMENTS: &str = "results";
 
 /// Why an archive has no results page.
 #[derive(Debug, thiserror::Error)]
@@ -41,19 +42,51 @@ pub(super) enum NoPage {
     Write(#[from] io::Error),
 }
 
+/// The documents that this run has written. Each replaces its predecessor, so a web server never lacks one.
+struct Documents<'f> {
+    folder: &'f Folder,
+    written: HashSet<PathBuf>,
+}
+
+impl Documents<'_> {
+    fn write(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
+        let name = format!("{RESULTS}/{name}");
+        self.written.insert(self.folder.path().join(&name));
+        self.folder.write(&name, bytes)
+    }
+
+    fn write_json(&mut self, name: &str, document: &impl Serialize) -> io::Result<()> {
+        self.write(&format!("{name}.json"), &serde_json::to_vec(document)?)
+    }
+
+    /// The documents of an earlier run may have figures that are withheld now.
+    fn remove_others(&self) -> io::Result<()> {
+        let files = WalkDir::new(self.folder.path().join(RESULTS))
+            .into_iter()
+            .flatten();
+        let mut old =
+            files.filter(|it| !it.file_type().is_dir() && !self.written.contains(it.path()));
+        old.try_for_each(|it| std::fs::remove_file(it.path()))
+    }
+}
+
 /// Verifies the log in the folder, and writes the page with its published results.
 pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
-    // The documents of an earlier run may have figures that are withheld now.
-    match std::fs::remove_dir_all(folder.path().join(DOCUMENTS)) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error.into()),
-        Ok(()) | Err(_) => {}
-    }
+    let mut documents = Documents {
+        folder,
+        written: HashSet::new(),
+    };
+    let mut write_all = || {
+        let (bundle, election) = packed::open(folder, Some(pin))?;
+        verify_and_read(folder, &bundle, &election, |verified, state| {
+            let as_of = cosigned_at(&verified);
+            write_documents(&mut documents, &View::new(state), as_of).map(|()| as_of)
+        })?
+    };
+    let as_of = write_all();
+    documents.remove_others()?;
+    let as_of = as_of?;
     let html = PageFiles::get("board.html").ok_or(NoPage::NotBuilt)?;
-    let (bundle, election) = packed::open(folder, Some(pin))?;
-    let as_of = verify_and_read(folder, &bundle, &election, |verified, state| {
-        let as_of = cosigned_at(&verified);
-        write_documents(folder, &View::new(state), as_of).map(|()| as_of)
-    })??;
     for (name, file) in unpacked().filter(|(name, _)| name.starts_with("assets/")) {
         folder.write(&name, &file)?;
     }
@@ -68,7 +101,7 @@ fn cosigned_at(verified: &Verified) -> u64 {
 }
 
 fn write_documents<T: Tables>(
-    folder: &Folder,
+    documents: &mut Documents<'_>,
     view: &View<'_, T>,
     as_of: u64,
 ) -> Result<(), NoPage> {
@@ -82,25 +115,27 @@ fn write_documents<T: Tables>(
         corrections: corrections(view)?,
         disputes: DisputeLog::read(view)?,
     };
-    write_lists(folder, "", view, &history)?;
+    write_lists(documents, "", view, &history)?;
     let contests = view.contests()?;
     for part in &contests {
         if let Some(id) = part.contest() {
             let prefix = format!("contest/{id}/");
-            write_lists(folder, &prefix, part, &history)?;
-            write_tables(folder, &prefix, part, as_of)?;
+            write_lists(documents, &prefix, part, &history)?;
+            write_tables(documents, &prefix, part, as_of)?;
         }
     }
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
-        write_json(folder, "contests", &Contests::read(view, &history.colours)?)?;
+        documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    for unit in view.units()? {
-        let name = format!("precinct/{}", unit.id);
-        write_json(folder, &name, &Precinct::read(view, &unit.id)?)?;
+    if let Some(worth) = Worth::read(view)? {
+        for unit in worth.roster.units() {
+            let name = format!("precinct/{}", unit.id);
+            documents.write_json(&name, &Precinct::with_worth(view, &worth, &unit.id)?)?;
+        }
     }
     // As on a node, a table without the name of a contest is that of the first.
     let first = contests.first().unwrap_or(view);
-    write_tables(folder, "", first, as_of)
+    write_tables(documents, "", first, as_of)
 }
 
 /// The data that needs a pass over all leaves. All contests share one pass.
@@ -113,7 +148,7 @@ struct History {
 
 /// Writes the documents of the whole election or of one contest. Their names begin with `prefix`.
 fn write_lists<T: Tables>(
-    folder: &Folder,
+    documents: &mut Documents<'_>,
     prefix: &str,
     view: &View<'_, T>,
     history: &History,
@@ -123,17 +158,17 @@ fn write_lists<T: Tables>(
     if let Some(totals) = &mut totals {
         totals.paper = history.paper;
     }
-    write_json(folder, &named("totals"), &totals)?;
-    write_json(folder, &named("counties"), &Counties::read(view)?)?;
-    write_json(folder, &named("precincts"), &Precincts::read(view)?)?;
+    documents.write_json(&named("totals"), &totals)?;
+    documents.write_json(&named("counties"), &Counties::read(view)?)?;
+    documents.write_json(&named("precincts"), &Precincts::read(view)?)?;
     let corrections = history.corrections.newest(view, usize::MAX)?;
-    write_json(folder, &named("corrections"), &corrections)?;
+    documents.write_json(&named("corrections"), &corrections)?;
     let disputes = history.disputes.list(view, Shown::Released)?;
-    Ok(write_json(folder, &named("disputes"), &disputes)?)
+    Ok(documents.write_json(&named("disputes"), &disputes)?)
 }
 
 fn write_tables<T: Tables>(
-    folder: &Folder,
+    documents: &mut Documents<'_>,
     prefix: &str,
     view: &View<'_, T>,
     as_of: u64,
@@ -141,16 +176,17 @@ fn write_tables<T: Tables>(
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
-            let name = format!("{DOCUMENTS}/{prefix}{}.csv", table.as_str());
-            folder.write(&name, &table.checked(&publication)?)?;
+            documents.write(
+                &format!("{prefix}{}.csv", table.as_str()),
+                &table.checked(&publication)?,
+            )?;
+        }
+        if view.contest().is_none() || !prefix.is_empty() {
+            let results = Download::Data(Format::Json).checked(&publication)?;
+            documents.write(&format!("{prefix}results.json"), &results)?;
         }
     }
     Ok(())
-}
-
-fn write_json(folder: &Folder, name: &str, document: &impl Serialize) -> io::Result<()> {
-    let name = format!("{DOCUMENTS}/{name}.json");
-    folder.write(&name, &serde_json::to_vec(document)?)
 }
 
 /// An archive has only the newest checkpoint, so each change has the time that its signer states.
@@ -166,7 +202,7 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
     Ok(log)
 }
 
-/// The two tables name neither the publisher nor the day.
+/// The files name neither the publisher nor the day.
 fn edition(generated: Moment) -> Edition {
     Edition {
         issuer: Issuer {
@@ -195,5 +231,5 @@ fn page(html: &str, as_of: u64) -> String {
         .join("\n")
         .replacen(charset, &head, 1)
         .replace("=\"/assets/", "=\"assets/")
-        .replace("/v1/exports/press", &format!("{DOCUMENTS}/press.csv"))
+        .replace("/v1/exports/press", &format!("{RESULTS}/press.csv"))
 }
