@@ -13,8 +13,8 @@
  *
  * The 914 edge cases of CCTV distinguish such rules. This rule accepts the same 43 cases as the nodes.
  */
-import { ed25519 } from "@noble/curves/ed25519.js";
-import { numberToBytesLE } from "@noble/curves/utils.js";
+import { ED25519_TORSION_SUBGROUP, ed25519 } from "@noble/curves/ed25519.js";
+import { hexToBytes, numberToBytesLE } from "@noble/curves/utils.js";
 import { sha512 } from "@noble/hashes/sha2.js";
 import { concat, hex } from "./bytes.js";
 
@@ -57,15 +57,15 @@ function equationHolds(key: Uint8Array, message: Uint8Array, digest: Uint8Array,
   const encodedR = signature.subarray(0, 32);
   const s = littleEndian(signature.subarray(32));
   if (s >= L) return false;
+  if (platform !== null) return platform(key, message, signature);
   const a = sound(key);
   const r = sound(encodedR);
   if (a === null || r === null) return false;
-  if (platform !== null) return platform(key, message, signature);
   const k = littleEndian(digest) % L;
   return Point.BASE.multiplyUnsafe(s).equals(r.add(a.multiplyUnsafe(k)));
 }
 
-/** Checks the equation of a signature whose encodings and orders are right. */
+/** Checks the equation of a signature. It must refuse a key or an R that is no point. */
 export type Equation = (key: Uint8Array, message: Uint8Array, signature: Uint8Array) => boolean;
 
 let platform: Equation | null = null;
@@ -78,7 +78,12 @@ export function useEquation(faster: Equation): boolean {
     return faster(key, message, concat(r.toBytes(), numberToBytesLE(s, 32)));
   };
   const ofOrderTwo = Point.fromAffine({ x: 0n, y: 2n ** 255n - 20n });
-  platform = accepts(Point.BASE) && !accepts(Point.BASE.add(ofOrderTwo)) ? faster : null;
+  // A point's y tells whether its order is small, so no point needs to be decoded here.
+  const yOf = (point: Uint8Array): bigint => littleEndian(point) % 2n ** 255n;
+  const small = ED25519_TORSION_SUBGROUP.map((point) => yOf(hexToBytes(point)));
+  const isSound = (point: Uint8Array): boolean => yOf(point) < 2n ** 255n - 19n && !small.includes(yOf(point));
+  const strict: Equation = (signer, text, signature) => isSound(signer) && isSound(signature.subarray(0, 32)) && faster(signer, text, signature);
+  platform = accepts(Point.BASE) && !accepts(Point.BASE.add(ofOrderTwo)) ? strict : null;
   answers.clear();
   return platform !== null;
 }

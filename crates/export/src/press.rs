@@ -78,8 +78,8 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
-    let mut put =
-        |cells: Vec<String>| table.write_record(cells.into_iter().chain(edition(publication)));
+    let edition: Vec<String> = edition(publication).collect();
+    let mut put = |cells: Vec<String>| table.write_record(cells.iter().chain(&edition));
     put(area_row(publication, &columns, ("", Place::STATE), &units))?;
     for (area, units) in &areas {
         put(area_row(publication, &columns, *area, units))?;

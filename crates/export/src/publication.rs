@@ -214,7 +214,7 @@ impl Figures {
 }
 
 impl Publication {
-    /// How official the results are.
+    /// How official the results are. It reads every precinct.
     pub fn official(&self) -> Official {
         let mut rows = self.precincts().map(|(_, row)| row.report.published());
         let is_any_withheld = rows.any(|it| it == Published::Withheld);

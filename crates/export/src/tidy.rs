@@ -62,11 +62,12 @@ type Figure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 /// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
+    let result_status = publication.status().as_str();
     let at = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
         log_size: publication.log.size.get(),
-        result_status: publication.status().as_str(),
+        result_status,
         certified_at: certified_at(publication),
         level,
         place,

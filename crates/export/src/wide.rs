@@ -45,14 +45,14 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         .into_iter()
         .chain(headings.iter().map(String::as_str));
     table.write_record(header.chain(["result_status", "certified_at"]))?;
+    let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.listed() {
         let figures = match row.report.figures() {
             Some(figures) => figure_cells(rules, figures),
             None => vec![String::new(); headings.len()],
         };
-        let status = [publication.status().to_string(), certified_at(publication)];
         let cells = facts(publication, unit, row).into_iter().chain(figures);
-        table.write_record(cells.chain(status))?;
+        table.write_record(cells.chain(status.clone()))?;
     }
     table
         .into_inner()
