@@ -235,11 +235,15 @@ The canary (port 7310) and the backups (port 7320) have their own:
 | `tally_canary_last_success_timestamp_seconds` | gauge | When the last receipt came. |
 | `tally_canary_roundtrip_seconds` | gauge | How long it took. |
 | `tally_canary_machine_up` | gauge | 1 if the chairs' page loads from this `machine` behind this `address` of the cards. |
+| `tally_canary_certificate_expiry_timestamp_seconds` | gauge | When the certificate of that machine expires. |
+| `tally_canary_scripts_changed` | gauge | 1 if an address of the cards serves other scripts than the canary's. |
+| `tally_canary_log_lost` | gauge | 1 if the log lacks leaves of a checkpoint that the canary has seen. |
 | `tally_canary_results_up` | gauge | 1 if the readers' address gives results. |
 | `tally_canary_results_age_seconds` | gauge | How old those results are. |
 | `tally_backup_failed_since_success` | gauge | Backups that failed since the last good one. |
 | `tally_backup_last_success_timestamp_seconds` | gauge | When the last one was saved. |
 | `tally_backup_leaves` | gauge | Entries of the log in it. |
+| `tally_backup_log_lost` | gauge | 1 if the log lacks leaves of a checkpoint that the backup service has seen. |
 
 ## Of a node
 
