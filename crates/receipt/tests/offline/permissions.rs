@@ -12,7 +12,9 @@ fn act(leaf: &Leaf) -> &'static str {
         }
         Leaf::Submission(_) => "report, correction",
         Leaf::Attest(_) => "second entry of a sheet",
-        Leaf::Review(_) => "review; two if the figures are published",
+        Leaf::Review(_) => {
+            "review; two if the figures are published, and [in other cases](guarantees.md#the-guarantees)"
+        }
         Leaf::Void(_) => "void a report of the wrong precinct",
         Leaf::Answer(_) => "answer a dispute",
         Leaf::Hold(_) => "withhold results",
