@@ -6,6 +6,7 @@ use std::time::Duration;
 use admin::members::Controls;
 use admin::members::replace::Replacement;
 use client_core::clock::SystemClock;
+use client_core::connection::NodeAddress;
 use receipt::leaf::{Role, StatedReason};
 use serde_json::Value;
 use tests::cluster::beside_this_program;
@@ -44,7 +45,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
         Box::pin(replacing).await.ok()
     };
     cluster.wait("n4", PATIENCE, replace).await.unwrap();
-    let mut nodes: Vec<&str> = connections.addresses().map(|it| it.as_str()).collect();
+    let mut nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();
     nodes.remove(2);
     (spares, nodes.join(","))
 }
@@ -109,7 +110,7 @@ async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     let first: Vec<&str> = cluster
         .connections
         .addresses()
-        .map(|it| it.as_str())
+        .map(NodeAddress::as_str)
         .collect();
     let canary = run_canary(&night, &first.join(",")).await;
     let (mut spares, nodes) = replace_node(&night).await;

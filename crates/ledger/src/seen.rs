@@ -12,6 +12,7 @@
 //! an observer cannot delay a decision.
 
 use alloc::vec::Vec;
+use core::time::Duration;
 
 use caucus::{Refusal, UnitId};
 use merkle::{LeafHash, LeafIndex};
@@ -234,7 +235,7 @@ pub(crate) fn newest_recovery<T: Tables>(tables: &T) -> Result<Option<LeafIndex>
 /// The nodes' time when a leaf was recorded. It is unknown for leaves from before the rule level, and for recovered ones.
 fn recorded_at<T: Tables>(tables: &T, leaf: LeafIndex) -> Result<Option<UnixSeconds>, Fault> {
     let at = rows::RECORDED_AT.get(tables, &leaf)?;
-    Ok(at.map(|at| UnixSeconds::new(at.get() / 1_000)))
+    Ok(at.map(|at| UnixSeconds::new(Duration::from_millis(at.get()).as_secs())))
 }
 
 /// The time that a leaf's signers state. Totals have none.

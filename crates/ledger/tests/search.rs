@@ -4,6 +4,7 @@
 //! path of two steps from several starts, and long paths that are drawn from a seed.
 
 mod acts;
+mod cases;
 mod guarantees;
 mod recount;
 mod stage;
@@ -55,7 +56,10 @@ impl<'s> Search<'s> {
     /// Tries every act from each state since the step `first`, and `depth - 1` more steps after each fresh one.
     fn explore(&mut self, first: usize, depth: usize) {
         let now = self.path.len();
-        for (act, made_in) in Act::all().flat_map(|act| (first..=now).map(move |it| (act, it))) {
+        for (act, made_in) in Act::all()
+            .into_iter()
+            .flat_map(|act| (first..=now).map(move |it| (act, it)))
+        {
             if self.step(act, made_in) && made_in == now && depth > 1 {
                 self.explore(if first == 0 { now } else { first }, depth - 1);
             }
@@ -134,7 +138,7 @@ impl<'s> Search<'s> {
 
 /// The guarantees that some path breaks, each with such a path. `drawn` paths follow each start.
 fn search(guards: Guards, ids: Ids, depth: usize, drawn: usize) -> BTreeMap<Guarantee, String> {
-    let (mut broken, acts) = (BTreeMap::new(), Vec::from_iter(Act::all()));
+    let (mut broken, acts) = (BTreeMap::new(), Act::all());
     for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
         let stage = SearchStage::new(guards, has_embargo, ids);
         let mut search = Search::after(&stage, start);
@@ -218,7 +222,7 @@ fn search_finds_the_known_faults_without_safeguards() {
 #[test]
 fn search_records_every_act_that_is_allowed() {
     let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
-    let (mut search, acts) = (Search::after(&stage, &[]), Vec::from_iter(Act::all()));
+    let (mut search, acts) = (Search::after(&stage, &[]), Act::all());
     let mut missing = acts.clone();
     for seed in 0..100 {
         search.wander(seed, &acts, |_| ());

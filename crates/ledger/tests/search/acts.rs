@@ -124,11 +124,12 @@ impl Act {
         }
     }
 
-    pub(super) fn all() -> impl Iterator<Item = Self> {
-        LeafKind::ALL
-            .iter()
+    pub(super) fn all() -> Vec<Self> {
+        let kinds = LeafKind::ALL.iter();
+        kinds
             .flat_map(|kind| Self::of_kind(*kind))
             .copied()
+            .collect()
     }
 
     fn kind(self) -> LeafKind {
@@ -199,6 +200,7 @@ impl Act {
     }
 
     /// The lines after the header, and the signers. Every `moment` has figures of its own.
+    #[expect(clippy::too_many_lines, reason = "one table of all acts")]
     fn content(
         self,
         stage: &SearchStage,

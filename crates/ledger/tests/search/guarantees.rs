@@ -60,14 +60,13 @@ pub(super) struct Record {
     was_confirmed: bool,
     /// Whether two people have signed A's figures or a decision about them.
     has_two_signers: bool,
-    is_closed: bool,
     /// The steps that have sent the newest hold, certification, stolen key, and record of A.
     hold: Option<usize>,
     certification: Option<usize>,
     doubt: Option<usize>,
     newest_of_a: Option<usize>,
-    /// Whether A's secretary could read a report under an embargo.
-    has_read: bool,
+    /// The first step after which A's secretary could read a report under an embargo.
+    read: Option<usize>,
 }
 
 impl Record {
@@ -139,7 +138,6 @@ impl Record {
                 self.has_two_signers || is_by_two && *kind == LeafKind::Review
             };
         }
-        self.is_closed |= *kind == LeafKind::Close;
         if *kind == LeafKind::Hold {
             self.hold = Some(*sent_in);
         } else if *kind == LeafKind::Revoke {
@@ -152,7 +150,9 @@ impl Record {
         self.is_confirmed =
             is_confirmed(step.after) || self.is_confirmed && !is_withdrawn && !step.changes("A");
         self.was_confirmed = is_confirmed(step.after) || self.was_confirmed && !step.changes("A");
-        self.has_read |= votes(step.after, "A").is_some() && secretary_reads(step);
+        if votes(step.after, "A").is_some() && secretary_reads(step) {
+            self.read.get_or_insert(*sent_in);
+        }
     }
 
     fn has_one_key_changed(&self, step: &Step<'_>) -> bool {
@@ -163,7 +163,8 @@ impl Record {
     }
 
     fn has_one_reviewer_overturned(&self, step: &Step<'_>) -> bool {
-        let is_guarded = self.is_closed || self.was_confirmed || self.has_two_signers;
+        let is_closed = step.before.view().closed().unwrap().is_some();
+        let is_guarded = is_closed || self.was_confirmed || self.has_two_signers;
         step.signed.act == Act::TakeWithOneKey && step.changes("A") && is_guarded
     }
 
@@ -173,7 +174,7 @@ impl Record {
         // An entry that agreed with the report before she withdrew it was made without reading.
         let differed = step.before.standing("A") == Standing::Held;
         act == Act::SecretarySendsBlanks && secretary_reads(step)
-            || act == Act::SecretaryAgrees && self.has_read && differed && confirms
+            || act == Act::SecretaryAgrees && self.read.is_some() && differed && confirms
     }
 
     /// Whether the state says "certified" although figures or names differ from those at the signing.

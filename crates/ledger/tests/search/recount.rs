@@ -32,7 +32,7 @@ fn state_of(search: &Search<'_>) -> Value {
     let leaf = |index| text(view.leaf(LeafIndex::new(index)).unwrap().unwrap());
     json!({
         "path": search.in_words(),
-        "entries": Vec::from_iter((0..view.tree_size().unwrap().get()).map(leaf)),
+        "entries": (0..view.tree_size().unwrap().get()).map(leaf).collect::<Vec<_>>(),
         "results": text(export::checked(Format::Json, &publication).unwrap()),
     })
 }
@@ -40,7 +40,8 @@ fn state_of(search: &Search<'_>) -> Value {
 /// Each election with its files and its states.
 fn elections() -> Vec<Value> {
     // A later manifest is in a bundle only with its receipt.
-    let acts = Vec::from_iter(Act::all().filter(|act| *act != Act::NextManifest));
+    let mut acts = Act::all();
+    acts.retain(|act| *act != Act::NextManifest);
     let drawn = if super::is_nightly() { 40 } else { 2 };
     let all = [
         super::SAFEGUARDS,
@@ -64,7 +65,7 @@ fn elections() -> Vec<Value> {
             .files
             .values()
             .map(|it| String::from_utf8_lossy(it));
-        json!({ "files": Vec::from_iter(files), "states": states })
+        json!({ "files": files.collect::<Vec<_>>(), "states": states })
     };
     starts.enumerate().map(election).collect()
 }
