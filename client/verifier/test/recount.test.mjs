@@ -280,7 +280,7 @@ test("recount.mjs confirms a night, and gives a cause and a remedy for each wron
   const otherPin = ["--fingerprint", fingerprint("contests")];
   const wrong = [
     [[archive, results], 2, "--fingerprint is missing"],
-    [[archive, ...pin], 11, "has no results to compare"],
+    [[archive, ...pin], 11, "lacks `results/results.json`"],
     [pin, 2, "needs an archive"],
     [[archive, results, "--bundle", ...pin], 2, "--bundle"],
     [[archive, results, "--fingerprint", "ABCD"], 2, "mistyped"],

@@ -11,7 +11,7 @@ import type { Head } from "./course.js";
 import { rounded } from "./fraction.js";
 import { label, type Night, type Part } from "./night.js";
 import { Precincts } from "./precincts.js";
-import { causeOf, EXIT, Problem } from "./problem.js";
+import { causeOf, EXIT, invalidArchive, Problem } from "./problem.js";
 import { EXPORT, object, type Published, readPublished, shown } from "./published.js";
 import { field, type LogRecord, Records } from "./records.js";
 
@@ -29,6 +29,7 @@ const MAX_DIFFERENCES = 20;
 
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
+  "Only the files named above were compared. Compare a results page or a press file with the totals above yourself.",
   "The recount does not check a caucus's arithmetic or award delegates; `tally log verify` does that.",
   "Only the paper sheets show whether the signed figures are true.",
 ];
@@ -59,11 +60,13 @@ function ownResults(folder: Folder, { election, entries }: Archive): Published[]
     try {
       bytes = folder.read(name);
     } catch (error) {
-      throw new Problem(EXIT.incomplete, "the archive has no results to compare with its log", causeOf(error), again);
+      throw new Problem(EXIT.incomplete, `the archive lacks \`${name}\``, causeOf(error), again);
     }
     const file = readPublished(name, bytes);
-    if (file.size === entries.length && file.json.contest === contests[at]?.id) return file;
-    const why = `it is of the contest ${shown(file.json.contest)} and of ${file.size} leaves; the log has ${entries.length}`;
+    if (file.json.contest !== contests[at]?.id) throw invalidArchive(`\`${name}\` is of another contest`);
+    // `checkLog` refuses a file of a longer log.
+    if (file.size >= entries.length) return file;
+    const why = `it is made from ${file.size} leaves, and the log has ${entries.length}`;
     throw new Problem(EXIT.incomplete, `\`${name}\` does not have the archive's newest results`, why, again);
   });
 }

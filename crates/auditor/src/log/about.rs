@@ -33,7 +33,8 @@ impl About {
                 "with the fingerprint that was published before the night, not the one above: \
                  anyone who can change this folder can also change this page."
                     .to_owned(),
-                "If the folder has `results/`, Tally's second verifier recounts them with Node.js alone:"
+                "Tally's second verifier needs only Node.js. It prints the totals of the log, and compares the files \
+                 `results.json` with them, but not the results page or the tables:"
                     .to_owned(),
                 "    recount.mjs DIR --fingerprint CODE".to_owned(),
             ],
