@@ -222,15 +222,19 @@ impl Send {
         };
         effect::sign_in(client.connections(), leaf).await;
         let answer = effect::fetch(client.connections(), &leaf.text()).await;
-        // The nodes' own refusal is saved with the note.
+        let wording = Wording::of(client.election().latest().rules());
+        let wording = wording.with_zone_of(&self.remote.network).await;
+        // The nodes' own refusal is saved with the note. It does not name its cause.
         if answer
             .as_ref()
             .is_some_and(|it| it.recorded || !it.refusal.is_empty())
         {
+            answer
+                .iter()
+                .filter_map(warnings::stop)
+                .for_each(|it| warnings::say(it, &wording));
             return Ok(None);
         }
-        let wording = Wording::of(client.election().latest().rules());
-        let wording = wording.with_zone_of(&self.remote.network).await;
         let mut says = describe::says(leaf, client.election(), &wording);
         says.extend(match &answer {
             Some(answer) => Effect { leaf, answer }.changes(&wording),

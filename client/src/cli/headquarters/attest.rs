@@ -62,6 +62,10 @@ impl Act for Attest {
             sheet_file::problems(&problems)
                 .now("correct these cells; use \"-\" for one that cannot be read")
         })?;
+        if channel == Channel::Paper && rules.has_safeguards() {
+            let warning = "if this entry differs from the report, you cannot replace it, and reviewers must decide";
+            session.output.say(warning);
+        }
         Ok(Leaf::Attest(Box::new(receipt::leaf::Attest {
             header: session.header(),
             unit: unit.id,

@@ -259,7 +259,7 @@ fn refused_sent(sent: SendResult, refusal: Refused, node: &str, others: bool) ->
     };
     SendResult {
         words: format!(
-            "Refused ({}): {}\n  now: {}\n  answered by {node}{others}; the report stays in the outbox",
+            "Refused ({}): {}\n  now: {}\n  answered by {node}{others}; it stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
         ),
         facts: sent

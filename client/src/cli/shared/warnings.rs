@@ -100,7 +100,7 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::TotalsGuessable => "if that matters, wait until the release",
         Code::BreaksRule | Code::ChangesLeader => "compare the figures with the paper once more",
         Code::ChangesCertified => "publishers must then close and certify again",
-        Code::HidesCertified => "`tally publish` makes them certified again",
+        Code::HidesCertified => "`tally publish --all --lift-holds` makes them certified again",
         Code::MergedAfterReport => "if it lacks that room's figures, its chair must correct it",
         Code::NoLeader | Code::DecisionsWaiting => "let reviewers settle them first",
         Code::NoPaper => "docs/paper.md says how to check them",
