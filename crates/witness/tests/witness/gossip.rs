@@ -137,7 +137,9 @@ fn the_logs_own_key_accuses_nobody() {
     let alone = SignedCheckpoint::new(checkpoint, line);
     let (mut gossip, now) = (Gossip::new(2, origin()), Duration::from_secs(7));
     let own = by_log("x", &[2]);
+    assert!(!gossip.is_disputed());
     let heard = gossip.hear(&nodes, Some(&own), &alone, now).unwrap();
+    assert!(gossip.is_disputed());
     assert_eq!(heard.own, Some(Comparison::Differs));
     assert!(nodes.iter().all(|node| !gossip.is_equivocator(node)));
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
