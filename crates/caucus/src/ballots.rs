@@ -13,6 +13,27 @@ use crate::roster::Unit;
 use crate::rules::{Base, Rules};
 use crate::worksheet::Worksheet;
 
+/// The two numbers whose difference is the base of a threshold. They stay apart, because the difference of an impossible
+/// sheet can be negative.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) struct BaseTerms {
+    pub(crate) whole: u64,
+    pub(crate) less: u64,
+}
+
+impl BaseTerms {
+    pub(crate) const fn base(self) -> u64 {
+        self.whole.saturating_sub(self.less)
+    }
+
+    pub(crate) const fn without(self, sheet: Self) -> Self {
+        Self {
+            whole: self.whole.saturating_sub(sheet.whole),
+            less: self.less.saturating_sub(sheet.less),
+        }
+    }
+}
+
 impl Rules {
     /// Whether only some voters of this unit have this contest.
     pub fn is_split_in(&self, unit: &Unit) -> bool {
@@ -60,12 +81,28 @@ impl Rules {
 
     /// What one sheet of this count adds to the base of its threshold.
     pub fn base_of(&self, sheet: &Worksheet) -> u64 {
+        self.base_terms_of(sheet).base()
+    }
+
+    /// Whether the base of this count's threshold is a number of the room, such as the ballots.
+    pub fn has_base_of_room(&self) -> bool {
+        let needs = self.method().applied().needs();
+        needs.is_some_and(|it| it.base != Base::Votes)
+    }
+
+    /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
+    pub fn has_base_above_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
+        let ballots = self.base_terms_of(sheet).whole;
+        self.has_base_of_room() && unit.size().is_some_and(|voters| ballots > voters)
+    }
+
+    pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
         let votes = |group: &_| sheet.of_group(self.form().result(), group);
         self.base(votes, |column| sheet.number(column, None))
     }
 
     /// The base in an area's sums.
-    pub(crate) fn base_in(&self, rows: &[ResultRow]) -> u64 {
+    pub(crate) fn base_in(&self, rows: &[ResultRow]) -> BaseTerms {
         let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
         let room = |column| {
             let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
@@ -77,15 +114,19 @@ impl Rules {
         )
     }
 
-    fn base(&self, votes: impl Fn(&GroupId) -> u64, room: impl Fn(ColumnId) -> u64) -> u64 {
-        match self.method().needs().map(|it| it.base) {
-            None => 0,
-            Some(Base::Room(column, less)) => room(column).saturating_sub(less.map_or(0, &room)),
+    fn base(&self, votes: impl Fn(&GroupId) -> u64, room: impl Fn(ColumnId) -> u64) -> BaseTerms {
+        let (whole, less) = match self.method().needs().map(|it| it.base) {
+            None => (0, 0),
+            Some(Base::Room(column, less)) => (room(column), less.map_or(0, &room)),
             Some(Base::Votes) => {
                 let groups = self.groups().iter().filter(|it| !it.id.is_abstention());
-                groups.fold(0, |sum, group| sum.saturating_add(votes(&group.id)))
+                (
+                    groups.map(|it| votes(&it.id)).fold(0, u64::saturating_add),
+                    0,
+                )
             }
-        }
+        };
+        BaseTerms { whole, less }
     }
 
     /// The fewest ballots that can carry a sheet's votes in these columns. No ballot marks a candidate twice.

@@ -7,9 +7,8 @@ use core::fmt;
 use core::slice::from_ref;
 
 use crate::id::GroupId;
-use crate::phrases::{counted, listed, with_commas};
-use crate::ranking::{Line, Measure, Ranking, Seat, VotesNeeded, leading};
-use crate::rules::Share;
+use crate::phrases::{counted, listed, with_commas, with_full_stops};
+use crate::ranking::{Line, Measure, Ranking, Seat, leading};
 use crate::sde::{Sde, percent};
 
 /// One statement of a headline. It prints in English, without a last full stop.
@@ -22,15 +21,20 @@ pub struct Sentence {
     pub groups: Vec<GroupId>,
     /// Its number as it is printed; empty if it has none.
     pub number: String,
-    /// In a sentence about a threshold: the base, the percentage and the votes needed, as they are printed.
+    /// Its other parts as they are printed. For a threshold: the base, the percentage and the votes needed.
     pub further: Vec<String>,
-    text: String,
+    pub(crate) text: String,
 }
 
 impl Ranking {
     /// Who leads and by how much. Further sentences follow about the last seat, the threshold, and write-ins that have
     /// more votes than a candidate with a seat.
     pub fn headline(&self) -> Vec<Sentence> {
+        self.standings(|line| Vec::from_iter(self.against_threshold(line)))
+    }
+
+    /// The headline, with these sentences about the line that the threshold tests.
+    pub(crate) fn standings(&self, of_threshold: impl Fn(&Line) -> Vec<Sentence>) -> Vec<Sentence> {
         let (first, _) = self.first();
         let write_ins = self.lines().iter().find(|it| it.group.is_write_ins());
         let write_ins = write_ins.map(|it| it.total.clone()).unwrap_or_default();
@@ -56,7 +60,7 @@ impl Ranking {
             return vec![Sentence::new(kind, &[], String::new(), text.into())];
         }
         if let Some(answer) = self.in_favour() {
-            return Vec::from_iter(self.against_threshold(answer, "pass"));
+            return of_threshold(answer);
         }
         let seated = leading(self.candidates(), |it| it.seat != Seat::Out);
         let ahead = leading(seated, |it| it.total >= write_ins).len();
@@ -73,13 +77,40 @@ impl Ranking {
             1 => vec![self.lead()],
             seats => self.of_seats(seats.into(), seated),
         };
-        let tested = seated
-            .iter()
-            .find(|it| it.seat == Seat::Short)
-            .or_else(|| seated.last());
-        sentences.extend(tested.and_then(|line| self.against_threshold(line, "win")));
+        sentences.extend(self.tested().into_iter().flat_map(of_threshold));
         sentences.extend(write_ins);
         sentences
+    }
+
+    /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
+    pub(crate) fn tested(&self) -> Option<&Line> {
+        let seated = leading(self.candidates(), |it| it.seat != Seat::Out);
+        let short = seated.iter().find(|it| it.seat == Seat::Short);
+        self.threshold()
+            .and_then(|_| short.or_else(|| seated.last()))
+    }
+
+    /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
+    /// across the threshold. `None` without a threshold.
+    pub fn share_of_base(&self, line: &Line) -> Option<String> {
+        let (needs, needed) = (self.method().needs()?, self.threshold()?);
+        let votes = line.total.floor();
+        let is_tested = self
+            .in_favour()
+            .map_or_else(|| line.group.can_lead(), |it| it == line);
+        let is_clear = |places: &u8| {
+            let share = percent(votes, needed.base, *places);
+            if votes < needed.votes {
+                let threshold = needs.share;
+                return share != percent(threshold.numerator(), threshold.denominator(), *places);
+            }
+            let all = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
+            let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
+            digits.is_some_and(|it| it >= needs.of(all))
+        };
+        let places = (1..=6).find(is_clear).filter(|_| is_tested);
+        let share = percent(votes, needed.base, places.unwrap_or(1));
+        Some(share.unwrap_or_else(|| "0.0".to_string()))
     }
 
     /// Who has the seats, and how close the last one is.
@@ -94,8 +125,10 @@ impl Ranking {
                 several()
             }];
         }
-        let ahead = leading(seated, |it| it.seat != Seat::Tied);
-        let tied = seated.get(ahead.len()..).unwrap_or_default();
+        let next = all.get(seats).map(|it| &it.total);
+        let ahead = leading(seated, |it| Some(&it.total) > next);
+        let level = seated.get(ahead.len()..).unwrap_or_default();
+        let tied = leading(level, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
         if !ahead.is_empty() {
             let text = format!("Leading for {seats} seats: {}", self.names(ahead, "and"));
@@ -128,7 +161,8 @@ impl Ranking {
     }
 
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
-    fn against_threshold(&self, line: &Line, verb: &str) -> Option<Sentence> {
+    fn against_threshold(&self, line: &Line) -> Option<Sentence> {
+        let verb = self.in_favour().map_or("win", |_| "pass");
         let (needs, needed) = (self.method().needs()?.in_words(), self.threshold()?);
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
@@ -137,7 +171,7 @@ impl Ranking {
             (true, _) => ("wins", "Enough"),
             (false, _) => ("falls_short", "Not enough"),
         };
-        let share = share_beside(votes, needed, self.method().needs()?.share);
+        let share = self.share_of_base(line)?;
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
         let (name, noun) = (self.names(from_ref(line), ""), &self.base_name);
         let text = format!(
@@ -151,11 +185,7 @@ impl Ranking {
 
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
     pub fn headline_text(&self) -> String {
-        let sentences = self
-            .headline()
-            .into_iter()
-            .map(|it| format!("{}.", it.text.trim_end_matches('.')));
-        let mut sentences: Vec<String> = sentences.collect();
+        let mut sentences = vec![with_full_stops(self.headline())];
         let units = self.being_checked().iter();
         let units: Vec<String> = units.map(|it| format!("{} ({})", it.name, it.id)).collect();
         if !units.is_empty() {
@@ -168,7 +198,7 @@ impl Ranking {
     }
 
     /// The sentence about first place, which is not empty.
-    fn lead(&self) -> Sentence {
+    pub(crate) fn lead(&self) -> Sentence {
         let (first, margin) = self.first();
         let ahead = self.names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();
@@ -201,8 +231,8 @@ impl Ranking {
     }
 
     /// `a, b and c`, with `and` as the last joint.
-    fn names(&self, lines: &[Line], and: &str) -> String {
-        let names = lines.iter().map(|line| match self.measure {
+    pub(crate) fn names<'l>(&self, lines: impl IntoIterator<Item = &'l Line>, and: &str) -> String {
+        let names = lines.into_iter().map(|line| match self.measure {
             Measure::Answers => format!("“{}”", line.name),
             _ if line.withdrawn => format!("{} (withdrawn)", line.name),
             Measure::Delegates | Measure::Votes => line.name.clone(),
@@ -212,10 +242,15 @@ impl Ranking {
 }
 
 impl Sentence {
-    fn new(kind: &'static str, lines: &[Line], number: String, text: String) -> Self {
+    pub(crate) fn new<'l>(
+        kind: &'static str,
+        lines: impl IntoIterator<Item = &'l Line>,
+        number: String,
+        text: String,
+    ) -> Self {
         Self {
             kind,
-            groups: lines.iter().map(|line| line.group.clone()).collect(),
+            groups: lines.into_iter().map(|line| line.group.clone()).collect(),
             number,
             further: Vec::new(),
             text,
@@ -229,18 +264,8 @@ impl fmt::Display for Sentence {
     }
 }
 
-/// A percentage with one decimal. One that falls short gets as many as tell it from the threshold.
-fn share_beside(votes: u64, needed: VotesNeeded, threshold: Share) -> String {
-    let of_threshold = |places| percent(threshold.numerator(), threshold.denominator(), places);
-    let differs = |places: &u8| {
-        votes >= needed.votes || percent(votes, needed.base, *places) != of_threshold(*places)
-    };
-    let share = percent(votes, needed.base, (1..=6).find(differs).unwrap_or(1));
-    share.unwrap_or_else(|| "0.0".to_string())
-}
-
 /// A margin with one decimal. A small one gets as many as it needs, so that a lead is never printed as 0.0.
-fn rounded(margin: &Sde) -> String {
+pub(crate) fn rounded(margin: &Sde) -> String {
     let mut texts = (1..=u8::MAX).map(|places| margin.decimal(places));
     let text = texts.find(|text| text.contains(|digit| !matches!(digit, '0' | '.')));
     with_commas(&text.unwrap_or_default())

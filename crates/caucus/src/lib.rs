@@ -36,6 +36,7 @@
 extern crate alloc;
 
 mod alignment;
+mod announcement;
 mod ballots;
 mod basis;
 mod column;
@@ -79,6 +80,7 @@ mod worked;
 mod worksheet;
 
 pub use alignment::{Alignments, FinalAlignment, FirstAlignment, RecomputedAward, Reported};
+pub use announcement::OpenReason;
 pub use basis::{Basis, BasisSheet};
 pub use column::{Cell, Column, ColumnId};
 pub use count::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
@@ -100,14 +102,14 @@ pub use local_time::LocalTime;
 pub use national::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
-    UnitState, outlook, prospects,
+    UnitState, can_change, outlook, prospects,
 };
-pub use phrases::{counted, counted_as, listed, with_commas};
+pub use phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,
 };
-pub use ranking::{Line, Ranking, Seat, VotesNeeded};
+pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
 pub use recomputed::{Recomputed, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};

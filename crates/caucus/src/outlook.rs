@@ -6,7 +6,7 @@
 //!
 //! ```text
 //! precinct   its whole result goes to the rival: n(leader) - n(rival) + max(D, Σn), where D are its delegates, or in a
-//!            count the people who may vote there; without that number there is no bound
+//!            count the people who may vote there; if that number is unknown or 0, there is no bound
 //! chance     the leader may lose and the rival may gain: at most one delegate each
 //! pool       an open site's attendance is unknown, so the whole pool may go to the rival;
 //!            this is counted once for the pool and shown with each open site
@@ -18,6 +18,7 @@
 //!
 //! The cost grows with units times groups: whole numbers for each unit, fractions for each county.
 
+mod bounds;
 mod open;
 mod outcome;
 
@@ -39,7 +40,7 @@ use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 use open::{OpenPool, OpenUnit, most_of};
-pub use outcome::Prospect;
+pub use outcome::{Prospect, can_change};
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
@@ -143,7 +144,7 @@ pub struct Outlook {
     pub leader: GroupId,
     /// All other groups, the smallest margin first.
     pub rivals: Vec<Rival>,
-    /// Decided if no rival can overtake the leader.
+    /// Decided if no rival can overtake the leader, and neither can the write-ins.
     pub decision: Decision,
     /// The open questions, the largest first, sized against the rival that is nearest to overtaking.
     pub questions: Vec<OpenQuestion>,

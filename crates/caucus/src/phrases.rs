@@ -2,6 +2,7 @@
 
 use alloc::format;
 use alloc::string::{String, ToString};
+use alloc::vec::Vec;
 use core::fmt::Display;
 
 /// A number for a sentence: `1,774` or `1,060.2500`.
@@ -35,4 +36,13 @@ pub fn listed(words: &[String], joint: &str) -> String {
         }
         Some(_) | None => words.concat(),
     }
+}
+
+/// Sentences as one text. A name such as `Al Elm, Jr.` brings its own full stop.
+pub fn with_full_stops(sentences: impl IntoIterator<Item = impl Display>) -> String {
+    let texts = sentences.into_iter().map(|it| it.to_string());
+    let texts: Vec<String> = texts
+        .map(|it| format!("{}.", it.trim_end_matches('.')))
+        .collect();
+    texts.join(" ")
 }

@@ -1,14 +1,16 @@
 //! The order of the groups of one count, its first place and its seats. Every screen and file takes them from here.
 
-use alloc::collections::BTreeMap;
+use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
+use crate::ballots::BaseTerms;
 use crate::id::GroupId;
 use crate::results::ResultRow;
 use crate::roster::Unit;
 use crate::rules::{Method, Rules};
 use crate::sde::Sde;
+use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -19,7 +21,7 @@ pub struct Ranking {
     being_checked: Vec<Unit>,
     pub(crate) omits_reports: bool,
     method: Method,
-    base: u64,
+    pub(crate) base: BaseTerms,
     pub(crate) base_name: String,
     /// The place of the answer that the threshold tests.
     in_favour: Option<usize>,
@@ -61,7 +63,7 @@ pub enum Seat {
     In,
     /// Equal totals lie across the last seat, and it has one of them.
     Tied,
-    /// It would have a seat, but misses the threshold.
+    /// It would have a seat or be tied for one, but misses the threshold.
     Short,
     /// It is behind, or has no vote.
     Out,
@@ -82,6 +84,26 @@ impl Seat {
     }
 }
 
+/// What the figures of a count decide. In a partial count and in a poll, the "elected" only have the most votes.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Winners {
+    /// Who has a seat that nothing below puts in question.
+    pub elected: BTreeSet<GroupId>,
+    /// Who is tied for a seat.
+    pub tied: BTreeSet<GroupId>,
+    /// Who would be elected, but has withdrawn.
+    pub withdrawn: BTreeSet<GroupId>,
+    /// Who would lose her seat if the write-ins were for few enough people.
+    pub challenged: BTreeSet<GroupId>,
+    /// Whether the write-ins are enough for a seat, or for a tie. They are not counted by name.
+    pub write_ins_could_win: bool,
+    /// Whether a question reaches its threshold. `None` without a threshold or without a vote.
+    pub passed: Option<bool>,
+    /// Whether sheets that cannot be right decide. Everything else is then empty.
+    pub is_in_doubt: bool,
+}
+
 /// What the totals count.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Measure {
@@ -95,11 +117,13 @@ impl Ranking {
     /// contests, whose rows must not be compared.
     pub fn of(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
         let mut ranking = Self::of_area(part, rows, withdrawn)?;
-        if !part.method().is_plain() {
-            let answer = part.answer_in_favour().map(|it| &it.id);
+        let method = part.method().applied();
+        if method != Method::default() {
+            let answer = method.needs().and_then(|_| part.answer_in_favour());
+            let answer = answer.map(|it| &it.id);
             let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
             ranking.in_favour = answer.map(|line| line.place);
-            (ranking.method, ranking.base) = (part.method(), part.base_in(rows));
+            (ranking.method, ranking.base) = (method, part.base_in(rows));
             ranking.base_name = part.base_name();
             ranking.seat();
         }
@@ -151,7 +175,7 @@ impl Ranking {
             being_checked: Vec::new(),
             omits_reports: false,
             method: Method::default(),
-            base: 0,
+            base: BaseTerms::default(),
             base_name: String::new(),
             in_favour: None,
         };
@@ -159,17 +183,41 @@ impl Ranking {
         Some(ranking)
     }
 
-    /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes) and its
-    /// [base](Rules::base_of). If the seats differ without them, the headline names no leader.
+    /// As [`Self::doubting_sheets`], with each sheet's [base](Rules::base_of).
     #[must_use]
+    #[deprecated = "use `doubting_sheets`, which also takes a sheet with more blank ballots than ballots"]
     pub fn doubting<'s>(
-        mut self,
+        self,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
+    ) -> Self {
+        let sheets = sheets.into_iter();
+        self.compared_without(
+            sheets.map(|(unit, worth, whole)| (unit, worth, BaseTerms { whole, less: 0 })),
+        )
+    }
+
+    /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If the outcome
+    /// differs without them, the headline names no leader.
+    #[must_use]
+    pub fn doubting_sheets<'s>(
+        self,
+        part: &Rules,
+        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
+    ) -> Self {
+        let sheets = sheets.into_iter();
+        self.compared_without(
+            sheets.map(|(unit, worth, sheet)| (unit, worth, part.base_terms_of(sheet))),
+        )
+    }
+
+    fn compared_without<'s>(
+        mut self,
+        sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
     ) -> Self {
         let (mut rest, mut units) = (self.clone(), Vec::new());
         for (unit, worth, base) in sheets {
             units.push(unit.clone());
-            rest.base = rest.base.saturating_sub(base);
+            rest.base = rest.base.without(base);
             for line in &mut rest.lines {
                 if let Some(part) = worth.get(&line.group) {
                     line.total = line.total.minus(part).unwrap_or_default();
@@ -185,7 +233,9 @@ impl Ranking {
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
-        if is_contested && seats(&rest) != seats(&self) {
+        let (with, without) = (self.winners(), rest.winners());
+        let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
+        if is_contested && seats(&rest) != seats(&self) || have_write_ins && with != without {
             self.being_checked = units;
         }
         self
@@ -236,7 +286,8 @@ impl Ranking {
 
     /// The threshold in votes, if there is one.
     pub fn threshold(&self) -> Option<VotesNeeded> {
-        let (votes, base) = (self.method.needs()?.of(self.base), self.base);
+        let base = self.base.base();
+        let votes = self.method.needs()?.of(base);
         Some(VotesNeeded { votes, base })
     }
 
@@ -247,9 +298,48 @@ impl Ranking {
             .find(|it| Some(it.place) == self.in_favour)
     }
 
-    /// The precincts whose impossible sheets decide a seat, see [`Self::doubting`].
+    /// The precincts whose impossible sheets decide a seat, see [`Self::doubting_sheets`].
     pub fn being_checked(&self) -> &[Unit] {
         &self.being_checked
+    }
+
+    /// What these figures decide. Two rankings have the same outcome if this is equal.
+    pub fn winners(&self) -> Winners {
+        let mut winners = Winners {
+            is_in_doubt: !self.being_checked.is_empty(),
+            ..Winners::default()
+        };
+        if winners.is_in_doubt {
+            return winners;
+        }
+        if let Some(answer) = self.in_favour() {
+            winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
+            return winners;
+        }
+        let (seats, write_ins) = (usize::from(self.method.seats()), self.write_ins());
+        let last = self.candidates().get(seats.saturating_sub(1));
+        winners.write_ins_could_win = write_ins >= self.threshold().map_or(1, |it| it.votes)
+            && last.is_none_or(|it| Sde::of_number(write_ins) >= it.total);
+        for line in self.candidates() {
+            // She is among those with at least her votes, and so is each person whom the write-ins could bring there.
+            let level = leading(self.candidates(), |it| it.total >= line.total).len();
+            let written_in = write_ins.checked_div(line.total.floor()).unwrap_or(0);
+            let written_in = usize::try_from(written_in).unwrap_or(usize::MAX);
+            let list = match line.seat {
+                Seat::Tied => &mut winners.tied,
+                Seat::In if level.saturating_add(written_in) > seats => &mut winners.challenged,
+                Seat::In if line.withdrawn => &mut winners.withdrawn,
+                Seat::In => &mut winners.elected,
+                Seat::Short | Seat::Out | Seat::Never => continue,
+            };
+            list.insert(line.group.clone());
+        }
+        winners
+    }
+
+    pub(crate) fn write_ins(&self) -> u64 {
+        let line = self.lines.iter().find(|it| it.group.is_write_ins());
+        line.map_or(0, |it| it.total.floor())
     }
 
     /// Sorts the lines, and gives them their seats.
@@ -277,8 +367,10 @@ impl Ranking {
                 _ if !line.group.can_lead() => Seat::Never,
                 Some(place) if place == line.place && has_votes => tested,
                 None if line.total > next => tested,
-                None if line.total == last && last > Sde::zero() => Seat::Tied,
-                Some(_) | None => Seat::Out,
+                None if line.total < last || last == Sde::zero() => Seat::Out,
+                None if tested == Seat::In => Seat::Tied,
+                None => Seat::Short,
+                Some(_) => Seat::Out,
             };
         }
     }

@@ -3,7 +3,7 @@
 //! ```abnf
 //! rules     = %s"precinct-tally/rules/v1" LF %s"title " name LF [telephone] [expected]
 //!             [%s"safeguards" LF]                                   ; the ledger keeps the guarantees of `guarantees.md`
-//!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; method and contests without
+//!             (iowa / form) (method 1*group [national] / contests)  ; national with an award; seats and contests without
 //! telephone = %s"telephone " 3*32(DIGIT / SP / "+" / "(" / ")" / "-" / "." / "/") LF  ; headquarters; see `telephone.rs`
 //! expected  = %s"first-results " 4DIGIT "-" 2DIGIT "-" 2DIGIT "T" 2DIGIT ":" 2DIGIT ("+" / "-") 2DIGIT ":" 2DIGIT LF
 //!             [%s"embargo" LF]                                      ; no figures for the public before a publish of all
@@ -24,6 +24,7 @@
 //! group     = %s"group " token SP name LF
 //! method    = [%s"seats " number LF] [%s"marks " number LF]             ; 2 to 64; marks only if fewer than seats
 //!             [%s"needs " (%s"more-than" / %s"at-least") SP share %s" of " base LF]
+//!             [%s"partial" LF]                                          ; this count does not decide the contest
 //! base      = %s"votes" / column-id [%s" - " column-id]                 ; `room` or `each` numbers
 //! contests  = 2*128(%s"contest " column LF method 1*group)              ; in the order of the paper
 //!             *(%s"sheet " token 1*(SP (column-id / split)) LF)         ; ascending by id; its contests in their order
@@ -54,7 +55,7 @@
 //!
 //! A contest in brackets is *split*: only some voters of that sheet have it, and none has two contests of one pair of
 //! brackets. Its threshold must be a share of the votes, and a threshold with several marks must not be. Releases up to
-//! 2055c55a cannot read a method or brackets.
+//! 2055c55a cannot read a method or brackets, and those up to 53a3c86d cannot read `partial`.
 
 mod award;
 mod contests;
@@ -217,6 +218,21 @@ impl Rules {
     /// How this count is won. With contests, ask each part.
     pub const fn method(&self) -> Method {
         self.method
+    }
+
+    /// The same rules, in which these counts are [partial](Method::is_partial) and no others.
+    #[must_use]
+    pub fn with_partial(self, is_partial: impl Fn(&Self) -> bool) -> Self {
+        let method_of = |part: &Self| part.method.with_partial(is_partial(part));
+        if !self.has_contests() {
+            let method = method_of(&self);
+            return Self { method, ..self };
+        }
+        let mut outline = self.outline();
+        let parts = self.parts();
+        let methods = parts.filter_map(|part| Some((part.contest()?.id, method_of(part))));
+        outline.methods = methods.collect();
+        self.with_outline(outline)
     }
 
     /// The groups, ascending by id. With contests their ids and names begin with those of their contest.

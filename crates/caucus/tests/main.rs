@@ -7,6 +7,8 @@ mod codes;
 mod contests;
 #[cfg(test)]
 mod method;
+#[cfg(test)]
+mod outcome;
 mod outlook;
 mod precincts;
 mod properties;

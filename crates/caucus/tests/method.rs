@@ -4,7 +4,6 @@ use caucus::{
     Basis, ContestId, Decision, Dispute, Prospect, Ranking, Results, Roster, Rules, Seat, Standing,
     Unit, UnitState, Worksheet, findings, prospects,
 };
-use proptest::prelude::*;
 use serde_json::Value;
 
 fn cases() -> Value {
@@ -176,7 +175,7 @@ fn threshold_counts_abstentions_only_among_ballots() {
 #[test]
 fn a_tied_seat_is_undecided_although_first_place_is_decided() {
     let (poll, sheet) = (
-        Poll::new("seats 2\n", PEOPLE, "0"),
+        Poll::new("seats 2\n", PEOPLE, "1"),
         [[2_000, 1_080, 1_000, 1_000]],
     );
     let seats: Vec<Seat> = poll
@@ -197,33 +196,5 @@ fn threshold_is_decided_until_the_missing_voters_can_change_it() {
         let poll = Poll::new("needs at-least 2/3 of votes\n", ANSWERS, voters);
         let decision = poll.prospect(&[[1_000, 700, 300, 0]]).decision();
         assert_eq!(decision == Decision::Decided, is_decided, "{voters}");
-    }
-}
-
-proptest! {
-    #![proptest_config(super::cases(400))]
-
-    /// Every sheet that the open precinct may send in the end leaves the seats as they are.
-    #[test]
-    fn no_answer_changes_a_decided_outcome(kind in 0..4_usize, closed in [0..25_u64, 0..25, 0..25], open in [0..2_u64, 0..2, 0..2]) {
-        let (method, groups) = [
-            ("seats 2\nmarks 1\n", PEOPLE),
-            ("needs more-than 1/2 of votes\n", PEOPLE),
-            ("needs at-least 2/3 of votes\n", ANSWERS),
-            ("needs at-least 1/3 of ballots\n", ANSWERS),
-        ][kind];
-        let poll = Poll::new(method, groups, "4");
-        let sheet = |[one, two, three]: [u64; 3]| [one + two + three, one, two, three];
-        let seats = |last| {
-            let ranking = poll.ranking(&[sheet(closed), sheet(last)]);
-            let seated = ranking.seated().into_iter().filter(|it| it.seat != Seat::Short);
-            seated.map(|it| (it.place, it.seat)).collect::<Vec<_>>()
-        };
-        if poll.prospect(&[sheet(closed), sheet(open)]).decision() == Decision::Decided {
-            let answers = (0..125).map(|it| [it % 5, it / 5 % 5, it / 25]);
-            for answer in answers.filter(|it| it.iter().sum::<u64>() <= 4) {
-                prop_assert_eq!(seats(answer), seats(open));
-            }
-        }
     }
 }

@@ -49,9 +49,10 @@ fn ranking(case: &Value) -> Ranking {
     });
     let sheets: Vec<BTreeMap<GroupId, Sde>> = sheets.collect();
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
-    let ranking = Ranking::of(&Rules::parse(&text).unwrap(), &rows, &withdrawn).unwrap();
+    let (rules, empty) = (Rules::parse(&text).unwrap(), Worksheet::new([], Vec::new()));
+    let ranking = Ranking::of(&rules, &rows, &withdrawn).unwrap();
     let ranking = ranking.omitting_reports(case["unpublished"] == true);
-    ranking.doubting(sheets.iter().map(|sheet| (&unit, sheet, 0)))
+    ranking.doubting_sheets(&rules, sheets.iter().map(|sheet| (&unit, sheet, &empty)))
 }
 
 #[test]

@@ -50,6 +50,14 @@ pub(super) fn of_count(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec
     found
 }
 
+impl Unit {
+    /// Whether a finding shows no wrong figure once reviewers have accepted it. A unit for absentee ballots is listed with
+    /// 0 voters, and so always has more ballots.
+    pub fn is_excused_from(&self, code: FindingCode) -> bool {
+        code == FindingCode::AboveRoster && self.size() == Some(0)
+    }
+}
+
 /// Adds a finding for each of the form's own checks that fails.
 pub(super) fn broken(unit: &Unit, rules: &Rules, worksheet: &Worksheet, found: &mut Vec<Finding>) {
     for check in rules.form().checks() {

@@ -58,7 +58,8 @@ impl<'a> OpenUnit<'a> {
             },
         };
         let size = match &unit.kind {
-            Kind::Precinct { size, .. } => *size,
+            // A unit for absentee ballots has no voters of its own.
+            Kind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
             Kind::Satellite { .. } => Some(0),
         };
         let written = |sheet| rules.least_ballots(sheet, result).max(rules.base_of(sheet));

@@ -1,17 +1,18 @@
 //! Whether the open questions can still change who has a seat, or whether a threshold is reached.
-//!
-//! ```text
-//! seats       every candidate with a seat keeps her margin over every candidate without one
-//! threshold   the open precincts' figures are removed, and their limits are added to the base;
-//!             each seat has the same answer with none and with all of these votes
-//! ```
 
 use alloc::vec::Vec;
 
 use super::open::OpenUnit;
-use super::{Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput};
+use super::{Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, bounds};
+use crate::basis::Basis;
+use crate::group_total::TotalsError;
 use crate::ranking::{Line, Ranking};
+use crate::results::Results;
+use crate::roster::Roster;
+use crate::rules::Rules;
+use crate::scale::Scale;
 use crate::sde::Sde;
+use crate::totals::Totals;
 
 /// The outlook of an area, and of its outcome.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,6 +23,9 @@ pub struct Prospect {
     pub outlook: Outlook,
     /// Whether the seats and the threshold are decided. `None` if first place is the whole outcome, as in a district.
     pub outcome: Option<Decision>,
+    /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
+    /// cannot change.
+    pub can_change: bool,
 }
 
 impl Prospect {
@@ -31,32 +35,84 @@ impl Prospect {
     }
 }
 
+/// Whether these units can change the outcome of a whole contest with these results. Unlike
+/// [`prospects`](super::prospects) it adds up no sheets, so a count needs only its open units.
+pub fn can_change(
+    (rules, roster): (&Rules, &Roster),
+    (ranking, results): (&Ranking, &Results),
+    units: &[UnitState<'_>],
+) -> Result<bool, TotalsError> {
+    if rules.award().is_none() {
+        let open: Vec<_> = units
+            .iter()
+            .filter_map(|it| OpenUnit::of(rules, it))
+            .collect();
+        return Ok(bounds::can_change(rules, ranking, &Vec::from_iter(&open)));
+    }
+    let sheets = units.iter();
+    let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
+    let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
+    let scale = Scale::of(roster.counties());
+    let night = OutlookInput::new(rules, roster, &scale, &totals, results, units);
+    Ok(!ranking.being_checked().is_empty() || night.can_overtake(&OutlookArea::Statewide, ranking))
+}
+
 impl OutlookInput<'_> {
     pub(super) fn prospect(&self, mut outlook: Outlook) -> Prospect {
-        let has_outcome =
-            outlook.contest == OutlookArea::Statewide && !self.rules.method().is_plain();
-        let counted = has_outcome.then(|| self.results.clone().counted(self.roster));
-        let ranking = counted.and_then(|it| Ranking::of(self.rules, &it.statewide, &[]));
-        let outcome = ranking.map(|ranking| {
-            let pair = self.closest_pair(&ranking);
-            let is_bounded = outlook.unbounded == 0;
-            let area = &outlook.contest;
-            let are_seats_safe = pair.is_none_or(|(ahead, behind)| {
-                let open = self.sizes(area, ahead.place, behind.place).total();
-                is_bounded && ahead.total > behind.total.plus(&open)
-            });
-            if ranking.threshold().is_some() {
-                outlook.questions = self.limits();
-            } else if let Some((ahead, behind)) = pair {
-                outlook.questions = self.questions(area, ahead.place, behind.place);
+        let area = outlook.contest.clone();
+        let counted = self.results.clone().counted(self.roster);
+        let ranking = match &area {
+            OutlookArea::Statewide => Ranking::of(self.rules, &counted.statewide, &[]),
+            OutlookArea::District(id) => {
+                let rows = counted.districts.get(id).map(Vec::as_slice);
+                Ranking::of_area(self.rules, rows.unwrap_or_default(), &[])
             }
-            if are_seats_safe && self.is_threshold_safe(&ranking, is_bounded) {
-                Decision::Decided
-            } else {
-                Decision::NotDecidableYet
-            }
-        });
-        Prospect { outlook, outcome }
+        };
+        let Some(ranking) = ranking.filter(|_| self.rules.award().is_none()) else {
+            let is_open = |it: &super::Rival| {
+                it.decision != Decision::Decided && it.open.total() > Sde::zero()
+            };
+            return Prospect {
+                can_change: outlook.unbounded > 0 || outlook.rivals.iter().any(is_open),
+                outcome: None,
+                outlook,
+            };
+        };
+        let open = self.open_precincts(&area);
+        let can_change = bounds::can_change(self.rules, &ranking, &open);
+        let is_plain = ranking.method().is_plain();
+        if !is_plain && let Some((ahead, behind)) = self.closest_pair(&ranking) {
+            outlook.questions = self.questions(&area, ahead.place, behind.place);
+        }
+        // The questions are sized against one rival. Write-ins and a threshold are none.
+        let has_other_rival = is_plain && can_change && outlook.decision == Decision::Decided;
+        if has_other_rival || ranking.threshold().is_some() || outlook.questions.is_empty() {
+            outlook.questions = limits(&open);
+        }
+        if has_other_rival {
+            outlook.decision = Decision::NotDecidableYet;
+        }
+        let outcome = if can_change || !ranking.winners().tied.is_empty() {
+            Decision::NotDecidableYet
+        } else {
+            Decision::Decided
+        };
+        Prospect {
+            outlook,
+            outcome: (!is_plain).then_some(outcome),
+            can_change,
+        }
+    }
+
+    fn can_overtake(&self, area: &OutlookArea, ranking: &Ranking) -> bool {
+        let Some((first, others)) = ranking.candidates().split_first() else {
+            return false;
+        };
+        self.unbounded(area) > 0
+            || others.iter().any(|line| {
+                let open = self.sizes(area, first.place, line.place).total();
+                open > Sde::zero() && first.total <= line.total.plus(&open)
+            })
     }
 
     /// The candidates with and without a seat whose order is least safe. A question with a threshold has none.
@@ -72,54 +128,25 @@ impl OutlookInput<'_> {
         })
     }
 
-    fn is_threshold_safe(&self, ranking: &Ranking, is_bounded: bool) -> bool {
-        let (Some(needs), Some(threshold)) = (self.rules.method().needs(), ranking.threshold())
-        else {
-            return true;
-        };
-        let sum = |number: &dyn Fn(&OpenUnit<'_>) -> u64| {
-            self.open_precincts()
-                .map(number)
-                .fold(0, u64::saturating_add)
-        };
-        let limits = sum(&|unit| unit.limit().unwrap_or(0));
-        let open_base = sum(&|unit| unit.worksheet.map_or(0, |it| self.rules.base_of(it)));
-        let needed = needs.of(threshold
-            .base
-            .saturating_sub(open_base)
-            .saturating_add(limits));
-        let seats = usize::from(self.rules.method().seats());
-        let tested: Vec<&Line> = match ranking.in_favour() {
-            Some(answer) => alloc::vec![answer],
-            None => ranking.candidates().iter().take(seats).collect(),
-        };
-        is_bounded
-            && tested.into_iter().all(|line| {
-                let (now, is_enough) = (line.total.floor(), line.total.floor() >= threshold.votes);
-                let fewest = now.saturating_sub(sum(&|unit| unit.given(line.place)));
-                let extremes = [fewest, fewest.saturating_add(limits)];
-                extremes
-                    .into_iter()
-                    .all(|votes| (votes >= needed) == is_enough)
-            })
+    fn open_precincts(&self, area: &OutlookArea) -> Vec<&OpenUnit<'_>> {
+        let counties = self.counties.values();
+        let counties = counties.filter(|(county, ..)| area.has(county.district.as_ref()));
+        let units = counties.flat_map(|(_, _, units)| units);
+        units
+            .filter(|it| !self.roster.is_test_line(it.unit))
+            .collect()
     }
+}
 
-    /// The open precincts with their limits, the largest first.
-    fn limits(&self) -> Vec<OpenQuestion> {
-        let units = self.open_precincts().filter(|it| it.limit() != Some(0));
-        let questions = units.map(|unit| OpenQuestion {
-            unit: unit.unit.id.clone(),
-            kind: unit.kind,
-            effect: Sde::of_number(unit.limit().unwrap_or(0)),
-            pool: None,
-        });
-        let mut questions: Vec<OpenQuestion> = questions.collect();
-        questions.sort_by(|one, other| (&other.effect, &one.unit).cmp(&(&one.effect, &other.unit)));
-        questions
-    }
-
-    fn open_precincts(&self) -> impl Iterator<Item = &OpenUnit<'_>> {
-        let units = self.counties.values().flat_map(|(_, _, units)| units);
-        units.filter(|it| !self.roster.is_test_line(it.unit))
-    }
+/// The open precincts with their limits, the largest first.
+fn limits(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
+    let questions = open.iter().map(|unit| OpenQuestion {
+        unit: unit.unit.id.clone(),
+        kind: unit.kind,
+        effect: Sde::of_number(unit.limit().unwrap_or(0)),
+        pool: None,
+    });
+    let mut questions: Vec<OpenQuestion> = questions.collect();
+    questions.sort_by(|one, other| (&other.effect, &one.unit).cmp(&(&one.effect, &other.unit)));
+    questions
 }

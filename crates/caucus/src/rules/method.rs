@@ -17,6 +17,7 @@ pub struct Method {
     seats: u8,
     marks: u8,
     needs: Option<Needs>,
+    is_partial: bool,
 }
 
 /// The share that an answer or a candidate must reach.
@@ -47,6 +48,7 @@ impl Default for Method {
             seats: 1,
             marks: 1,
             needs: None,
+            is_partial: false,
         }
     }
 }
@@ -67,6 +69,7 @@ impl Method {
             seats,
             marks,
             needs,
+            is_partial: false,
         })
     }
 
@@ -85,6 +88,22 @@ impl Method {
         self.needs
     }
 
+    /// Whether other votes decide the contest too, as in one county of a state's race or in an observers' count. Such a
+    /// count elects nobody.
+    pub const fn is_partial(self) -> bool {
+        self.is_partial
+    }
+
+    pub(crate) const fn with_partial(self, is_partial: bool) -> Self {
+        Self { is_partial, ..self }
+    }
+
+    /// The method that ranks a count. A threshold applies only to all votes, so a partial count has none.
+    pub(crate) fn applied(self) -> Self {
+        let needs = self.needs.filter(|_| !self.is_partial);
+        Self { needs, ..self }
+    }
+
     /// Whether first place is the whole outcome.
     pub const fn is_plain(self) -> bool {
         self.seats == 1 && self.needs.is_none()
@@ -100,20 +119,23 @@ impl fmt::Display for Method {
         if self.marks < self.seats {
             writeln!(f, "marks {}", self.marks)?;
         }
-        let Some(needs) = self.needs else {
-            return Ok(());
-        };
-        let bound = if needs.is_inclusive {
-            "at-least"
-        } else {
-            "more-than"
-        };
-        write!(f, "needs {bound} {} of ", needs.share)?;
-        match needs.base {
-            Base::Votes => writeln!(f, "votes"),
-            Base::Room(column, None) => writeln!(f, "{column}"),
-            Base::Room(column, Some(less)) => writeln!(f, "{column} - {less}"),
+        if let Some(needs) = self.needs {
+            let bound = if needs.is_inclusive {
+                "at-least"
+            } else {
+                "more-than"
+            };
+            write!(f, "needs {bound} {} of ", needs.share)?;
+            match needs.base {
+                Base::Votes => writeln!(f, "votes"),
+                Base::Room(column, None) => writeln!(f, "{column}"),
+                Base::Room(column, Some(less)) => writeln!(f, "{column} - {less}"),
+            }?;
         }
+        if self.is_partial {
+            writeln!(f, "partial")?;
+        }
+        Ok(())
     }
 }
 

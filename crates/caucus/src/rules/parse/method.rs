@@ -7,23 +7,23 @@ use crate::form::Form;
 use crate::lines::{LineError, Lines};
 use crate::rules::{Base, Method, Needs, Share};
 
-/// The method above the groups of a file without contests. An award has none.
+/// The method above the groups of a file without contests. An award can only be partial.
 pub(super) fn of_only_count(
     lines: &mut Lines<'_>,
     form: &Form,
     has_award: bool,
 ) -> Result<Method, LineError> {
     if has_award {
-        return Ok(Method::default());
+        return Ok(Method::default().with_partial(is_partial(lines)));
     }
     let method = read(lines, form)?;
-    if !method.is_plain() && lines.after("contest").is_some() {
-        return Err(lines.error("write `seats` and `needs` below their `contest` line"));
+    if method != Method::default() && lines.after("contest").is_some() {
+        return Err(lines.error("write `seats`, `needs` and `partial` below their `contest` line"));
     }
     Ok(method)
 }
 
-/// Reads the `seats`, `marks` and `needs` lines that come next.
+/// Reads the `seats`, `marks`, `needs` and `partial` lines that come next.
 pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineError> {
     let first = lines.number();
     let number = |text: &str| u8::try_from(parse_number(text)?).ok();
@@ -36,7 +36,17 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineErr
     })?;
     let what = "`more-than` or `at-least`, a share, `of`, and `votes` or a number of the room";
     let needs = optional(lines, "needs", what, |text| needs(text, form))?;
-    Method::new(seats, marks.unwrap_or(seats), needs).map_err(|what| LineError::new(first, what))
+    let method = Method::new(seats, marks.unwrap_or(seats), needs);
+    let method = method.map_err(|what| LineError::new(first, what))?;
+    Ok(method.with_partial(is_partial(lines)))
+}
+
+fn is_partial(lines: &mut Lines<'_>) -> bool {
+    let is_next = lines.peek() == Some("partial");
+    if is_next {
+        lines.advance();
+    }
+    is_next
 }
 
 fn needs(text: &str, form: &Form) -> Option<Needs> {

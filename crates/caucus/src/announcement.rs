@@ -1,0 +1,380 @@
+//! The words for an outcome at each stage of the night. The first sentence of each list can stand alone as a title.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::string::{String, ToString};
+use alloc::vec::Vec;
+use alloc::{format, vec};
+
+use crate::headline::{Sentence, rounded};
+use crate::id::GroupId;
+use crate::phrases::{counted, listed, with_commas};
+use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
+
+/// Why a precinct's figures may still change. A precinct with several reasons has the first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[non_exhaustive]
+pub enum OpenReason {
+    /// It has not reported.
+    Missing,
+    /// It has reported, but its figures are not shown.
+    Unpublished,
+    /// It is under review, or its figures cannot be right.
+    UnderReview,
+    /// A dispute has no answer.
+    Disputed,
+    /// A signed record has other figures, and nobody has settled it.
+    Contradicted,
+}
+
+impl OpenReason {
+    const ALL: [Self; 5] = [
+        Self::Missing,
+        Self::Unpublished,
+        Self::UnderReview,
+        Self::Disputed,
+        Self::Contradicted,
+    ];
+
+    fn words(self, count: u64) -> String {
+        let count = with_commas(&count);
+        match self {
+            Self::Missing => counted(count, "missing precinct"),
+            Self::Unpublished => counted(count, "unpublished precinct"),
+            Self::UnderReview => format!("{} under review", counted(count, "precinct")),
+            Self::Disputed => counted(count, "disputed precinct"),
+            Self::Contradicted => {
+                format!("{} with other signed figures", counted(count, "precinct"))
+            }
+        }
+    }
+}
+
+impl Ranking {
+    /// The words while the count runs.
+    pub fn words_so_far(&self) -> Vec<Sentence> {
+        self.provisional(("passing", "Passing so far"), ("failing", "Failing so far"))
+    }
+
+    /// The words for figures that differ from the certified ones. `places` are the precincts that have changed.
+    pub fn words_of_correction(&self, places: &[String]) -> Vec<Sentence> {
+        const NAMED: usize = 3;
+        let (cause, named) = match places.len() {
+            0 => ("A later change".to_string(), &[][..]),
+            1..=NAMED => (format!("A correction in {}", listed(places, "and")), places),
+            more => (
+                format!("A correction in {} precincts", with_commas(&more)),
+                &[][..],
+            ),
+        };
+        let text = format!("{cause} gives another outcome, which is not certified");
+        let mut sentences = vec![Sentence {
+            further: named.to_vec(),
+            ..Sentence::new("corrected", [], with_commas(&places.len()), text)
+        }];
+        let (pass, fail) = (
+            ("would_pass", "It would pass"),
+            ("would_fail", "It would fail"),
+        );
+        sentences.extend(self.provisional(pass, fail));
+        sentences
+    }
+
+    fn provisional(&self, pass: (&'static str, &str), fail: (&'static str, &str)) -> Vec<Sentence> {
+        let mut sentences = self.standings(|line| {
+            let (kind, text) = if line.seat == Seat::In { pass } else { fail };
+            let title = self.in_favour().map(|_| Sentence::plain(kind, text));
+            title.into_iter().chain(self.needs(line, false)).collect()
+        });
+        let units = self.being_checked().iter();
+        let units: Vec<String> = units.map(|it| it.name.clone()).collect();
+        if !units.is_empty() {
+            let names = listed(&units, "and");
+            let text = format!("The figures of {names} cannot be right, and decide the outcome");
+            sentences.push(Sentence {
+                further: units,
+                ..Sentence::plain("cannot_be_right", &text)
+            });
+        }
+        sentences
+    }
+
+    /// Whether the candidates with a seat are elected. A partial count and a poll only say who has the most votes.
+    pub fn elects(&self) -> bool {
+        !self.method().is_partial() && self.measure != Measure::Answers
+    }
+
+    /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
+    pub fn final_words(&self) -> Vec<Sentence> {
+        let winners = self.winners();
+        if winners.is_in_doubt {
+            return self.words_so_far();
+        }
+        if self.first().0.is_empty() && self.write_ins() == 0 {
+            return vec![Sentence::plain("none_reported", "No votes were reported")];
+        }
+        if let Some(answer) = self.in_favour() {
+            let title = match winners.passed {
+                Some(true) => Sentence::plain("passed", "Passed"),
+                Some(false) | None => Sentence::plain("failed", "Failed"),
+            };
+            return [title]
+                .into_iter()
+                .chain(self.needs(answer, true))
+                .collect();
+        }
+        if !self.elects() {
+            return self.most_votes();
+        }
+        let elected = self.among(&winners.elected);
+        let names = self.names(elected.clone(), "and");
+        let (kind, text) = match (winners.elected.len(), self.method().seats()) {
+            (0, _) => ("nobody_elected", "Nobody is elected".to_string()),
+            (_, 1) => ("winner", format!("{names} wins")),
+            _ => ("elected", format!("Elected: {names}")),
+        };
+        let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
+        if winners.elected.len() == usize::from(self.method().seats()) {
+            sentences.extend(self.margin());
+            sentences.extend(self.tested().and_then(|line| self.needs(line, true)));
+        } else {
+            sentences.extend(self.unfilled(&winners));
+        }
+        sentences
+    }
+
+    /// The first of the final words, for an outcome that has changed since.
+    pub fn words_of_certified(&self) -> Vec<Sentence> {
+        let mut sentences = self.final_words();
+        sentences.truncate(1);
+        for title in &mut sentences {
+            title.text = match title.kind {
+                "elected" => {
+                    let names = self.names(self.among(&self.winners().elected), "and");
+                    format!("Certified: {names} elected")
+                }
+                _ => format!("Certified: {}", title.text),
+            };
+        }
+        sentences
+    }
+
+    fn most_votes(&self) -> Vec<Sentence> {
+        let ahead = self.candidates().iter().filter(|it| it.seat == Seat::In);
+        let (kind, title) = match (self.method().is_partial(), self.measure) {
+            (true, Measure::Delegates) => {
+                ("most_delegates_here", "Most state delegates in this count")
+            }
+            (true, _) => ("most_votes_here", "Most votes in this count"),
+            (false, _) => ("most_votes", "Most votes"),
+        };
+        let mut sentences = self.words_so_far();
+        if ahead.clone().next().is_some() {
+            let text = format!("{title}: {}", self.names(ahead.clone(), "and"));
+            sentences.splice(..1, [Sentence::new(kind, ahead, String::new(), text)]);
+        }
+        if self.method().seats() == 1 {
+            sentences.extend(self.margin());
+        }
+        if self.method().is_partial() {
+            sentences.push(Sentence::plain(
+                "partial",
+                "This count does not decide the contest",
+            ));
+        }
+        sentences
+    }
+
+    /// The distance between the last seat and the next candidate.
+    fn margin(&self) -> Option<Sentence> {
+        let seats = usize::from(self.method().seats());
+        let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
+        else {
+            return (seats == 1)
+                .then(|| self.lead())
+                .filter(|_| self.candidates().len() == 1);
+        };
+        let margin = last
+            .total
+            .minus(&next.total)
+            .filter(|_| last.seat == Seat::In)?;
+        let [last, next] = [last, next].map(|line| self.names([line], ""));
+        let (kind, number, noun) = match self.measure {
+            Measure::Delegates => ("delegates_more", rounded(&margin), "state delegates"),
+            Measure::Votes | Measure::Answers => {
+                ("votes_more", with_commas(&margin.floor()), "votes")
+            }
+        };
+        if seats == 1 {
+            let text = format!("{last} has the most {noun}, {number} more than {next}");
+            return Some(Sentence::new(kind, pair, number, text));
+        }
+        let votes = counted(&number, "vote");
+        let text = format!("{last} won the last seat by {votes} over {next}");
+        Some(Sentence::new("won_last_seat", pair, number, text))
+    }
+
+    /// Why seats are left, and what the party must do about them.
+    fn unfilled(&self, winners: &Winners) -> Vec<Sentence> {
+        let seats = usize::from(self.method().seats());
+        let left = seats.saturating_sub(winners.elected.len());
+        let mut causes = self.obstacles(winners);
+        let short = self.tested().filter(|it| it.seat == Seat::Short);
+        if short.is_some() || causes.is_empty() {
+            let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
+            causes.push(
+                short
+                    .and_then(|line| self.needs(line, true))
+                    .unwrap_or_else(none),
+            );
+            let text = "The party must settle how to fill the open seats";
+            let text = if left == 1 {
+                text.trim_end_matches('s')
+            } else {
+                text
+            };
+            causes.push(Sentence::new(
+                "seats_to_fill",
+                [],
+                left.to_string(),
+                text.into(),
+            ));
+        }
+        let verb = if left == 1 { "is" } else { "are" };
+        let count = (left < seats).then(|| Sentence {
+            further: vec![seats.to_string()],
+            ..Sentence::new(
+                "unfilled",
+                [],
+                left.to_string(),
+                format!("{left} of {seats} seats {verb} not filled"),
+            )
+        });
+        count.into_iter().chain(causes).collect()
+    }
+
+    /// The tie, the withdrawals and the write-ins that leave a seat open.
+    fn obstacles(&self, winners: &Winners) -> Vec<Sentence> {
+        let mut causes = Vec::new();
+        let mut add = |kind, ids: &BTreeSet<GroupId>, number: String, text: String| {
+            causes.push(Sentence::new(kind, self.among(ids), number, text));
+        };
+        let names = |ids, joint| self.names(self.among(ids), joint);
+        if !winners.tied.is_empty() {
+            let text = format!(
+                "{} are tied. The party must break the tie",
+                names(&winners.tied, "and")
+            );
+            add("tie_to_break", &winners.tied, String::new(), text);
+        }
+        if !winners.withdrawn.is_empty() {
+            let names = names(&winners.withdrawn, "and");
+            let text =
+                format!("{names} would be elected. The party must settle who is elected instead");
+            add("withdrawn_winner", &winners.withdrawn, String::new(), text);
+        }
+        if winners.write_ins_could_win {
+            let from = match names(&winners.challenged, "or") {
+                nobody if nobody.is_empty() => nobody,
+                names => format!(" from {}", names.trim_end_matches('.')),
+            };
+            let votes = with_commas(&self.write_ins());
+            let text = format!(
+                "Write-ins have {}, and could take a seat{from}. The party must count them by name",
+                counted(&votes, "vote")
+            );
+            add("write_ins_to_count", &winners.challenged, votes, text);
+        }
+        causes
+    }
+
+    /// A line's votes beside those that the threshold demands.
+    fn needs(&self, line: &Line, is_final: bool) -> Option<Sentence> {
+        let (needs, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
+        let numbers = [line.total.floor(), threshold.base, threshold.votes];
+        let [votes, base, needed] = numbers.map(|it| with_commas(&it));
+        let (name, share) = (self.names([line], ""), self.share_of_base(line)?);
+        let part = format!("{votes} of {base} {}", self.base_name);
+        let (kind, has) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
+            (Some(_), true, _) => (
+                "answer_needed",
+                format!("{part} were {name} ({share}%). It needed"),
+            ),
+            (Some(_), false, _) => (
+                "answer_needs",
+                format!("{part} are {name} ({share}%). It needs"),
+            ),
+            (None, true, _) => (
+                "winner_needed",
+                format!("{name} has {part} ({share}%). A winner needed"),
+            ),
+            (None, false, false) => (
+                "enough_so_far",
+                format!("Enough so far: {name} has {part} ({share}%). A winner needs"),
+            ),
+            (None, false, true) => (
+                "short_so_far",
+                format!("Not enough so far: {name} has {part} ({share}%). A winner needs"),
+            ),
+        };
+        let text = format!("{has} {needs}, which is {needed}");
+        Some(Sentence {
+            further: vec![base, share, needed],
+            ..Sentence::new(kind, [line], votes, text)
+        })
+    }
+
+    /// The candidates with these ids, the best first.
+    pub fn among<'r>(
+        &'r self,
+        ids: &'r BTreeSet<GroupId>,
+    ) -> impl Iterator<Item = &'r Line> + Clone {
+        self.candidates()
+            .iter()
+            .filter(|it| ids.contains(&it.group))
+    }
+}
+
+impl Sentence {
+    /// Says which open precincts can change an outcome. Without any, it is an unrecorded game of chance. `further` has the
+    /// number of precincts for each [`OpenReason`].
+    pub fn can_change(open: &BTreeMap<OpenReason, u64>, is_certified: bool) -> Self {
+        let causes: Vec<String> = open.iter().map(|(it, count)| it.words(*count)).collect();
+        let causes = match listed(&causes, "and") {
+            none if none.is_empty() => "An unrecorded game of chance".to_string(),
+            one if open.values().eq([&1]) => one.replacen('1', "The", 1),
+            causes => format!("The {causes}"),
+        };
+        let (kind, verb) = if is_certified {
+            ("could_still_change", "could still")
+        } else {
+            ("can_change", "can")
+        };
+        let counts = OpenReason::ALL.map(|it| with_commas(open.get(&it).unwrap_or(&0)));
+        Self {
+            further: counts.into(),
+            ..Self::plain(kind, &format!("{causes} {verb} change this"))
+        }
+    }
+
+    /// Says that there are open precincts, and that they cannot change an outcome.
+    pub fn cannot_change() -> Self {
+        let text = "No precinct that is missing or under review can change this";
+        Self::plain("cannot_change", text)
+    }
+
+    /// Says that figures have changed since the certification, but not the outcome.
+    pub fn outcome_stands() -> Self {
+        let text = "The corrections since the certification do not change this outcome";
+        Self::plain("outcome_stands", text)
+    }
+
+    /// Says why figures that were certified are unofficial again.
+    pub fn certification_revoked() -> Self {
+        let text = "The certification has ended, because one of its keys was revoked as stolen";
+        Self::plain("certification_revoked", text)
+    }
+
+    fn plain(kind: &'static str, text: &str) -> Self {
+        Self::new(kind, [], String::new(), text.into())
+    }
+}

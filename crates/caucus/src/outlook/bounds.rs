@@ -1,0 +1,85 @@
+//! Whether open precincts can change the outcome of a count of votes.
+//!
+//! Their figures are removed, which leaves each line its fixed votes. They can then give each candidate at most `limit`
+//! votes, the write-ins `limit` for each mark, and the base `limit`. The outcome stays if each candidate is surely
+//! elected or surely not, and the write-ins are surely enough for a seat or surely not.
+
+use alloc::vec::Vec;
+
+use super::open::OpenUnit;
+use crate::ranking::{Line, Ranking, Seat};
+use crate::rules::Rules;
+
+struct Bounds<'b> {
+    ranking: &'b Ranking,
+    open: &'b [&'b OpenUnit<'b>],
+    limit: u64,
+    /// The votes that are enough if all who may still vote do. Whoever cannot reach them with all of these votes cannot
+    /// reach the threshold of a smaller base either.
+    needed: u64,
+}
+
+/// It is never too sure, but with several seats it may be too careful.
+pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>]) -> bool {
+    if open.is_empty() {
+        return false;
+    }
+    let mut limits = open.iter().map(|unit| unit.limit());
+    let Some(limit) = limits.try_fold(0_u64, |sum, it| Some(sum.saturating_add(it?))) else {
+        return true;
+    };
+    let sheets = open.iter().filter_map(|unit| unit.worksheet);
+    let base = sheets.fold(ranking.base, |base, it| {
+        base.without(rules.base_terms_of(it))
+    });
+    let most = base.base().saturating_add(limit);
+    let bounds = Bounds {
+        ranking,
+        open,
+        limit,
+        needed: ranking.method().needs().map_or(1, |it| it.of(most)),
+    };
+    !ranking.being_checked().is_empty() || !bounds.are_narrow()
+}
+
+impl Bounds<'_> {
+    fn fixed(&self, line: &Line) -> u64 {
+        let given = self.open.iter().map(|unit| unit.given(line.place));
+        given.fold(line.total.floor(), u64::saturating_sub)
+    }
+
+    fn are_narrow(&self) -> bool {
+        let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
+        let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed(it)).collect();
+        let most = |votes: u64| votes.saturating_add(self.limit);
+        if let Some(answer) = self.ranking.in_favour() {
+            let (votes, passes) = (self.fixed(answer), answer.seat == Seat::In);
+            let is_same = |votes| (votes >= self.needed) == passes;
+            return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(most(votes));
+        }
+        let write_ins = self
+            .ranking
+            .lines()
+            .iter()
+            .find(|it| it.group.is_write_ins());
+        let fewest_written = write_ins.map_or(0, |it| self.fixed(it));
+        let marks = self.limit.saturating_mul(method.marks().into());
+        let most_written = write_ins.map_or(0, |_| fewest_written.saturating_add(marks));
+        let seats = usize::from(method.seats());
+        let count =
+            |is_wanted: &dyn Fn(u64) -> bool| fixed.iter().filter(|it| is_wanted(**it)).count();
+        let stays_out = |most: u64| most < self.needed || count(&|other| other > most) >= seats;
+        let stays_in = |votes: u64| {
+            let written_in = most_written.checked_div(votes).unwrap_or(0);
+            let written_in = usize::try_from(written_in).unwrap_or(usize::MAX);
+            let level = count(&|other| most(other) >= votes);
+            votes >= self.needed && level.saturating_add(written_in) <= seats
+        };
+        let mut lines = candidates.iter().zip(&fixed);
+        lines.all(|(line, votes)| match line.seat {
+            Seat::In => stays_in(*votes),
+            Seat::Tied => false,
+            Seat::Short | Seat::Out | Seat::Never => stays_out(most(*votes)),
+        }) && (stays_out(most_written) || fewest_written >= self.needed && count(&stays_in) < seats)
+    }
+}

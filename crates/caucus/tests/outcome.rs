@@ -1,0 +1,276 @@
+//! The outlook against every valid sheet of the open precincts, and the words for each kind of outcome.
+
+use std::collections::BTreeSet;
+
+use caucus::{
+    Basis, Decision, Dispute, GroupId, Ranking, Results, Roster, Rules, Standing, UnitState,
+    Winners, Worksheet, prospects, with_full_stops,
+};
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+
+const FORM: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
+    column votes Votes\nresult votes\n";
+
+/// Methods with their lines.
+const KINDS: [(&str, &str); 12] = [
+    ("", "ash elm fir write-ins"),
+    ("", "ash write-ins"),
+    ("seats 2\n", "ash elm fir oak write-ins"),
+    ("seats 2\nmarks 1\n", "ash elm fir write-ins"),
+    (
+        "seats 2\nneeds more-than 1/2 of ballots - rejected\n",
+        "ash elm fir write-ins",
+    ),
+    ("needs at-least 2/3 of votes\n", "no yes"),
+    ("needs more-than 1/2 of ballots\n", "abstain no yes"),
+    ("needs more-than 1/2 of votes\n", "ash elm fir write-ins"),
+    ("seats 2\n", "ash elm write-ins"),
+    ("seats 2\n", "ash write-ins"),
+    ("needs more-than 2/3 of votes\n", "abstain no yes"),
+    (
+        "seats 3\nmarks 2\nneeds at-least 2/5 of ballots - rejected\n",
+        "ash elm fir oak write-ins",
+    ),
+];
+
+/// Ballots, blank ballots, and the votes of each line.
+type Numbers = Vec<u64>;
+
+fn rules(method: &str, lines: &str) -> Rules {
+    let groups: Vec<String> = lines
+        .split(' ')
+        .map(|id| format!("group {id} {id}\n"))
+        .collect();
+    Rules::parse(&format!("{FORM}{method}{}", groups.concat())).unwrap()
+}
+
+/// A large precinct, and two small ones with so many voters.
+fn roster([one, two]: [u64; 2]) -> Roster {
+    let units =
+        format!("unit a precinct c 9999 A\nunit b precinct c {one} B\nunit c precinct c {two} C\n");
+    Roster::parse(&format!(
+        "precinct-tally/roster/v1\ncounty c - - - C\n{units}"
+    ))
+    .unwrap()
+}
+
+fn sheet(rules: &Rules, numbers: &[u64]) -> Worksheet {
+    Worksheet::new(rules.cells().zip(numbers.iter().copied()), Vec::new())
+}
+
+fn ranking(rules: &Rules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
+    let (roster, sheet) = (roster([1, 1]), sheet(rules, numbers));
+    let sheets = roster
+        .units()
+        .take(1)
+        .map(|it| (it, &sheet, Standing::Received));
+    let results = Results::of(Basis::Reported, rules, &roster, sheets).unwrap();
+    Ranking::of(rules, &results.statewide, withdrawn).unwrap()
+}
+
+fn plus(one: &[u64], other: &[u64]) -> Numbers {
+    one.iter()
+        .zip(other)
+        .map(|(one, other)| one + other)
+        .collect()
+}
+
+/// Every way to fill in one ballot. Only write-ins can get two marks.
+fn ballots(rules: &Rules) -> Vec<Numbers> {
+    let lines = rules.groups().len();
+    let ballot = |marked: &[usize]| {
+        let votes = (0..lines).map(|line| marked.iter().filter(|it| **it == line).map(|_| 1).sum());
+        [1, u64::from(marked.is_empty())]
+            .into_iter()
+            .chain(votes)
+            .collect()
+    };
+    let mut all = vec![ballot(&[])];
+    for first in 0..lines {
+        all.push(ballot(&[first]));
+        let seconds = first + usize::from(!rules.groups()[first].id.is_write_ins())..lines;
+        all.extend(
+            seconds
+                .filter(|_| rules.method().marks() > 1)
+                .map(|second| ballot(&[first, second])),
+        );
+    }
+    all
+}
+
+/// The sums that at most so many more ballots can give.
+fn completions(rules: &Rules, fixed: Numbers, voters: u64) -> BTreeSet<Numbers> {
+    (0..voters).fold(BTreeSet::from([fixed]), |sums, _| {
+        let more = ballots(rules)
+            .into_iter()
+            .flat_map(|ballot| sums.iter().map(move |it| plus(it, &ballot)));
+        more.chain(sums.iter().cloned()).collect()
+    })
+}
+
+proptest! {
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(93), ..super::cases(6000) })]
+
+    /// B is missing or under review, and so is C unless it is left out. B may be listed with 0 voters.
+    #[test]
+    fn outlook_is_never_too_sure(
+        kind in 0..KINDS.len(),
+        weights in prop::collection::vec(0..4_u64, 17),
+        held in prop::collection::vec(0..17_usize, 0..=2),
+        voters in [0..3_u64, 0..2],
+    ) {
+        let rules = rules(KINDS[kind].0, KINDS[kind].1);
+        let (ballots, roster) = (ballots(&rules), roster(voters));
+        let zero = vec![0; ballots[0].len()];
+        let cast = ballots.iter().zip(&weights).flat_map(|(it, weight)| (0..weight.pow(3) / 3).map(move |_| it));
+        let fixed = cast.fold(zero.clone(), |sum, it| plus(&sum, it));
+        let held: Vec<_> = held.iter().take(usize::try_from(voters[0]).unwrap()).collect();
+        let open = held.iter().fold(zero, |sum, at| plus(&sum, &ballots[**at % ballots.len()]));
+        let sheets = [Some(sheet(&rules, &fixed)), held.first().map(|_| sheet(&rules, &open)), None];
+        let units = roster.units().zip(&sheets).zip([Standing::Verified, Standing::Held, Standing::Silent]);
+        let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), standing)| UnitState {
+            unit,
+            worksheet: sheet.as_ref(),
+            standing,
+            dispute: Dispute::Settled,
+        });
+        let prospect = prospects(&rules, &roster, units).unwrap().remove(0);
+        let outcomes = completions(&rules, fixed.clone(), voters[0] + voters[1]).into_iter();
+        let now = ranking(&rules, &plus(&fixed, &open), &[]).winners();
+        let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(&rules, &it, &[]).winners() != now);
+        prop_assert!(prospect.can_change || !can_change, "{fixed:?} {open:?}");
+        prop_assert!(prospect.decision() != Decision::Decided || !can_change);
+        prop_assert!(!prospect.outlook.questions.is_empty() || !can_change);
+        // With one seat and no threshold it is not too careful either, unless write-ins are ahead.
+        if rules.method().is_plain() && !now.write_ins_could_win {
+            prop_assert_eq!(prospect.can_change, can_change);
+        }
+    }
+
+    /// Whoever is elected keeps her seat, however the write-ins are divided among three people.
+    #[test]
+    fn no_division_of_write_ins_unseats_the_elected(votes in [0..9_u64, 0..9, 0..9], written in [0..9_u64, 0..9, 0..9], seats in 1..4_usize) {
+        let method = if seats > 1 { format!("seats {seats}\n") } else { String::new() };
+        let rules = rules(&method, "ash elm fir write-ins");
+        let numbers = [&[99, 0], &votes[..], &[written.iter().sum()]].concat();
+        let Winners { elected, .. } = ranking(&rules, &numbers, &[]).winners();
+        for (group, own) in rules.groups().iter().zip(votes).filter(|(it, _)| elected.contains(&it.id)) {
+            let level = votes.iter().chain(&written).filter(|it| **it >= own).count();
+            prop_assert!(own > 0 && level <= seats, "{group:?}");
+        }
+    }
+}
+
+#[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
+fn final_words_elect_nobody_where_the_party_must_settle() {
+    let (race, question, majority) = (
+        "ash elm fir write-ins",
+        "no yes",
+        "needs more-than 1/2 of votes\n",
+    );
+    let two_thirds = "needs at-least 2/3 of votes\n";
+    for (method, lines, votes, withdrawn, words) in [
+        (
+            "",
+            race,
+            &[9, 5, 0, 8][..],
+            "",
+            "ash wins. ash has the most votes, 4 more than elm.",
+        ),
+        (
+            "",
+            race,
+            &[9, 5, 0, 9],
+            "",
+            "Nobody is elected. Write-ins have 9 votes, and could take a seat from ash. The party must count them by name.",
+        ),
+        (
+            "",
+            race,
+            &[9, 9, 0, 0],
+            "",
+            "Nobody is elected. ash and elm are tied. The party must break the tie.",
+        ),
+        (
+            "",
+            race,
+            &[9, 5, 0, 0],
+            "ash",
+            "Nobody is elected. ash (withdrawn) would be elected. The party must settle who is elected instead.",
+        ),
+        ("", race, &[0, 0, 0, 0], "", "No votes were reported."),
+        (
+            "seats 2\n",
+            race,
+            &[9, 9, 5, 0],
+            "",
+            "Elected: ash and elm. elm won the last seat by 4 votes over fir.",
+        ),
+        (
+            "seats 2\n",
+            race,
+            &[70, 40, 30, 60],
+            "",
+            "Elected: ash. 1 of 2 seats is not filled. Write-ins have 60 votes, and could take a seat from elm. The party must count them by name.",
+        ),
+        (
+            "seats 2\n",
+            "ash write-ins",
+            &[80, 0],
+            "",
+            "Elected: ash. 1 of 2 seats is not filled. No other candidate has a vote. The party must settle how to fill the open seat.",
+        ),
+        (
+            majority,
+            race,
+            &[40, 40, 20, 0],
+            "",
+            "Nobody is elected. ash has 40 of 100 votes (40.0%). A winner needed more than half, which is 51. The party must settle how to fill the open seat.",
+        ),
+        (
+            majority,
+            question,
+            &[5000, 5001],
+            "",
+            "Passed. 5,001 of 10,001 votes were “yes” (50.005%). It needed more than half, which is 5,001.",
+        ),
+        (
+            two_thirds,
+            question,
+            &[667, 1333],
+            "",
+            "Failed. 1,333 of 2,000 votes were “yes” (66.65%). It needed at least two thirds, which is 1,334.",
+        ),
+        (
+            "",
+            question,
+            &[5, 7],
+            "",
+            "Most votes: “yes”. “yes” has the most votes, 2 more than “no”.",
+        ),
+        (
+            "partial\n",
+            race,
+            &[9, 5, 0, 0],
+            "",
+            "Most votes in this count: ash. ash has the most votes, 4 more than elm. This count does not decide the contest.",
+        ),
+        (
+            "needs at-least 2/3 of votes\npartial\n",
+            question,
+            &[1, 9],
+            "",
+            "Most votes in this count: “yes”. “yes” has the most votes, 8 more than “no”. This count does not decide the contest.",
+        ),
+    ] {
+        let (rules, withdrawn) = (
+            rules(method, lines),
+            Vec::from_iter(GroupId::parse(withdrawn).ok()),
+        );
+        assert!(rules.to_string().contains(method));
+        let ranking = ranking(&rules, &[&[9999, 0], votes].concat(), &withdrawn);
+        assert_eq!(with_full_stops(ranking.final_words()), words);
+    }
+}
