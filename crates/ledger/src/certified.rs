@@ -17,12 +17,23 @@ pub(crate) fn newest<T: Tables>(
         return Ok(None);
     }
     for (by, ()) in rows::TRAILS.of(tables, &Scope::All)?.into_iter().rev() {
-        if let Leaf::Close(close) = &*rows::content(tables, by)?
-            && let Some(named) = close.certified()
-            && has_totals(tables, &named, by)?
-        {
-            return Ok(Some((by, close.header.time, named.index)));
+        if let Some((signed, totals)) = at(tables, by)? {
+            return Ok(Some((by, signed, totals)));
         }
+    }
+    Ok(None)
+}
+
+/// The signed time and the leaf of the totals, if the leaf `by` is a certification.
+pub(crate) fn at<T: Tables>(
+    tables: &T,
+    by: LeafIndex,
+) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {
+    if let Leaf::Close(close) = &*rows::content(tables, by)?
+        && let Some(named) = close.certified()
+        && has_totals(tables, &named, by)?
+    {
+        return Ok(Some((close.header.time, named.index)));
     }
     Ok(None)
 }

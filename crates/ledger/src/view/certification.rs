@@ -9,7 +9,7 @@ use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{CertifiedTotals, Scope};
 
-use super::View;
+use super::{View, doubt};
 use crate::certified;
 use crate::outcome::Head;
 use crate::rows::history::UnitEvent;
@@ -25,23 +25,78 @@ pub struct Certification {
     pub signed: UnixSeconds,
     /// The totals that it names.
     pub totals: LeafIndex,
-    /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title or the
-    /// withdrawals have changed since the certification. The test line changes nothing.
+    /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title, the
+    /// withdrawals or an outcome have changed since the certification. The test line changes nothing.
     pub is_corrected: bool,
 }
 
 impl<T: Tables> View<'_, T> {
-    /// The latest certification. `None` before two publishers have signed one.
+    /// The latest certification. `None` before two publishers have signed one, and if it [has ended](Self::revoked_certification).
     pub fn certification(&self) -> Result<Option<Certification>, Fault> {
         let Some((by, signed, totals)) = certified::newest(self.tables)? else {
             return Ok(None);
         };
+        if self.signer_stolen_by(by)?.is_some() {
+            return Ok(None);
+        }
+        let is_corrected = self.have_names_changed(by)?
+            || self.have_units_changed(totals, by)?
+            || self.has_outcome_changed(totals, by)?;
         Ok(Some(Certification {
             by,
             signed,
             totals,
-            is_corrected: self.have_names_changed(by)? || self.have_units_changed(totals, by)?,
+            is_corrected,
         }))
+    }
+
+    /// The leaf of the latest certification, if one of its keys was revoked as stolen. It then certifies nothing.
+    pub fn revoked_certification(&self) -> Result<Option<LeafIndex>, Fault> {
+        let Some((by, ..)) = certified::newest(self.tables)? else {
+            return Ok(None);
+        };
+        Ok(self.signer_stolen_by(by)?.map(|_| by))
+    }
+
+    /// Whether this leaf is a certification, even if a later one replaces it.
+    pub fn is_certification(&self, leaf: LeafIndex) -> Result<bool, Fault> {
+        Ok(certified::at(self.tables, leaf)?.is_some())
+    }
+
+    /// Whether the same figures give another outcome than at the certification `by`. That happens if a sheet that
+    /// cannot be right was accepted since, or has lost its acceptance.
+    fn has_outcome_changed(&self, totals: LeafIndex, by: LeafIndex) -> Result<bool, Fault> {
+        let mut heads = BTreeMap::new();
+        for index in (by.get()..self.tree_size()?.get()).map(LeafIndex::new) {
+            for change in self.unit_changes(index)? {
+                if doubt::may_change(&change) {
+                    heads.entry(change.unit).or_insert(change.before.head);
+                }
+            }
+        }
+        let whole = self.of_contest(None);
+        let roster = whole.shared_roster()?;
+        let precincts = roster.iter().flat_map(|roster| {
+            let units = heads.iter();
+            let units = units.filter_map(|(id, head)| Some((roster.unit(id)?, (*head)?)));
+            units.filter(|(unit, _)| !roster.is_test_line(unit))
+        });
+        for (unit, head) in precincts {
+            for contest in whole.contests()? {
+                if contest.was_in_doubt(unit, &head, by)? == contest.is_in_doubt(unit)? {
+                    continue;
+                }
+                let Some(mut scenario) = contest.scenario()? else {
+                    continue;
+                };
+                let now = scenario.winners();
+                contest.rewind_to(&mut scenario, totals, by)?;
+                if scenario.winners() != now {
+                    return Ok(true);
+                }
+            }
+        }
+        Ok(false)
     }
 
     /// Whether two publishers have signed a certification. Unlike [`Self::certification`], this reads no later leaf.

@@ -6,7 +6,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use caucus::{Basis, ContestId, Roster, Rules, Unit, UnitId};
+use caucus::{Basis, Cell, ContestId, Roster, Rules, Unit, UnitId};
 
 use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
@@ -111,10 +111,16 @@ impl UnitView {
 
 /// Leaves a finding only the cells of one contest. Returns whether that contest shows it.
 fn narrow(found: &mut UnitFinding, part: &Rules) -> bool {
-    let cells = &mut found.finding.cells;
+    let own = own_cells(&found.finding.cells, part);
+    let is_shown = own.is_some() || found.state == FindingState::Open;
+    found.finding.cells = own.unwrap_or_default();
+    is_shown
+}
+
+/// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
+pub(super) fn own_cells(cells: &[Cell], part: &Rules) -> Option<Vec<Cell>> {
     let rows = || cells.iter().filter(|cell| cell.group.is_some());
     let is_of_others = rows().count() > 0 && rows().all(|cell| part.part_cell(cell).is_none());
-    let own = cells.iter().filter(|_| !is_of_others);
-    *cells = own.filter_map(|cell| part.part_cell(cell)).collect();
-    !is_of_others || found.state == FindingState::Open
+    let own = cells.iter().filter_map(|cell| part.part_cell(cell));
+    (!is_of_others).then(|| own.collect())
 }

@@ -4,6 +4,8 @@ mod acts;
 mod amendments;
 mod certification;
 mod contest;
+mod contrary;
+mod doubt;
 mod embargo;
 mod exceptions;
 mod findings;
@@ -12,6 +14,7 @@ mod membership;
 mod paper;
 mod recovery;
 mod released;
+mod scenario;
 mod summary;
 mod unit;
 mod worth;
@@ -34,6 +37,7 @@ use receipt::{Manifest, ShortCode, VoucherCode};
 
 pub use amendments::AmendView;
 pub use certification::Certification;
+pub use contrary::{ContraryRecord, RecordKind};
 pub use embargo::Reach;
 pub use exceptions::Exception;
 pub use findings::{FindingState, UnitFinding};
@@ -42,6 +46,7 @@ pub use membership::Membership;
 pub use paper::{Paper, PaperState};
 pub use recovery::Recovery;
 pub use released::{Coverage, GateView, ReleasedResults};
+pub use scenario::Scenario;
 pub use summary::UnitSummary;
 pub use unit::{
     AttestStanding, AttestView, CountAgainView, DisputeView, HeadSource, Mark, Marks, OpenUnit,

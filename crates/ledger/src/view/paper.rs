@@ -154,7 +154,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The review that settled `code` after `record` arrived, unless a stolen key signed it.
-    fn accepted_after(
+    pub(super) fn accepted_after(
         &self,
         sheet: &SheetRow,
         code: FindingCode,
@@ -163,9 +163,7 @@ impl<T: Tables> View<'_, T> {
         let Some(review) = sheet.settled_by(code).filter(|review| *review > record) else {
             return Ok(None);
         };
-        let signers = second_entry::signers_of_leaf(self.tables, review)?;
-        let doubted = second_entry::doubted_by(self.tables, &signers)?;
-        Ok(doubted.is_none().then_some(review))
+        Ok(self.signer_stolen_by(review)?.is_none().then_some(review))
     }
 }
 

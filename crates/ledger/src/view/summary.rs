@@ -44,6 +44,7 @@ impl<T: Tables> View<'_, T> {
             let gate = of_unit.get(&unit.id).or(county).copied().or(of_all);
             let sheet = rows::sheet(self.tables, &unit.id)?;
             let settled = sheet.settled.iter().map(|(code, _)| code);
+            let settled = settled.filter(|code| !unit.is_excused_from(**code));
             let mut errors = sheet.held_for.iter().chain(settled);
             let is_impossible = errors.any(|code| code.is_impossible());
             Ok(UnitSummary {

@@ -1,0 +1,330 @@
+//! The signed records whose figures differ from those that count, and who has settled each. The warnings before a
+//! certification, the outlook and the statement all use this list. It is derived and stored nowhere.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use caucus::{Cell, FindingCode, Kind, OpenReason, Rules, Unit, UnitId, Worksheet};
+use merkle::LeafIndex;
+use receipt::leaf::{Answered, Channel, Leaf, Scope};
+
+use super::View;
+use crate::rows::{self, OtherRecords, RivalStanding, SheetRow};
+use crate::second_entry;
+use crate::tables::{Fault, Tables};
+
+/// What a contrary record is. `Display` gives the words that people read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum RecordKind {
+    /// A report.
+    Report,
+    /// A record for a precinct that was closed or merged before.
+    OfClosedPrecinct,
+    /// A second entry from the signed paper.
+    Paper,
+    /// Any other second entry.
+    SecondEntry,
+    /// A dispute that is open or was rejected.
+    Dispute,
+    /// A dispute that was upheld.
+    UpheldDispute,
+    /// A recanvass.
+    Recanvass,
+    /// A recount.
+    Recount,
+}
+
+impl core::fmt::Display for RecordKind {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        f.write_str(match self {
+            Self::Report => "report",
+            Self::OfClosedPrecinct => "report of a closed precinct",
+            Self::Paper => "paper sheet",
+            Self::SecondEntry => "second entry",
+            Self::Dispute => "dispute",
+            Self::UpheldDispute => "upheld dispute",
+            Self::Recanvass => "recanvass",
+            Self::Recount => "recount",
+        })
+    }
+}
+
+/// A signed record whose figures differ from those that count.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ContraryRecord {
+    /// Its precinct, which may have left the roster.
+    pub unit: Unit,
+    /// Its leaf.
+    pub leaf: LeafIndex,
+    /// What it is.
+    pub kind: RecordKind,
+    /// The cells that differ, with the numbers that it states.
+    pub cells: Vec<(Cell, u64)>,
+    /// The precinct's whole sheet that counts, if there is one.
+    pub counted: Option<Worksheet>,
+    /// The leaf that has replaced, overruled or rejected it.
+    pub settled_by: Option<LeafIndex>,
+}
+
+impl ContraryRecord {
+    /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
+    pub fn if_right(&self, rules: &Rules) -> Worksheet {
+        let zeros = || {
+            Worksheet::new(
+                rules.of_unit(&self.unit).cells().map(|it| (it, 0)),
+                Vec::new(),
+            )
+        };
+        let sheet = self.counted.clone().unwrap_or_else(zeros);
+        sheet.with(self.cells.iter().cloned())
+    }
+}
+
+/// What decides whether a unit's records are settled.
+struct Course {
+    sheet: SheetRow,
+    /// The leaves that changed its head, and whether reviewers or registrars signed each.
+    heads: Vec<(LeafIndex, bool)>,
+    /// The reports and second entries that are compared with the head.
+    compared: BTreeSet<LeafIndex>,
+    strays: BTreeSet<LeafIndex>,
+    /// Its second entries, the oldest first.
+    entries: Vec<LeafIndex>,
+}
+
+impl<T: Tables> View<'_, T> {
+    /// The contrary records of this view's contest, by precinct and then by leaf. The test line has none.
+    pub fn contrary_records(&self) -> Result<Vec<ContraryRecord>, Fault> {
+        let roster = self.shared_roster()?;
+        let mut units: Vec<Unit> = roster
+            .iter()
+            .flat_map(|it| it.precincts())
+            .cloned()
+            .collect();
+        for (_, gone) in rows::GONE.all(self.tables)? {
+            units.push(gone.unit()?);
+        }
+        units.sort_by(|one, other| one.id.cmp(&other.id));
+        let mut records = Vec::new();
+        for unit in &units {
+            records.extend(self.contrary_records_of(unit)?);
+        }
+        Ok(records)
+    }
+
+    /// The precincts of this view's contest whose figures may change although they are neither missing nor under review.
+    /// It reads only those with a dispute or a repeated count, and closed ones. In a count, a closed precinct gets the
+    /// size of its largest record.
+    pub fn questioned_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
+        let mut candidates: BTreeMap<UnitId, bool> = BTreeMap::new();
+        for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
+            if row.answer.is_none_or(|(_, upheld)| upheld == Answered::Yes) {
+                *candidates.entry(unit).or_default() |= row.answer.is_none();
+            }
+        }
+        let counts = rows::COUNTS_AGAIN.all(self.tables)?.into_iter();
+        let counts = counts.filter(|(_, row)| row.adopted != Answered::Yes);
+        let gone: BTreeSet<UnitId> = rows::GONE
+            .all(self.tables)?
+            .into_iter()
+            .map(|it| it.0)
+            .collect();
+        for unit in counts.map(|((unit, _), _)| unit).chain(gone.clone()) {
+            candidates.entry(unit).or_default();
+        }
+        let (mut found, Some(part)) = (Vec::new(), self.shared_rules()?) else {
+            return Ok(Vec::new());
+        };
+        for (id, is_disputed) in candidates {
+            let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
+                continue;
+            };
+            if !self.shows(&unit)? || rows::is_test_line(self.tables, &unit)? {
+                continue;
+            }
+            let mut records = self.contrary_records_of(&unit)?;
+            records.retain(|it| it.settled_by.is_none());
+            if let Kind::Precinct { size, .. } = &mut unit.kind
+                && gone.contains(&id)
+                && part.award().is_none()
+            {
+                let cells = records
+                    .iter()
+                    .map(|it| Worksheet::new(it.cells.clone(), Vec::new()));
+                let sheets = cells.filter_map(|it| it.part(&part));
+                *size = sheets
+                    .map(|it| it.total(part.form().result()).max(part.base_of(&it)))
+                    .max();
+            }
+            if is_disputed && !gone.contains(&id) {
+                found.push((unit, OpenReason::Disputed));
+            } else if !records.is_empty() {
+                found.push((unit, OpenReason::Contradicted));
+            }
+        }
+        Ok(found)
+    }
+
+    /// The contrary records of one precinct that differ in this view's contest, the oldest first.
+    pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
+        let trail = rows::TRAILS.of(self.tables, &Scope::Unit(unit.id.clone()))?;
+        let (Some(part), true) = (self.shared_rules()?, self.shows(unit)?) else {
+            return Ok(Vec::new());
+        };
+        let (mut records, counted) = (Vec::new(), self.sheet_of(self.head(&unit.id)?)?);
+        for (leaf, ()) in &trail {
+            let content = rows::content(self.tables, *leaf)?;
+            let Some((kind, mut cells)) =
+                stated(&content).filter(|_| content.unit() == Some(&unit.id))
+            else {
+                continue;
+            };
+            cells.retain(|(cell, number)| {
+                number != counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0)
+            });
+            if cells.iter().any(|(cell, _)| part.part_cell(cell).is_some()) {
+                records.push(ContraryRecord {
+                    unit: unit.clone(),
+                    leaf: *leaf,
+                    kind,
+                    cells,
+                    counted: counted.clone(),
+                    settled_by: None,
+                });
+            }
+        }
+        if !records.is_empty() {
+            let course = self.course(&unit.id, &trail)?;
+            for record in &mut records {
+                self.settle(record, &course)?;
+            }
+        }
+        Ok(records)
+    }
+
+    fn course(&self, unit: &UnitId, trail: &[(LeafIndex, ())]) -> Result<Course, Fault> {
+        let (mut heads, mut entries) = (Vec::new(), Vec::new());
+        for (leaf, ()) in trail {
+            let content = rows::content(self.tables, *leaf)?;
+            let changes = self.unit_changes(*leaf)?;
+            if changes
+                .iter()
+                .any(|it| it.unit == *unit && it.before.head != it.after.head)
+            {
+                heads.push((*leaf, !matches!(*content, Leaf::Submission(_))));
+            }
+            if matches!(&*content, Leaf::Attest(it) if it.unit == *unit) {
+                entries.push(*leaf);
+            }
+        }
+        let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
+        let attests = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
+        let aside = rows::RIVALS.of(self.tables, &OtherRecords::SetAside(unit.clone()))?;
+        let strays = aside
+            .into_iter()
+            .filter(|(_, row)| row.standing == RivalStanding::Stray);
+        Ok(Course {
+            sheet: rows::sheet(self.tables, unit)?,
+            heads,
+            compared: rivals.chain(attests).collect(),
+            strays: strays.map(|it| it.0).collect(),
+            entries,
+        })
+    }
+
+    /// Finds who has settled a record. The answer to a dispute and a closed precinct also change its kind.
+    fn settle(&self, record: &mut ContraryRecord, course: &Course) -> Result<(), Fault> {
+        let leaf = record.leaf;
+        let later = || course.heads.iter().filter(|(index, _)| *index > leaf);
+        let decided = later().find(|(_, is_decision)| *is_decision).map(|it| it.0);
+        let settled_by = match record.kind {
+            _ if course.strays.contains(&leaf) => {
+                record.kind = RecordKind::OfClosedPrecinct;
+                None
+            }
+            RecordKind::Dispute | RecordKind::UpheldDispute => {
+                let row = rows::DISPUTES.get(self.tables, &(record.unit.id.clone(), leaf))?;
+                match row.and_then(|it| it.answer) {
+                    Some((_, Answered::Yes)) => {
+                        record.kind = RecordKind::UpheldDispute;
+                        decided
+                    }
+                    answer => answer.map(|it| it.0),
+                }
+            }
+            RecordKind::Recanvass | RecordKind::Recount => {
+                // Without safeguards a chair can replace an adopted count.
+                let was_adopted = course.heads.iter().any(|(index, _)| *index == leaf);
+                later()
+                    .next()
+                    .filter(|_| was_adopted)
+                    .map(|it| it.0)
+                    .or(decided)
+            }
+            kind @ (RecordKind::Report
+            | RecordKind::Paper
+            | RecordKind::SecondEntry
+            | RecordKind::OfClosedPrecinct) => {
+                let code = if kind == RecordKind::Report {
+                    FindingCode::RivalDiffers
+                } else {
+                    FindingCode::AttestDiffers
+                };
+                let head = course.sheet.head().map(|it| it.index);
+                if course.compared.contains(&leaf) {
+                    let accepted = self.accepted_after(&course.sheet, code, leaf)?;
+                    accepted.or_else(|| head.filter(|_| !course.sheet.held_for.contains(&code)))
+                } else {
+                    let replaced = self.next_entry(leaf, &course.entries)?;
+                    replaced.or_else(|| later().next().map(|it| it.0)).or(head)
+                }
+            }
+        };
+        record.settled_by = self.signer_stolen_by(leaf)?.or(settled_by);
+        Ok(())
+    }
+
+    /// The second entry with which its signer has replaced this one.
+    fn next_entry(
+        &self,
+        leaf: LeafIndex,
+        entries: &[LeafIndex],
+    ) -> Result<Option<LeafIndex>, Fault> {
+        let signers = second_entry::signers_of_leaf(self.tables, leaf)?;
+        for later in entries.iter().skip_while(|it| **it != leaf).skip(1) {
+            if second_entry::signers_of_leaf(self.tables, *later)? == signers {
+                return Ok(Some(*later));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The kind of a leaf with figures, and the numbers that it states.
+fn stated(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
+    if let Leaf::Dispute(dispute) = leaf {
+        let cells = dispute.cells.iter().map(|it| (it.cell.clone(), it.claimed));
+        return Some((RecordKind::Dispute, cells.collect()));
+    }
+    if let Leaf::Attest(attest) = leaf {
+        let is_paper = attest.channel == Channel::Paper;
+        let kind = if is_paper {
+            RecordKind::Paper
+        } else {
+            RecordKind::SecondEntry
+        };
+        let cells = attest.figures.worksheet.cells().iter();
+        let cells = cells.filter_map(|(cell, number)| Some((cell.clone(), (*number)?)));
+        return Some((kind, cells.collect()));
+    }
+    let kind = if matches!(leaf, Leaf::Recanvass(_)) {
+        RecordKind::Recanvass
+    } else if matches!(leaf, Leaf::Recount(_)) {
+        RecordKind::Recount
+    } else {
+        RecordKind::Report
+    };
+    Some((kind, leaf.worksheet()?.cells().to_vec()))
+}

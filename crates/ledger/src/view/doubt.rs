@@ -1,0 +1,106 @@
+//! The sheets that must not decide an outcome until reviewers have accepted them: those that contradict themselves, and
+//! those with more ballots than voters in a contest whose threshold counts ballots.
+
+use alloc::vec::Vec;
+
+use caucus::{FindingCode, Unit};
+use merkle::LeafIndex;
+use receipt::leaf::{Decision, Leaf, Scope};
+
+use super::View;
+use super::contest::own_cells;
+use crate::outcome::Head;
+use crate::rows::history::{UnitChange, UnitEvent};
+use crate::tables::{Fault, Tables};
+use crate::{rows, second_entry};
+
+impl<T: Tables> View<'_, T> {
+    /// Whether a unit's current figures in this view's contest are in doubt.
+    pub fn is_in_doubt(&self, unit: &Unit) -> Result<bool, Fault> {
+        let row = rows::sheet(self.tables, &unit.id)?;
+        let Some(head) = row.head() else {
+            return Ok(false);
+        };
+        let is_held = row.held_for.iter().any(|code| code.is_impossible());
+        let end = LeafIndex::new(u64::MAX);
+        Ok(is_held && self.has_open_contradiction(unit)?
+            || self.has_too_many_ballots(unit, &head, end)?)
+    }
+
+    /// As [`Self::is_in_doubt`], just before the leaf `end`, when the unit had this head.
+    pub(super) fn was_in_doubt(
+        &self,
+        unit: &Unit,
+        head: &Head,
+        end: LeafIndex,
+    ) -> Result<bool, Fault> {
+        let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
+        let Some(((whole, part), sheet)) = rules.zip(self.figures_of(head)?) else {
+            return Ok(false);
+        };
+        let mut found = caucus::findings(unit, &whole, &sheet);
+        found.retain(|it| {
+            let is_own = own_cells(&it.cells, &part).is_some_and(|cells| !cells.is_empty());
+            it.code.is_impossible() && (is_own || self.contest.is_none())
+        });
+        if !found.is_empty() {
+            let accepted = self.accepted_codes(unit, head, end)?;
+            found.retain(|it| !accepted.contains(&it.code));
+        }
+        Ok(!found.is_empty() && self.shows(unit)? || self.has_too_many_ballots(unit, head, end)?)
+    }
+
+    /// No finding says so, and therefore the acceptance of any finding settles it.
+    fn has_too_many_ballots(
+        &self,
+        unit: &Unit,
+        head: &Head,
+        end: LeafIndex,
+    ) -> Result<bool, Fault> {
+        let Some(part) = self.shared_rules()?.filter(|it| it.has_base_of_room()) else {
+            return Ok(false);
+        };
+        let sheet = self.figures_of(head)?.and_then(|it| it.part(&part));
+        Ok(
+            sheet.is_some_and(|it| part.has_base_above_voters(unit, &it))
+                && self.accepted_codes(unit, head, end)?.is_empty(),
+        )
+    }
+
+    /// The findings of a head that reviewers had accepted before `end`, with keys that were not yet known to be stolen.
+    fn accepted_codes(
+        &self,
+        unit: &Unit,
+        head: &Head,
+        end: LeafIndex,
+    ) -> Result<Vec<FindingCode>, Fault> {
+        let mut codes = Vec::new();
+        for (index, ()) in rows::TRAILS.of(self.tables, &Scope::Unit(unit.id.clone()))? {
+            if let Leaf::Review(review) = &*rows::content(self.tables, index)?
+                && (review.of, &review.decision) == (head.hash, &Decision::Accept)
+                && index < end
+                && self.signer_stolen_by(index)?.is_none_or(|it| it >= end)
+            {
+                let names = review.findings.iter();
+                codes.extend(names.filter_map(|it| FindingCode::parse(it.as_str())));
+            }
+        }
+        Ok(codes)
+    }
+
+    /// The first leaf that revoked a key of this leaf as stolen.
+    pub(super) fn signer_stolen_by(&self, leaf: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
+        let mut revocations = Vec::new();
+        for key in second_entry::signers_of_leaf(self.tables, leaf)? {
+            revocations.extend(second_entry::doubted_by(self.tables, [&key])?);
+        }
+        Ok(revocations.into_iter().min())
+    }
+}
+
+/// Whether a leaf may have put a unit in doubt, or ended the doubt.
+pub(super) fn may_change(change: &UnitChange) -> bool {
+    let mut events = change.deeds.iter();
+    change.before.head != change.after.head
+        || events.any(|it| matches!(it, UnitEvent::Accepted | UnitEvent::Doubted))
+}

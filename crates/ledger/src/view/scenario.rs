@@ -1,0 +1,217 @@
+//! A contest's outcome as it was at an earlier leaf, or as it would be with other figures. Only the sheets that differ
+//! from the current ones are read.
+
+use alloc::collections::BTreeMap;
+use alloc::sync::Arc;
+use alloc::vec::Vec;
+
+use caucus::{
+    Basis, GroupId, Ranking, Roster, Rules, Scale, Standing, Totals, TotalsError, Unit, UnitId,
+    Winners, Worksheet,
+};
+use merkle::LeafIndex;
+
+use super::{Certification, View, doubt};
+use crate::outcome::Head;
+use crate::rows;
+use crate::tables::{Fault, Table, Tables};
+
+/// The sums of one contest with all reports, published or not.
+#[derive(Debug, Clone)]
+pub struct Scenario {
+    rules: Arc<Rules>,
+    /// That of the whole election, which keeps the counties of closed precincts.
+    roster: Arc<Roster>,
+    scale: Scale,
+    totals: Totals,
+    withdrawn: Vec<(GroupId, LeafIndex)>,
+    doubted: BTreeMap<UnitId, (Unit, Worksheet)>,
+}
+
+impl Scenario {
+    /// The ranking of the whole contest.
+    pub fn ranking(&self) -> Option<Ranking> {
+        let Self {
+            rules,
+            roster,
+            totals,
+            ..
+        } = self;
+        let results = totals.results(Basis::Reported, roster.counties(), rules, &self.scale);
+        let rows = results.ok()?.counted(roster).statewide;
+        let withdrawn = self.withdrawn.iter();
+        let withdrawn: Vec<GroupId> = withdrawn
+            .filter_map(|(id, _)| rules.part_group(id))
+            .collect();
+        let worth = |(unit, sheet): &(Unit, Worksheet)| {
+            caucus::unit_sdes(unit, sheet, totals, roster, rules)
+        };
+        let worth: Vec<_> = self.doubted.values().map(worth).collect();
+        let sheets = self.doubted.values().zip(&worth);
+        let sheets = sheets.map(|((unit, sheet), worth)| (unit, worth, sheet));
+        Some(Ranking::of(rules, &rows, &withdrawn)?.doubting_sheets(rules, sheets))
+    }
+
+    /// Its outcome.
+    pub fn winners(&self) -> Winners {
+        self.ranking().map(|it| it.winners()).unwrap_or_default()
+    }
+
+    /// Replaces a unit's whole sheet `old` by `new`, which is not in doubt. Returns whether that changes this contest.
+    pub fn exchange(
+        &mut self,
+        unit: &Unit,
+        old: Option<&Worksheet>,
+        new: Option<&Worksheet>,
+    ) -> Result<bool, Fault> {
+        let Self {
+            rules,
+            roster,
+            scale,
+            totals,
+            ..
+        } = self;
+        let [old, new] = [old, new].map(|sheet| sheet?.part(rules));
+        if old == new || roster.is_test_line(unit) {
+            return Ok(false);
+        }
+        let counted = |sheet: Option<Worksheet>| {
+            Basis::Reported.sheet(rules, unit, &sheet?, Standing::Received)
+        };
+        if let Some(sheet) = counted(old) {
+            totals
+                .remove(unit, &sheet, rules, roster, scale)
+                .map_err(corrupt)?;
+        }
+        if let Some(sheet) = counted(new) {
+            totals
+                .add(unit, &sheet, rules, roster, scale)
+                .map_err(corrupt)?;
+        }
+        self.doubted.remove(&unit.id);
+        Ok(true)
+    }
+
+    /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
+    fn doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
+        match sheet.and_then(|it| it.part(&self.rules)) {
+            Some(sheet) => self
+                .doubted
+                .insert(unit.id.clone(), (unit.clone(), sheet))
+                .is_none(),
+            None => self.doubted.remove(&unit.id).is_some(),
+        }
+    }
+}
+
+impl<T: Tables> View<'_, T> {
+    /// This view's contest as it is now. `None` before the first manifest, and for several contests.
+    pub fn scenario(&self) -> Result<Option<Scenario>, Fault> {
+        let rules = self.shared_rules()?.filter(|it| !it.has_contests());
+        let roster = self.of_contest(None).shared_roster()?;
+        let (Some(rules), Some(roster), Some(scale)) = (rules, roster, self.scale()?) else {
+            return Ok(None);
+        };
+        let Totals {
+            counties, pools, ..
+        } = self.totals(Basis::Reported)?;
+        let mut scenario = Scenario {
+            totals: Totals::of_areas(counties, pools, (&rules, &roster, &scale))
+                .map_err(corrupt)?,
+            withdrawn: self.withdrawals()?,
+            doubted: BTreeMap::new(),
+            roster: Arc::clone(&roster),
+            rules,
+            scale,
+        };
+        for unit in roster.precincts() {
+            if self.shows(unit)? && self.is_in_doubt(unit)? {
+                scenario.doubt(unit, self.sheet_of(self.head(&unit.id)?)?);
+            }
+        }
+        Ok(Some(scenario))
+    }
+
+    /// Takes back a leaf, after all later ones. Returns the precincts that it had changed in the scenario's contest.
+    pub fn undo(&self, scenario: &mut Scenario, leaf: LeafIndex) -> Result<Vec<Unit>, Fault> {
+        scenario.withdrawn.retain(|(_, by)| *by != leaf);
+        let mut changed = Vec::new();
+        for change in self
+            .unit_changes(leaf)?
+            .into_iter()
+            .filter(doubt::may_change)
+        {
+            let unit = rows::known_unit(self.tables, &change.unit)?;
+            let Some(unit) = unit.filter(|it| !scenario.roster.is_test_line(it)) else {
+                continue;
+            };
+            let (before, after) = (
+                self.sheet_of(change.before.head)?,
+                self.sheet_of(change.after.head)?,
+            );
+            let has_moved = scenario.exchange(&unit, after.as_ref(), before.as_ref())?;
+            let doubted = change
+                .before
+                .head
+                .map(|head| self.was_in_doubt(&unit, &head, leaf));
+            let was_in_doubt = doubted.transpose()? == Some(true);
+            if scenario.doubt(&unit, before.filter(|_| was_in_doubt)) || has_moved {
+                changed.push(unit);
+            }
+        }
+        Ok(changed)
+    }
+
+    /// This view's contest as it was certified, and the precincts that have changed in it since, ascending by id.
+    pub fn certified_scenario(
+        &self,
+        certification: &Certification,
+    ) -> Result<Option<(Scenario, Vec<Unit>)>, Fault> {
+        let Some(mut scenario) = self.scenario()? else {
+            return Ok(None);
+        };
+        let changed = self.rewind_to(&mut scenario, certification.totals, certification.by)?;
+        Ok(Some((scenario, changed)))
+    }
+
+    /// A certification `by` covers the figures of its `totals`, and the reviews up to itself.
+    pub(super) fn rewind_to(
+        &self,
+        scenario: &mut Scenario,
+        totals: LeafIndex,
+        by: LeafIndex,
+    ) -> Result<Vec<Unit>, Fault> {
+        let mut changed = BTreeMap::new();
+        for leaf in (totals.get()..self.tree_size()?.get())
+            .rev()
+            .map(LeafIndex::new)
+        {
+            if leaf > by || self.moves_figures(leaf)? {
+                let units = self.undo(scenario, leaf)?.into_iter();
+                changed.extend(units.map(|unit| (unit.id.clone(), unit)));
+            }
+        }
+        Ok(changed.into_values().collect())
+    }
+
+    fn moves_figures(&self, leaf: LeafIndex) -> Result<bool, Fault> {
+        for change in self.unit_changes(leaf)? {
+            let (before, after) = (change.before.head, change.after.head);
+            if before != after && self.sheet_of(before)? != self.sheet_of(after)? {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    pub(super) fn sheet_of(&self, head: Option<Head>) -> Result<Option<Worksheet>, Fault> {
+        head.map_or(Ok(None), |head| self.figures_of(&head))
+    }
+}
+
+const fn corrupt(_: TotalsError) -> Fault {
+    Fault::Corrupt {
+        table: Table::CountyTotal,
+        what: "the sums do not contain a precinct's sheet",
+    }
+}
