@@ -195,20 +195,16 @@ pub(super) fn ranking(
         let findings = || caucus::findings(unit, rules, sheet).into_iter();
         published.under_review.contains(&unit.id) && findings().any(|it| it.code.is_impossible())
     });
-    let worth = impossible.map(|(unit, it)| {
-        (
-            *unit,
-            caucus::unit_sdes(unit, it, &sums, roster, rules),
-            rules.base_of(it),
-        )
-    });
+    let worth =
+        impossible.map(|(unit, it)| (*unit, caucus::unit_sdes(unit, it, &sums, roster, rules), it));
     let worth: Vec<_> = worth.collect();
     let ranking = Ranking::of(rules, &rows, &published.withdrawn);
     Ok(ranking.map(|it| {
-        it.doubting(
+        it.doubting_sheets(
+            rules,
             worth
                 .iter()
-                .map(|(unit, worth, base)| (*unit, worth, *base)),
+                .map(|(unit, worth, sheet)| (*unit, worth, **sheet)),
         )
     }))
 }

@@ -67,9 +67,16 @@ pub(crate) struct Area<'a> {
     /// The district that it belongs to.
     pub(crate) within: Option<&'a DistrictId>,
     pub(crate) counts: Counts,
+    /// The same without the test line.
+    pub(crate) precincts: Counts,
 }
 
 impl Area<'_> {
+    /// Whether it has only units of the test line.
+    pub(crate) const fn is_test_line(&self) -> bool {
+        self.precincts.units == 0 && self.counts.units > 0
+    }
+
     /// Whether it is one of the counties and pools that make up the state or a district.
     pub(crate) fn is_part_of(&self, whole: Place<'_>) -> bool {
         let is_county_or_pool = matches!(self.place.level, Level::County | Level::Pool);
@@ -101,6 +108,9 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
         let places = places_of(publication, unit);
         for area in areas.iter_mut().filter(|area| places.contains(&area.place)) {
             area.counts.count(row);
+            if !publication.roster.is_test_line(unit) {
+                area.precincts.count(row);
+            }
         }
     }
     areas
@@ -112,6 +122,7 @@ fn area<'a>(place: Place<'a>, name: &'a str, within: Option<&'a DistrictId>) -> 
         name,
         within,
         counts: Counts::default(),
+        precincts: Counts::default(),
     }
 }
 

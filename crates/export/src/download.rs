@@ -2,7 +2,7 @@
 
 use crate::fault::ExportFault;
 use crate::press::{self, PressFault};
-use crate::{Format, Publication};
+use crate::{Format, Publication, Supplement};
 
 /// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -64,11 +64,20 @@ impl Download {
         }
     }
 
-    /// Writes the file, reads it back and compares it with the publication.
+    /// As [`Self::checked_with`], without outcomes and FIPS codes.
     pub fn checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
+        self.checked_with(publication, &Supplement::default())
+    }
+
+    /// Writes the file, reads it back and compares it with the publication and its supplement.
+    pub fn checked_with(
+        self,
+        publication: &Publication,
+        supplement: &Supplement,
+    ) -> Result<Vec<u8>, DownloadFault> {
         Ok(match self {
-            Self::Data(format) => crate::checked(format, publication)?,
-            Self::Press => press::checked(publication)?,
+            Self::Data(format) => crate::checked_with(format, publication, supplement)?,
+            Self::Press => press::checked(publication, supplement)?,
         })
     }
 }

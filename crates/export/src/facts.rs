@@ -14,8 +14,9 @@ use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 use crate::Format;
 use crate::areas::{Area, areas, rows};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, Place};
+use crate::place::{Level, Place, area_of};
 use crate::publication::{Figures, Publication, UnitRow};
+use crate::supplement::Supplement;
 
 words! {
     /// A fact that is not a group's figure.
@@ -88,10 +89,40 @@ words! {
         PercentReporting "percent_reporting",
         /// Percent of units verified.
         PercentVerified "percent_verified",
+        /// Units of an area without the test line. No column can have this word or the next ones, because of the `_`.
+        Precincts "precincts_total",
+        /// Of these, released.
+        PrecinctsReported "precincts_reported",
+        /// Of these, verified.
+        PrecinctsConfirmed "precincts_confirmed",
+        /// Percent of the precincts that are released.
+        PercentOfPrecincts "precincts_percent_reported",
+        /// `true` for the test line.
+        TestLine "test_line",
+        /// The FIPS code of a county, or of a unit's county.
+        Fips "fips_code",
+        /// The outcome in words.
+        Outcome "outcome_text",
+        /// The names of the elected.
+        Elected "outcome_elected",
+        /// Whether a question has passed.
+        Passed "outcome_passed",
+        /// Whether the outcome is final.
+        Final "outcome_final",
+        /// `winner`, for a candidate who is elected for good.
+        Winner "state after the election",
     }
 }
 
 impl Fact {
+    /// The facts about the outcome, in the order of [`Supplement::outcome_cells`].
+    pub(crate) const OF_OUTCOME: [Self; 4] =
+        [Self::Outcome, Self::Elected, Self::Passed, Self::Final];
+
+    fn is_of_supplement(self) -> bool {
+        Self::OF_OUTCOME.contains(&self) || matches!(self, Self::Fips | Self::Winner)
+    }
+
     /// Whether tables repeat it in every row.
     pub(crate) const fn is_in_every_row(self) -> bool {
         matches!(
@@ -115,6 +146,10 @@ impl Fact {
                 | Self::Withheld
                 | Self::PercentReporting
                 | Self::PercentVerified
+                | Self::Precincts
+                | Self::PrecinctsReported
+                | Self::PrecinctsConfirmed
+                | Self::PercentOfPrecincts
         )
     }
 }
@@ -144,6 +179,8 @@ pub(crate) struct Key<'a> {
 /// Every fact that a file of one format must contain.
 pub(crate) struct ExpectedFacts<'a> {
     format: Format,
+    /// Without a supplement, its facts in a file are not compared.
+    supplement: Option<&'a Supplement>,
     facts: BTreeMap<Key<'a>, IntendedFact<'a>>,
 }
 
@@ -154,14 +191,28 @@ struct IntendedFact<'a> {
 
 impl<'a> ExpectedFacts<'a> {
     /// Splits a publication into the facts of a format.
-    pub(crate) fn of(publication: &'a Publication, format: Format) -> Self {
+    pub(crate) fn of(
+        publication: &'a Publication,
+        supplement: Option<&'a Supplement>,
+        format: Format,
+    ) -> Self {
         let mut expected = Self {
             format,
+            supplement,
             facts: BTreeMap::new(),
         };
         expected.whole(publication);
+        expected.outcomes(&publication.rules);
         for (unit, row) in publication.listed() {
             expected.unit(unit, row);
+            if format != Format::Json {
+                let is_test_line = publication.roster.is_test_line(unit);
+                expected.location(
+                    Level::Unit.of(row.unit.as_str()),
+                    area_of(unit),
+                    is_test_line,
+                );
+            }
             if let Some(figures) = row.report.figures() {
                 let rules = publication.rules.of_unit(unit);
                 expected.figures(Level::Unit.of(row.unit.as_str()), rules, figures);
@@ -231,6 +282,35 @@ impl<'a> ExpectedFacts<'a> {
         for group in &publication.withdrawn {
             let group = Level::Group.of(group.as_str());
             self.fact(group, Fact::Candidacy, "withdrawn");
+        }
+    }
+
+    fn outcomes(&mut self, rules: &'a Rules) {
+        let Some(supplement) = self.supplement else {
+            return;
+        };
+        for (fact, text) in Fact::OF_OUTCOME
+            .into_iter()
+            .zip(supplement.outcome_cells(rules))
+        {
+            if !text.is_empty() {
+                self.fact(Place::WHOLE, fact, text);
+            }
+        }
+        let winners = rules
+            .parts()
+            .flat_map(|part| supplement.final_winners(rules, part));
+        for group in winners.filter_map(|id| rules.group(&id)) {
+            self.fact(Level::Group.of(group.id.as_str()), Fact::Winner, "winner");
+        }
+    }
+
+    fn location(&mut self, place: Place<'a>, county: Place<'_>, is_test_line: bool) {
+        if let Some(code) = self.supplement.and_then(|it| it.fips(county)) {
+            self.fact(place, Fact::Fips, code);
+        }
+        if is_test_line {
+            self.fact(place, Fact::TestLine, "true");
         }
     }
 
@@ -335,6 +415,24 @@ impl<'a> ExpectedFacts<'a> {
         self.fact(place, Fact::Withheld, counts.withheld.to_string());
         self.fact(place, Fact::PercentReporting, counts.percent_reporting());
         self.fact(place, Fact::PercentVerified, counts.percent_verified());
+        let precincts = area.precincts;
+        self.fact(place, Fact::Precincts, precincts.units.to_string());
+        self.fact(
+            place,
+            Fact::PrecinctsReported,
+            precincts.reported.to_string(),
+        );
+        self.fact(
+            place,
+            Fact::PrecinctsConfirmed,
+            precincts.verified.to_string(),
+        );
+        self.fact(
+            place,
+            Fact::PercentOfPrecincts,
+            precincts.percent_reporting(),
+        );
+        self.location(place, place, area.is_test_line());
         for basis in Basis::ALL {
             for row in rows(publication, basis, place).unwrap_or_default() {
                 let form = publication.rules.form();
@@ -384,6 +482,10 @@ impl<'a> ExpectedFacts<'a> {
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
+        if self.supplement.is_none() && matches!(column, Column::Fact(it) if it.is_of_supplement())
+        {
+            return Ok(false);
+        }
         let Some(meant) = self.get(Key { place, column }) else {
             let written = written.to_owned();
             return Err(self.fault(place, column, Difference::Stranger { written }));
@@ -455,7 +557,7 @@ pub(crate) fn joined(words: impl IntoIterator<Item = impl fmt::Display>) -> Stri
 /// Whether files of a format contain a fact.
 fn covers(format: Format, place: Place<'_>, column: Column<'_>) -> bool {
     match format {
-        Format::Json => !matches!(column, Column::Total(_)),
+        Format::Json => !matches!(column, Column::Total(_) | Column::Fact(Fact::Winner)),
         Format::CsvTidy => in_tables(place, column),
         Format::CsvWide => {
             matches!(place.level, Level::Whole | Level::Unit) && in_tables(place, column)
@@ -464,12 +566,13 @@ fn covers(format: Format, place: Place<'_>, column: Column<'_>) -> bool {
     }
 }
 
-/// Tables have no place for facts about the whole publication. Five of these are repeated in every row.
+/// Tables have no place for facts about the whole publication. Five of these are repeated in every row, and the
+/// outcome in some.
 fn in_tables(place: Place<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
         (Level::Group, _) | (_, Column::Exact(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
-        (Level::Whole, Column::Fact(fact)) => fact.is_in_every_row(),
+        (Level::Whole, Column::Fact(fact)) => fact.is_in_every_row() || fact.is_of_supplement(),
         (_, Column::Fact(fact)) => !matches!(
             fact,
             Fact::Held | Fact::Withheld | Fact::PercentReporting | Fact::PercentVerified
@@ -488,9 +591,15 @@ fn in_nist(place: Place<'_>, column: Column<'_>) -> bool {
             let of_area = group.is_empty() && place.level != Level::Unit;
             basis == Basis::Reported && place.level != Level::National && !of_area
         }
+        Column::Fact(fact) if fact.is_of_supplement() => fact == Fact::Winner,
         Column::Fact(fact) => !matches!(
             fact,
             Fact::Findings
+                | Fact::Precincts
+                | Fact::PrecinctsReported
+                | Fact::PrecinctsConfirmed
+                | Fact::PercentOfPrecincts
+                | Fact::TestLine
                 | Fact::Contest
                 | Fact::ContestName
                 | Fact::ResultStatus

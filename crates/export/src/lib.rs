@@ -17,10 +17,12 @@
 //! the incremental feed, `press.rs` a table for people, and [`page`] the documents of the results page. Each
 //! format is described at the top of its file. The same publication always gives the same bytes.
 //! [`canvass`] has the state of every unit's paper. [`Summary`] says who leads, and how official and complete that is.
+//! [`Announcement`] says who has won.
 //!
 //! The input is one [`Publication`], copied from the ledger's view (`ledger.rs`). This crate uses no clock,
 //! no files and no sockets.
 
+mod announcement;
 mod areas;
 pub mod canvass;
 mod cells;
@@ -32,21 +34,25 @@ mod fault;
 pub mod feed;
 mod json;
 mod ledger;
+mod map;
 mod names;
 mod night;
 mod nist;
 mod number;
 mod official;
+mod open;
 pub mod page;
 mod place;
 mod press;
 mod progress;
 mod publication;
 mod summary;
+mod supplement;
 mod table;
 mod tidy;
 mod wide;
 
+pub use announcement::Announcement;
 pub use areas::{Counts, percent_rounded_down};
 pub use caucus::with_commas;
 pub use day::{Day, Moment};
@@ -58,6 +64,7 @@ pub use names::{as_name, as_text};
 pub use night::{Night, NightUnit, Shown};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::Official;
+pub use open::OpenPrecincts;
 pub use press::PressFault;
 pub use progress::Progress;
 pub use publication::{
@@ -65,6 +72,7 @@ pub use publication::{
     Report, ResultStatus, Set, UnitRow,
 };
 pub use summary::{Summary, precincts};
+pub use supplement::Supplement;
 
 use std::borrow::Cow;
 
@@ -106,26 +114,36 @@ impl Format {
     }
 }
 
-/// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
+/// Writes the file of a publication, reads it back and checks that it contains exactly what was published. The file
+/// has no outcome; see [`Download::checked_with`].
 pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
+    checked_with(format, publication, &Supplement::default())
+}
+
+fn checked_with(
+    format: Format,
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
         let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
         return Err(ExportFault::whole(format, what));
     }
     consistency::sound(publication, format)?;
     let publication = contents(format, publication)?;
-    let bytes = write(format, &publication)?;
-    compare(format, &publication, &bytes)?;
+    let bytes = write(format, &publication, supplement)?;
+    compare(format, &publication, Some(supplement), &bytes)?;
     Ok(bytes)
 }
 
-/// Checks that a file contains exactly what a publication contains: no cell is missing, added or different.
+/// Checks that a file contains exactly what a publication contains: no cell is missing, added or different. What
+/// comes from a [`Supplement`] is not compared.
 pub fn reimport(
     format: Format,
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &*contents(format, publication)?, bytes)
+    compare(format, &*contents(format, publication)?, None, bytes)
 }
 
 /// The part of a publication that files of a format have.
@@ -139,8 +157,13 @@ fn contents(
     })
 }
 
-fn compare(format: Format, publication: &Publication, bytes: &[u8]) -> Result<(), ExportFault> {
-    let expected = ExpectedFacts::of(publication, format);
+fn compare(
+    format: Format,
+    publication: &Publication,
+    supplement: Option<&Supplement>,
+    bytes: &[u8],
+) -> Result<(), ExportFault> {
+    let expected = ExpectedFacts::of(publication, supplement, format);
     match format {
         Format::CsvTidy | Format::CsvWide => table::read(format, &expected, bytes)?,
         Format::Json => json::read(&expected, bytes)?,
@@ -161,12 +184,16 @@ fn csv_table() -> csv::Writer<Vec<u8>> {
         .from_writer(Vec::new())
 }
 
-fn write(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
+fn write(
+    format: Format,
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, ExportFault> {
     let unreadable = |error: &dyn std::fmt::Display| ExportFault::unreadable(format, &error);
     match format {
-        Format::CsvTidy => tidy::write(publication).map_err(|error| unreadable(&error)),
-        Format::CsvWide => wide::write(publication).map_err(|error| unreadable(&error)),
-        Format::Json => json::write(publication).map_err(|error| unreadable(&error)),
-        Format::Nist => nist::write(publication).map_err(|error| unreadable(&error)),
+        Format::CsvTidy => tidy::write(publication, supplement).map_err(|error| unreadable(&error)),
+        Format::CsvWide => wide::write(publication, supplement).map_err(|error| unreadable(&error)),
+        Format::Json => json::write(publication, supplement).map_err(|error| unreadable(&error)),
+        Format::Nist => nist::write(publication, supplement).map_err(|error| unreadable(&error)),
     }
 }

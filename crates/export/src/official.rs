@@ -8,7 +8,7 @@ pub enum Official {
     Unofficial,
     /// They have certified these figures under these names, and withhold none.
     Certified,
-    /// A figure, a name, the roster or a withdrawal has changed since the certification.
+    /// A figure, a name, the roster, a withdrawal or an outcome has changed since the certification.
     #[display("Corrected since certification")]
     Corrected,
     /// The results are certified, but the figures of a precinct are not published.

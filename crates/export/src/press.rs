@@ -2,21 +2,23 @@
 //!
 //! ```text
 //! Level | County | Precinct | Status | Precincts included | Precincts | <room>… | <Candidate>, <column>… | Note | Election | Results | As of
+//! Contest | Percent of precincts | FIPS | Outcome | Elected | Passed | Final
 //! ```
 //!
 //! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
-//! If the election has several contests, a last column `Contest` names the one of the file.
+//! Only an election with several contests has the column `Contest`. Only the total has the outcome.
 
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 
-use crate::areas::rows;
+use crate::areas::{percent_rounded_down, rows};
 use crate::facts::decimal;
 use crate::names::{area_name, as_name, as_text};
 use crate::place::{Place, area_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
+use crate::supplement::Supplement;
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -30,6 +32,14 @@ const FIRST_HEADINGS: [&str; 6] = [
 ];
 const LAST_HEADINGS: [&str; 4] = ["Note", "Election", "Results", "As of"];
 const CONTEST: &str = "Contest";
+const AFTER_CONTEST: [&str; 6] = [
+    "Percent of precincts",
+    "FIPS",
+    "Outcome",
+    "Elected",
+    "Passed",
+    "Final",
+];
 
 /// Why the file is not offered.
 #[derive(Debug, thiserror::Error)]
@@ -55,22 +65,30 @@ struct FigureColumn<'a> {
 type Listed<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
-pub(crate) fn checked(publication: &Publication) -> Result<Vec<u8>, PressFault> {
+pub(crate) fn checked(
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, PressFault> {
     if publication.rules.has_contests() {
         return Err(PressFault::SeveralContests);
     }
-    let bytes = write(publication)?;
+    let bytes = write(publication, supplement)?;
     check(publication, &bytes)?;
     Ok(bytes)
 }
 
-fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
+fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, csv::Error> {
     let columns = figure_columns(publication);
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST);
-    table.write_record(headings.chain(LAST_HEADINGS).chain(contest))?;
+    table.write_record(
+        headings
+            .chain(LAST_HEADINGS)
+            .chain(contest)
+            .chain(AFTER_CONTEST),
+    )?;
     let units: Vec<Listed<'_>> = publication.precincts().collect();
     let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
@@ -79,20 +97,56 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         areas.entry((name, place)).or_default().push((unit, row));
     }
     let edition: Vec<String> = edition(publication).collect();
-    let mut put = |cells: Vec<String>| table.write_record(cells.iter().chain(&edition));
-    put(area_row(publication, &columns, ("", Place::STATE), &units))?;
+    let mut put = |cells: Vec<String>, place: Place<'_>, units: &[Listed<'_>]| {
+        let last = after_contest(publication, supplement, place, units);
+        table.write_record(cells.iter().chain(&edition).chain(&last))
+    };
+    put(
+        area_row(publication, &columns, ("", Place::STATE), &units),
+        Place::STATE,
+        &units,
+    )?;
     for (area, units) in &areas {
-        put(area_row(publication, &columns, *area, units))?;
+        put(area_row(publication, &columns, *area, units), area.1, units)?;
     }
-    for ((name, _), units) in &areas {
+    for ((name, place), units) in &areas {
         for unit in units {
-            put(unit_row(&publication.rules, &columns, name, *unit))?;
+            put(
+                unit_row(&publication.rules, &columns, name, *unit),
+                *place,
+                &[*unit],
+            )?;
         }
     }
     let table = table
         .into_inner()
         .map_err(csv::IntoInnerError::into_error)?;
     Ok([BYTE_ORDER_MARK, &table].concat())
+}
+
+/// The last cells of a row about these precincts of the state or a county.
+fn after_contest(
+    publication: &Publication,
+    supplement: &Supplement,
+    place: Place<'_>,
+    units: &[Listed<'_>],
+) -> Vec<String> {
+    let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
+    let [part, all] =
+        [published.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
+    let outcome = (place == Place::STATE).then(|| supplement.outcome_cells(&publication.rules));
+    let [text, elected, passed, is_final] = outcome.unwrap_or_default();
+    let [passed, is_final] =
+        [passed, is_final].map(|it| it.replace("true", "Yes").replace("false", "No"));
+    let fips = supplement.fips(place).unwrap_or_default().to_owned();
+    vec![
+        percent_rounded_down(part, all),
+        fips,
+        as_text(&text),
+        as_text(&elected),
+        passed,
+        is_final,
+    ]
 }
 
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
@@ -136,7 +190,9 @@ fn area_row(
 ) -> Vec<String> {
     let rules = &publication.rules;
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
-    let impossible = published.clone().filter(|(_, it)| is_impossible(it));
+    let impossible = published
+        .clone()
+        .filter(|(unit, it)| is_impossible(unit, it));
     let sums = rows(publication, Basis::Reported, place);
     let sums = sums.filter(|_| published.clone().next().is_some());
     let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
@@ -214,7 +270,7 @@ fn unit_row(
         },
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
     });
-    let is_marked = shown.is_some() && is_impossible(row);
+    let is_marked = shown.is_some() && is_impossible(unit, row);
     let note = if is_marked {
         "These figures cannot be right"
     } else {
@@ -232,8 +288,10 @@ fn unit_row(
     cells.chain([note.to_owned()]).collect()
 }
 
-fn is_impossible(row: &UnitRow) -> bool {
-    row.findings.iter().any(|code| code.is_impossible())
+fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
+    let is_settled = row.standing != Standing::Held;
+    let mut codes = row.findings.iter();
+    codes.any(|code| code.is_impossible() && !(is_settled && unit.is_excused_from(*code)))
 }
 
 /// The cells that every row repeats, so that a row that was copied still says what it is.
@@ -261,7 +319,7 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
         let name = as_name(CONTEST, &contest.name);
         if records
             .iter()
-            .any(|it| it.iter().next_back() != Some(&name))
+            .any(|it| it.iter().nth_back(AFTER_CONTEST.len()) != Some(&name))
         {
             return Err(PressFault::Differs(CONTEST.to_owned()));
         }

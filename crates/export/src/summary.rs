@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{
-    Basis, CountyId, DistrictId, GroupId, PoolId, Ranking, ResultRow, Results, Roster, Rules, Sde,
-    Standing, Unit,
+    Basis, CountyId, DistrictId, GroupId, OpenReason, PoolId, Ranking, ResultRow, Results, Roster,
+    Rules, Sde, Standing, Unit, UnitId, Worksheet,
 };
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 
@@ -13,18 +13,20 @@ use crate::night::Shown;
 use crate::official::Official;
 use crate::progress::Progress;
 
-/// What a report adds to each group's total, and to the base of the threshold.
-type Worth = (BTreeMap<GroupId, Sde>, u64);
+/// What a report adds to each group's total, and its sheet.
+type Worth = (BTreeMap<GroupId, Sde>, Worksheet);
 
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Summary {
     rules: Arc<Rules>,
-    roster: Arc<Roster>,
+    pub(crate) roster: Arc<Roster>,
+    /// The precincts that are missing, not shown, under review or in doubt.
+    pub(crate) open: Vec<(UnitId, OpenReason)>,
     /// `None` if nothing may be ranked: for several contests, and for the public under an embargo.
     results: Option<Results>,
     withdrawn: Vec<GroupId>,
-    /// The precincts in the sums that are under review and cannot be right, with their worth.
+    /// The precincts in the sums that are in doubt, with their worth.
     impossible: Vec<(Unit, Worth)>,
     official: Official,
     progress: Progress,
@@ -66,17 +68,27 @@ impl Summary {
             Shown::Released if view.is_embargoed()? => None,
             Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
-        let (mut progress, mut impossible) = (Progress::default(), Vec::new());
+        let (mut progress, mut impossible, mut open) =
+            (Progress::default(), Vec::new(), Vec::new());
         for summary in own.clone() {
             let is_shown = shown == Shown::Everything || summary.release == Release::Released;
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.count(summary.standing, is_shown, is_impossible);
-            // If reviewers have accepted the figures, nobody checks them any more, and they count like all others.
-            if is_impossible && results.is_some() && view.has_open_contradiction(summary.unit)? {
+            let may_be_doubted = is_impossible || is_shown && rules.has_base_of_room();
+            let is_doubted =
+                may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
+            if is_doubted {
                 let worth = worth(view, summary.unit, &roster, &rules)?;
                 impossible.extend(worth.map(|worth| (summary.unit.clone(), worth)));
             }
+            let reason = match summary.standing {
+                Standing::Silent => OpenReason::Missing,
+                _ if !is_shown => OpenReason::Unpublished,
+                Standing::Received | Standing::Verified if !is_doubted => continue,
+                Standing::Held | Standing::Received | Standing::Verified => OpenReason::UnderReview,
+            };
+            open.push((summary.unit.id.clone(), reason));
         }
         let mut reported = own.filter(|it| it.standing != Standing::Silent);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
@@ -88,6 +100,7 @@ impl Summary {
             withdrawn: view.withdrawn_groups()?,
             rules,
             roster,
+            open,
             results,
             impossible,
             progress,
@@ -151,7 +164,8 @@ impl Summary {
     fn qualified(&self, ranking: Ranking, is_inside: impl Fn(&Unit) -> bool) -> Ranking {
         let sheets = self.impossible.iter().filter(|(unit, _)| is_inside(unit));
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        ranking.doubting(sheets.map(|(unit, (worth, base))| (unit, worth, *base)))
+        let sheets = sheets.map(|(unit, (worth, sheet))| (unit, worth, sheet));
+        ranking.doubting_sheets(&self.rules, sheets)
     }
 }
 
@@ -186,7 +200,7 @@ fn worth<T: Tables>(
     Ok(sheet.map(|sheet| {
         (
             caucus::unit_sdes(unit, &sheet, &totals, roster, part),
-            part.base_of(&sheet),
+            sheet,
         )
     }))
 }

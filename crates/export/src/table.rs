@@ -84,6 +84,9 @@ impl Heading<'_> {
             {
                 return Ok(());
             }
+            Self::Fact(fact) if Fact::OF_OUTCOME.contains(&fact) => {
+                (Place::WHOLE, Column::Fact(fact))
+            }
             Self::Whole(fact) => (Place::WHOLE, Column::Fact(fact)),
             Self::Fact(Fact::Level) if place.level == Level::National => return Ok(()),
             Self::Fact(fact) => (place, Column::Fact(fact)),
@@ -97,7 +100,10 @@ impl Heading<'_> {
         };
         // A name that begins like a formula is written with an apostrophe.
         match text.strip_prefix('\'') {
-            Some(name) if self == Self::Fact(Fact::Name) && as_text(name) == text => {
+            Some(name)
+                if matches!(self, Self::Fact(Fact::Name | Fact::Outcome | Fact::Elected))
+                    && as_text(name) == text =>
+            {
                 meet(name).or_else(|_| meet(text))
             }
             Some(_) | None => meet(text),

@@ -10,6 +10,9 @@
 //! basis group set figure   reported, recomputed or verified; the group, or none for a number of the room; the
 //!                          column of the form, `sde` or `undecided`; the number
 //! result_status certified_at   unofficial, certified, or corrected since; when two publishers certified: in every row
+//! precincts_total precincts_reported precincts_confirmed precincts_percent_reported   of an area, without the test line
+//! test_line fips_code      `true` for the test line; the code of a county, or of a unit's county
+//! outcome_text outcome_elected outcome_passed outcome_final   in the rows of the state
 //! ```
 //!
 //! Zeros are written. A unit that is silent or withheld has one row without a figure, and so has an area in
@@ -22,11 +25,13 @@ use std::borrow::Cow;
 use caucus::{Basis, DistrictId, GroupId, Rules};
 use serde::Serialize;
 
-use crate::areas::{areas, rows};
+use crate::areas::{Area, areas, rows};
 use crate::cells::{Cell, of_area, of_unit};
 use crate::facts::{certified_at, joined};
 use crate::names::as_text;
+use crate::place::{Place, area_of};
 use crate::publication::{Figures, Publication};
+use crate::supplement::Supplement;
 
 /// A row; its fields are the columns, in their order.
 #[derive(Default, Serialize)]
@@ -54,13 +59,26 @@ struct CsvRow<'a> {
     figure: String,
     result_status: &'static str,
     certified_at: String,
+    precincts_total: Option<u64>,
+    precincts_reported: Option<u64>,
+    precincts_confirmed: Option<u64>,
+    precincts_percent_reported: String,
+    test_line: Option<bool>,
+    fips_code: Option<&'static str>,
+    outcome_text: String,
+    outcome_elected: String,
+    outcome_passed: String,
+    outcome_final: String,
 }
 
 /// A figure: basis, group, set and number. The group is empty for a figure of the room.
 type Figure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 
 /// The table's bytes.
-pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
+pub(crate) fn write(
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.status().as_str();
     let at = |level, place| CsvRow {
@@ -74,14 +92,12 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         ..CsvRow::default()
     };
     for area in areas(publication) {
-        let row = CsvRow {
-            name: as_text(area.name),
-            within: area.within.map_or("", DistrictId::as_str),
-            units: Some(area.counts.units),
-            reported: Some(area.counts.reported),
-            verified: Some(area.counts.verified),
-            ..at(area.place.level.as_str(), area.place.id)
-        };
+        let row = area_row(
+            publication,
+            supplement,
+            &area,
+            at(area.place.level.as_str(), area.place.id),
+        );
         let mut figures = Vec::new();
         for basis in Basis::ALL {
             for row in rows(publication, basis, area.place).unwrap_or_default() {
@@ -110,6 +126,8 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             seq: head.map(|head| head.seq),
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
+            test_line: publication.roster.is_test_line(unit).then_some(true),
+            fips_code: supplement.fips(area_of(unit)),
             ..at(unit.kind.as_str(), unit.id.as_str())
         };
         let figures = shown.report.figures();
@@ -118,6 +136,37 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     }
     let written = table.into_inner();
     written.map_err(|error| error.into_error().into())
+}
+
+/// A row with the facts about an area.
+fn area_row<'a>(
+    publication: &Publication,
+    supplement: &Supplement,
+    area: &Area<'a>,
+    row: CsvRow<'a>,
+) -> CsvRow<'a> {
+    let outcome =
+        (area.place == Place::STATE).then(|| supplement.outcome_cells(&publication.rules));
+    let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
+        outcome.unwrap_or_default().map(|it| as_text(&it));
+    CsvRow {
+        precincts_total: Some(area.precincts.units),
+        precincts_reported: Some(area.precincts.reported),
+        precincts_confirmed: Some(area.precincts.verified),
+        precincts_percent_reported: area.precincts.percent_reporting(),
+        test_line: area.is_test_line().then_some(true),
+        fips_code: supplement.fips(area.place),
+        outcome_text,
+        outcome_elected,
+        outcome_passed,
+        outcome_final,
+        name: as_text(area.name),
+        within: area.within.map_or("", DistrictId::as_str),
+        units: Some(area.counts.units),
+        reported: Some(area.counts.reported),
+        verified: Some(area.counts.verified),
+        ..row
+    }
 }
 
 /// The figures of a unit: those of the room, then group by group.

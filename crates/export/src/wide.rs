@@ -7,7 +7,7 @@
 //! ```text
 //! attendees | undecided
 //! <group> first | final | delegates | sde | recomputed delegates | recomputed sde
-//! result_status | certified_at
+//! result_status | certified_at | test_line | fips_code | outcome_text | outcome_elected | outcome_passed | outcome_final
 //! ```
 //!
 //! Zeros are written. A unit that is silent or withheld has empty cells from the room's numbers on. The table
@@ -16,8 +16,10 @@
 use caucus::{Column, Rules, Unit};
 
 use crate::cells::of_unit;
-use crate::facts::{certified_at, joined};
+use crate::facts::{Fact, certified_at, joined};
+use crate::place::area_of;
 use crate::publication::{Figures, Publication, UnitRow};
+use crate::supplement::Supplement;
 
 const HEADER: [&str; 14] = [
     "election",
@@ -37,14 +39,21 @@ const HEADER: [&str; 14] = [
 ];
 
 /// The table's bytes.
-pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
+pub(crate) fn write(
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let rules = &publication.rules;
     let headings = figure_headings(rules);
     let header = HEADER
         .into_iter()
         .chain(headings.iter().map(String::as_str));
-    table.write_record(header.chain(["result_status", "certified_at"]))?;
+    let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
+    table.write_record(header.chain(Fact::OF_OUTCOME.map(Fact::as_str)))?;
+    let outcome = supplement
+        .outcome_cells(rules)
+        .map(|it| crate::names::as_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.listed() {
         let figures = match row.report.figures() {
@@ -52,7 +61,15 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
             None => vec![String::new(); headings.len()],
         };
         let cells = facts(publication, unit, row).into_iter().chain(figures);
-        table.write_record(cells.chain(status.clone()))?;
+        let test_line = publication.roster.is_test_line(unit).then_some("true");
+        let place =
+            [test_line, supplement.fips(area_of(unit))].map(|it| it.unwrap_or_default().to_owned());
+        table.write_record(
+            cells
+                .chain(status.clone())
+                .chain(place)
+                .chain(outcome.clone()),
+        )?;
     }
     table
         .into_inner()

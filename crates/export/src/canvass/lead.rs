@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Prospect, Ranking, Roster, Rules, Standing,
+    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Prospect, Ranking, Rules,
     UnitId, UnitState, Worksheet, listed, with_commas,
 };
-use ledger::{Fault, PaperState, Table};
+use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
 use super::counts::{PaperCounts, by_number};
+use crate::announcement::Announcement;
 use crate::number::PLACES;
+use crate::open::OpenPrecincts;
 use crate::summary::Summary;
 
 /// Who leads, and whether that can change.
@@ -25,7 +27,7 @@ pub struct Lead {
     /// The distance to the second: votes, or state delegate equivalents with four decimals.
     pub margin: Option<String>,
     /// Whether the leader stays ahead with every outcome of the unchecked units and the other open questions. With
-    /// several seats or a threshold, these must be safe too.
+    /// several seats or a threshold: whether these stay as they are.
     pub decided: bool,
     /// How many open units have no bound, because the number of people who may vote there is unknown.
     pub unbounded: u64,
@@ -67,94 +69,105 @@ enum Cause {
     Unpublished,
     Review,
     Dispute,
+    Contradiction,
     Chance,
 }
 
-/// The units of one area.
-type Units<'u> = BTreeMap<&'u UnitId, &'u UnitRecords>;
+/// The precincts of one area.
+struct Units<'u> {
+    recorded: BTreeMap<&'u UnitId, &'u UnitRecords>,
+    open: &'u OpenPrecincts,
+}
 
-/// The outlook of each contest.
-pub(super) fn of_contests(
-    rules: &Rules,
-    roster: &Roster,
+/// The outlook of one count.
+pub(super) struct Areas {
+    pub(super) whole: Lead,
+    pub(super) districts: Vec<DistrictOutlook>,
+    can_change: bool,
+}
+
+/// The outlook of all contests together, and of each.
+pub(super) fn of_contests<T: Tables>(
+    view: &View<'_, T>,
     summaries: &[Summary],
     units: &[UnitRecords],
-) -> Result<Vec<CanvassContest>, Fault> {
-    let parts = summaries.iter();
-    let parts = parts.filter_map(|part| Some((part, part.rules().contest()?)));
-    let contests = parts.map(|(part, contest)| {
-        let roster = roster.part(rules, part.rules());
-        let own = units
-            .iter()
-            .filter(|it| roster.unit(&it.recorded.unit.id).is_some());
+) -> Result<(Lead, Vec<CanvassContest>), Fault> {
+    let (mut contests, mut open) = (Vec::new(), 0);
+    for part in summaries {
+        let Some(contest) = part.rules().contest() else {
+            continue;
+        };
+        let own = units.iter();
+        let own = own.filter(|it| part.roster.unit(&it.recorded.unit.id).is_some());
         let own: Vec<&UnitRecords> = own.collect();
-        let (lead, districts) = of_areas(part, &roster, &own)?;
-        Ok(CanvassContest {
+        let areas = of_areas(&view.of_contest(Some(contest.id)), part, &own)?;
+        open += usize::from(areas.can_change);
+        contests.push(CanvassContest {
             contest: contest.id.to_string(),
             contest_name: contest.name.clone(),
             counts: own.iter().map(|unit| unit.paper.state).collect(),
-            lead,
-            districts,
-        })
-    });
-    contests.collect()
+            lead: areas.whole,
+            districts: areas.districts,
+        });
+    }
+    Ok((Lead::of_all(&contests, open), contests))
 }
 
 /// The outlook of one count as a whole, and in each district.
-pub(super) fn of_areas(
+pub(super) fn of_areas<T: Tables>(
+    view: &View<'_, T>,
     summary: &Summary,
-    roster: &Roster,
     units: &[&UnitRecords],
-) -> Result<(Lead, Vec<DistrictOutlook>), Fault> {
-    let rules = summary.rules();
-    let sheets = units
-        .iter()
-        .copied()
-        .map(|unit| unit.recorded.worksheet.as_ref()?.part(rules));
+) -> Result<Areas, Fault> {
+    let (rules, open) = (summary.rules(), OpenPrecincts::read(view, summary)?);
+    let sheets = units.iter();
+    let sheets = sheets.map(|unit| unit.recorded.worksheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
-    let states = units.iter().copied().zip(&sheets);
+    let states = units.iter().zip(&sheets);
     let states = states.map(|(unit, sheet)| state(unit, sheet.as_ref()));
-    let outlooks = caucus::prospects(rules, roster, states);
-    let outlooks = outlooks.map_err(|_| Fault::Corrupt {
-        table: Table::CountyTotal,
-        what: "the sums are beyond 64 bits",
-    })?;
-    let (mut whole, mut districts) = (Lead::none("No candidate can lead."), Vec::new());
-    for outlook in &outlooks {
-        let mut own: Units<'_> = units
-            .iter()
-            .copied()
-            .map(|it| (&it.recorded.unit.id, it))
-            .collect();
-        match &outlook.outlook.contest {
-            OutlookArea::Statewide => whole = Lead::new(rules, summary.ranking(), outlook, &own),
+    let mut areas = Areas {
+        whole: Lead::none("No candidate can lead."),
+        districts: Vec::new(),
+        can_change: false,
+    };
+    for prospect in &open.prospects(summary, states)? {
+        let recorded = units.iter().map(|it| (&it.recorded.unit.id, *it)).collect();
+        let mut own = Units {
+            recorded,
+            open: &open,
+        };
+        match &prospect.outlook.contest {
+            OutlookArea::Statewide => {
+                let words = Announcement::read(view, summary)?.map(|it| it.without_outlook());
+                areas.whole = Lead::new(rules, summary.ranking().zip(words), prospect, &own);
+                areas.can_change = prospect.can_change;
+            }
             OutlookArea::District(id) => {
-                own.retain(|_, it| roster.district_of(rules, &it.recorded.unit) == Some(id));
-                districts.push(DistrictOutlook {
+                own.recorded.retain(|_, it| {
+                    summary.roster.district_of(rules, &it.recorded.unit) == Some(id)
+                });
+                let ranking = summary.of_district(id);
+                let words = ranking.as_ref().map(Ranking::headline_text);
+                areas.districts.push(DistrictOutlook {
                     id: id.to_string(),
-                    lead: Lead::new(rules, summary.of_district(id), outlook, &own),
+                    lead: Lead::new(rules, ranking.zip(words), prospect, &own),
                 });
             }
         }
     }
-    Ok((whole, districts))
+    Ok(areas)
 }
 
 /// An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-fn state<'u>(unit: &'u UnitRecords, sheet: Option<&'u Worksheet>) -> UnitState<'u> {
-    let recorded = &unit.recorded;
+const fn state<'u>(unit: &'u UnitRecords, worksheet: Option<&'u Worksheet>) -> UnitState<'u> {
     UnitState {
-        unit: &recorded.unit,
-        worksheet: sheet.filter(|_| unit.is_shown),
-        standing: if unit.is_shown {
-            recorded.standing
-        } else {
-            Standing::Silent
-        },
-        dispute: if recorded.marks.disputed.is_set() || !unit.paper.state.is_checked() {
-            Dispute::Open
-        } else {
+        unit: &unit.recorded.unit,
+        worksheet,
+        standing: unit.recorded.standing,
+        dispute: if unit.paper.state.is_checked() {
             Dispute::Settled
+        } else {
+            Dispute::Open
         },
     }
 }
@@ -174,43 +187,47 @@ impl Lead {
 
     fn new(
         rules: &Rules,
-        ranking: Option<Ranking>,
+        ranked: Option<(Ranking, String)>,
         prospect: &Prospect,
         units: &Units<'_>,
     ) -> Self {
         let outlook = &prospect.outlook;
-        let reported = || units.values().filter(|it| it.recorded.head.is_some());
+        let reported = || {
+            units
+                .recorded
+                .values()
+                .filter(|it| it.recorded.head.is_some())
+        };
         if reported().next().is_none() {
             return Self::none("No precinct has reported.");
         }
-        let Some(ranking) = ranking.filter(|_| reported().any(|unit| unit.is_shown)) else {
+        let Some((ranking, words)) = ranked.filter(|_| reported().any(|unit| unit.is_shown)) else {
             return Self::none("No figures are published.");
         };
         let (leaders, margin) = ranking.first();
         let places = rules.award().map_or(0, |_| PLACES);
         Self {
-            outlook: format!("{} {}", ranking.headline_text(), verdict(prospect, units)),
+            outlook: format!("{words} {}", verdict(prospect, units)),
             leaders: leaders.iter().map(|line| line.name.clone()).collect(),
             margin: (ranking.candidates().len() > 1).then(|| margin.decimal(places)),
-            decided: [outlook.decision, prospect.decision()] == [Decision::Decided; 2],
+            decided: prospect.decision() == Decision::Decided,
             unbounded: outlook.unbounded,
         }
     }
 
-    /// Sums up several contests. It names no leader, and is decided if every contest is.
-    pub(super) fn of_all(contests: &[CanvassContest]) -> Self {
+    /// Sums up several contests. It names no leader, and is decided if every contest is. `open` of them can change.
+    fn of_all(contests: &[CanvassContest], open: usize) -> Self {
         let leads = contests.iter().map(|contest| &contest.lead);
-        let open = leads.clone().filter(|lead| !lead.decided).count();
         let outlook = match (open, contests.len()) {
             (0, all) => {
-                format!("No open question can change who leads in any of the {all} contests.")
+                format!("No open question can change the outcome of any of the {all} contests.")
             }
             (open, all) => format!(
-                "Unchecked paper or open questions could change who leads in {open} of {all} contests."
+                "Unchecked paper or open questions could change the outcome of {open} of {all} contests."
             ),
         };
         Self {
-            decided: open == 0,
+            decided: leads.clone().all(|lead| lead.decided),
             unbounded: leads.map(|lead| lead.unbounded).max().unwrap_or(0),
             ..Self::none(&outlook)
         }
@@ -227,22 +244,20 @@ impl Lead {
     }
 }
 
-/// Names the open questions, and says whether they could change who leads.
+/// Names the open questions, and says whether they could change the outcome.
 fn verdict(prospect: &Prospect, units: &Units<'_>) -> String {
-    let (outlook, what) = (
-        &prospect.outlook,
-        prospect.outcome.map_or("who leads", |_| "the outcome"),
-    );
-    let causes = causes(outlook, units);
-    if causes.is_empty() {
-        return "No open question can change that.".to_owned();
-    }
-    let causes = listed(&causes, "and");
-    match (prospect.decision(), outlook.unbounded) {
-        (Decision::Decided, _) => format!("The {causes} cannot change {what}."),
-        (Decision::NotDecidableYet, 0) => format!("The {causes} could change {what}."),
-        (Decision::NotDecidableYet, count) => format!(
-            "The {causes} could change {what}. The number of voters is unknown for {} open {}, so there is no limit.",
+    let causes = match listed(&causes(&prospect.outlook, units), "and") {
+        none if none.is_empty() && !prospect.can_change => {
+            return "No open question can change that.".to_owned();
+        }
+        none if none.is_empty() => "open precincts".to_owned(),
+        causes => causes,
+    };
+    match (prospect.can_change, prospect.outlook.unbounded) {
+        (false, _) => format!("The {causes} cannot change the outcome."),
+        (true, 0) => format!("The {causes} could change the outcome."),
+        (true, count) => format!(
+            "The {causes} could change the outcome. The number of voters is unknown for {} open {}, so there is no limit.",
             with_commas(&count),
             by_number(count, "precinct", "precincts"),
         ),
@@ -252,9 +267,13 @@ fn verdict(prospect: &Prospect, units: &Units<'_>) -> String {
 fn causes(outlook: &Outlook, units: &Units<'_>) -> Vec<String> {
     let mut counts: BTreeMap<Cause, u64> = BTreeMap::new();
     for question in &outlook.questions {
-        if let Some(unit) = units.get(&question.unit) {
-            *counts.entry(Cause::of(unit, question.kind)).or_default() += 1;
-        }
+        let is_contradicted = units.open.reason(&question.unit) == Some(OpenReason::Contradicted);
+        let unit = units
+            .recorded
+            .get(&question.unit)
+            .filter(|_| !is_contradicted);
+        let cause = unit.map_or(Cause::Contradiction, |unit| Cause::of(unit, question.kind));
+        *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
     if counts.contains_key(&Cause::Unchecked) {
@@ -285,6 +304,10 @@ impl Cause {
             Self::Unpublished => ("unpublished precinct", "unpublished precincts"),
             Self::Review => ("open review", "open reviews"),
             Self::Dispute => ("disputed precinct", "disputed precincts"),
+            Self::Contradiction => (
+                "precinct with other signed figures",
+                "precincts with other signed figures",
+            ),
             Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
         };
         by_number(count, one, many)

@@ -1,5 +1,5 @@
-//! The canvass: which units were checked against their signed paper sheets, and whether the others could change who
-//! leads. The canary is left out.
+//! The canvass: which units were checked against their signed paper sheets, and whether the others could change an
+//! outcome. The canary is left out.
 //!
 //! The state of a unit's paper is public, like its standing. Reasons and margins follow [`Shown`].
 
@@ -100,14 +100,14 @@ impl Canvass {
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
         let summaries = Summary::of_contests(view, shown)?;
-        let mut contests = Vec::new();
-        let (lead, districts) = match summaries.as_slice() {
+        let (lead, districts, contests) = match summaries.as_slice() {
             [only] if !rules.has_contests() => {
-                lead::of_areas(only, &roster, &Vec::from_iter(&units))?
+                let areas = lead::of_areas(view, only, &Vec::from_iter(&units))?;
+                (areas.whole, areas.districts, Vec::new())
             }
             _ => {
-                contests = lead::of_contests(&rules, &roster, &summaries, &units)?;
-                (Lead::of_all(&contests), Vec::new())
+                let (lead, contests) = lead::of_contests(view, &summaries, &units)?;
+                (lead, Vec::new(), contests)
             }
         };
         let listed = units.iter().map(|unit| unit.listed(view, &roster, &rules));

@@ -11,9 +11,12 @@
 //! log           { size, root }: the log this was read from
 //! result_status "unofficial", "certified" by two publishers, or "corrected" since
 //! certified_at  when they certified them; null before
+//! outcome       { stage, text, elected, elected_names, passed, is_final, can_change }; see `announcement.rs`
 //! groups        [{ group, name, withdrawn: true (only if it has withdrawn) }]
 //! areas         [{ level, place, name, within, units, reported, verified, held, withheld,
-//!                  percent_reporting, percent_verified,
+//!                  percent_reporting, percent_verified,            all these count the test line too
+//!                  precincts_total, precincts_reported, precincts_confirmed, precincts_percent_reported,
+//!                  test_line: true (only for the test line), fips_code (only if it is known),
 //!                  results: { reported | recomputed | verified: [row] } }]
 //! national      { reported | recomputed | verified: [{ part, group, delegates }] }
 //! units         [{ unit, level, name, within, published, standing, marks, findings,

@@ -59,6 +59,7 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
                     meet.fact(Place::WHOLE, &format!("log_{name}"), value)?;
                 }
             }
+            "outcome" => meet.outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {
                     meet.place(Level::Group.of(group.word("group")?), &group)?;
@@ -144,6 +145,20 @@ impl JsonFacts<'_, '_> {
         Ok(())
     }
 
+    fn outcome(&self, members: &Object<'_>) -> Result<(), ExportFault> {
+        for (name, value) in &members.0 {
+            let fact = match *name {
+                "text" => Fact::Outcome,
+                "elected_names" => Fact::Elected,
+                "passed" => Fact::Passed,
+                "is_final" => Fact::Final,
+                _ => continue,
+            };
+            self.fact(Place::WHOLE, fact.as_str(), value)?;
+        }
+        Ok(())
+    }
+
     /// Compares one group's figures.
     fn row(&self, place: Place<'_>, basis: Basis, row: &Object<'_>) -> Result<(), ExportFault> {
         // The room's row has no group.
@@ -194,6 +209,11 @@ impl JsonFacts<'_, '_> {
         let column = Column::Fact(fact);
         match value.get() {
             "null" | "[]" => Ok(()),
+            word @ ("true" | "false") => self.0.meet(place, column, word),
+            _ if fact == Fact::Elected => {
+                self.0
+                    .meet(place, column, &parse::<Vec<String>>(value)?.join("; "))
+            }
             _ if fact.is_number() => self.0.meet(place, column, digits(value)?),
             _ if matches!(fact, Fact::Marks | Fact::Findings) => {
                 let words: Vec<&str> = parse(value)?;

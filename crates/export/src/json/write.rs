@@ -11,6 +11,7 @@ use crate::areas::{Area, Counts, areas, rows};
 use crate::facts::{decimal, exact};
 use crate::number::Decimal;
 use crate::publication::{Figures, Head, LogHead, Publication, UnitRow};
+use crate::supplement::Supplement;
 
 #[derive(Serialize)]
 struct SnapshotFile<'a> {
@@ -32,10 +33,23 @@ struct SnapshotFile<'a> {
     log: Log,
     result_status: &'static str,
     certified_at: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    outcome: Option<Outcome<'a>>,
     groups: Vec<Group<'a>>,
     areas: Vec<AreaRow<'a>>,
     national: BTreeMap<&'static str, Vec<National<'a>>>,
     units: Vec<Unit<'a>>,
+}
+
+#[derive(Serialize)]
+struct Outcome<'a> {
+    stage: &'static str,
+    text: String,
+    elected: &'a [String],
+    elected_names: &'a [String],
+    passed: Option<bool>,
+    is_final: bool,
+    can_change: bool,
 }
 
 #[derive(Serialize)]
@@ -63,6 +77,14 @@ struct AreaRow<'a> {
     counts: Counts,
     percent_reporting: Decimal,
     percent_verified: Decimal,
+    precincts_total: u64,
+    precincts_reported: u64,
+    precincts_confirmed: u64,
+    precincts_percent_reported: Decimal,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    test_line: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fips_code: Option<&'static str>,
     results: BTreeMap<&'static str, Vec<GroupRow<'a>>>,
 }
 
@@ -169,7 +191,10 @@ struct UnitFigures<'a> {
 }
 
 /// The document's bytes.
-pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
+pub(crate) fn write(
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
     let national = publication.national.iter().map(|(basis, rows)| {
@@ -202,6 +227,15 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         certified_at: publication
             .certified
             .map(|certified| certified.at.to_string()),
+        outcome: supplement.outcome(&publication.rules).map(|it| Outcome {
+            stage: it.stage,
+            text: it.text(),
+            elected: &it.elected,
+            elected_names: &it.elected_names,
+            passed: it.passed,
+            is_final: it.is_final,
+            can_change: it.can_change,
+        }),
         groups: groups
             .map(|group| Group {
                 group: group.id.as_str(),
@@ -211,7 +245,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             .collect(),
         areas: areas
             .iter()
-            .map(|area| area_row(publication, area))
+            .map(|area| area_row(publication, supplement, area))
             .collect(),
         national: national.collect(),
         units: units.collect(),
@@ -227,7 +261,11 @@ pub(crate) fn log(head: LogHead) -> Log {
     }
 }
 
-fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
+fn area_row<'a>(
+    publication: &'a Publication,
+    supplement: &Supplement,
+    area: &Area<'a>,
+) -> AreaRow<'a> {
     let counts = area.counts;
     let results = Basis::ALL.into_iter().filter_map(|basis| {
         let rows = rows(publication, basis, area.place)?;
@@ -246,6 +284,12 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
         counts,
         percent_reporting: Decimal(counts.percent_reporting()),
         percent_verified: Decimal(counts.percent_verified()),
+        precincts_total: area.precincts.units,
+        precincts_reported: area.precincts.reported,
+        precincts_confirmed: area.precincts.verified,
+        precincts_percent_reported: Decimal(area.precincts.percent_reporting()),
+        test_line: area.is_test_line(),
+        fips_code: supplement.fips(area.place),
         results: results.collect(),
     }
 }

@@ -1,6 +1,8 @@
 //! The contests of the document, with their candidates and districts. An election without contests has one.
 
-use caucus::{Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rules};
+use std::cmp::Ordering;
+
+use caucus::{Base, Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rules};
 
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
@@ -12,6 +14,7 @@ use crate::cells::{Cell, of_area, of_unit};
 use crate::number::Decimal;
 use crate::place::{Level, Place};
 use crate::publication::{Publication, UnitRow};
+use crate::supplement::Supplement;
 
 /// One contest of a publication.
 pub(super) struct Contest<'a> {
@@ -78,11 +81,12 @@ impl<'a> Contest<'a> {
         })
     }
 
-    pub(super) fn candidates(&self) -> Vec<OutputCandidate<'a>> {
+    pub(super) fn candidates(&self, supplement: &Supplement) -> Vec<OutputCandidate<'a>> {
         if self.part.is_question() {
             return Vec::new();
         }
         let withdrawn = &self.publication.withdrawn;
+        let winners = supplement.final_winners(&self.publication.rules, self.part);
         let candidate = |group: &'a Group| OutputCandidate {
             id: format!("cand-{}", self.id_of(group)),
             ballot_name: text(&group.name),
@@ -93,6 +97,7 @@ impl<'a> Contest<'a> {
             pre_election_status: withdrawn
                 .contains(&self.id_of(group))
                 .then_some("withdrawn"),
+            post_election_status: winners.contains(&self.id_of(group)).then_some("winner"),
         };
         self.part.groups().iter().map(candidate).collect()
     }
@@ -106,6 +111,11 @@ impl<'a> Contest<'a> {
             .method_in_words()
             .pop()
             .filter(|_| !has_candidates);
+        let variation = variation(method, has_candidates).filter(|_| award.is_none());
+        let other_variation = || match award {
+            Some(_) => "caucus-alignment-viability".to_owned(),
+            None => self.part.method_in_words().join("; "),
+        };
         OutputContest {
             class: if has_candidates {
                 "ElectionResults.CandidateContest"
@@ -124,8 +134,8 @@ impl<'a> Contest<'a> {
             votes_allowed: has_candidates.then(|| method.marks().into()),
             number_elected: (method.seats() > 1).then(|| method.seats().into()),
             passage_threshold: threshold.map(text),
-            vote_variation: award.map_or_else(|| variation(method), |_| "other"),
-            other_vote_variation: award.map(|_| "caucus-alignment-viability"),
+            vote_variation: variation.unwrap_or("other"),
+            other_vote_variation: variation.is_none().then(other_variation),
             primary_party_ids: has_candidates.then_some([PARTY]),
             sub_units_reported: reported,
             total_sub_units: total,
@@ -176,18 +186,20 @@ impl<'a> Contest<'a> {
     }
 }
 
-fn variation(method: Method) -> &'static str {
-    let share = method.needs().map(|it| {
-        (
-            u128::from(it.share.numerator()),
-            u128::from(it.share.denominator()),
-        )
-    });
-    match share {
-        _ if method.seats() > 1 => "n-of-m",
-        Some((above, below)) if above * 2 > below => "super-majority",
-        Some((above, below)) if above * 2 == below => "majority",
-        Some(_) | None => "plurality",
+/// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.
+fn variation(method: Method, has_candidates: bool) -> Option<&'static str> {
+    let Some(needs) = method.needs() else {
+        return Some(if method.seats() > 1 {
+            "n-of-m"
+        } else {
+            "plurality"
+        });
+    };
+    let is_usual = method.seats() == 1 && !needs.is_inclusive && needs.base == Base::Votes;
+    match (u128::from(needs.share.numerator()) * 2).cmp(&needs.share.denominator().into()) {
+        Ordering::Greater if !has_candidates => Some("super-majority"),
+        Ordering::Equal if is_usual || !has_candidates => Some("majority"),
+        Ordering::Greater | Ordering::Equal | Ordering::Less => None,
     }
 }
 

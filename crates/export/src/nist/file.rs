@@ -104,6 +104,7 @@ pub(super) struct Candidate {
     #[serde(default)]
     pub(super) ballot_name: Text,
     pub(super) pre_election_status: Option<String>,
+    pub(super) post_election_status: Option<String>,
 }
 
 #[derive(Deserialize)]

@@ -27,14 +27,17 @@
 //!               correction if a unit was recounted or corrected, else unofficial-complete
 //! ```
 //!
-//! The file has no test line. A question is a `BallotMeasureContest`, and has no candidates.
+//! The file has no test line. A question is a `BallotMeasureContest`, and has no candidates. A threshold for which the
+//! standard has no word is the `VoteVariation` `other`, with the rule in words. Candidates who are elected for good have
+//! the `PostElectionStatus` `winner`, and `Notes` has a line with each contest's outcome.
 //!
 //! The file of an election with contests has all of them:
 //!
 //! ```text
 //! Contest       contest-<id>, with cand-<id>.<group> and sel-<id>.<group>
 //! GpUnit        a contest that only some units have has the district gp-contest-<id>, with these units
-//!               as parts. It is no part of gp-state, and has the sums of only that contest
+//!               as parts. It is no part of gp-state, and has the sums of only that contest. A split precinct
+//!               is a whole part of each of its contests' districts
 //! BallotCounts  a number that each contest has is of Type other, with the OtherType <id>.<column>.
 //!               `rejected` is in BallotsRejected, every other one in BallotsCast
 //! ```

@@ -153,6 +153,8 @@ pub(super) struct OutputCandidate<'a> {
     pub(super) party_id: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) pre_election_status: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) post_election_status: Option<&'static str>,
 }
 
 #[derive(Serialize)]
@@ -190,7 +192,7 @@ pub(super) struct OutputContest<'a> {
     pub(super) passage_threshold: Option<OutputText<'a>>,
     pub(super) vote_variation: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) other_vote_variation: Option<&'static str>,
+    pub(super) other_vote_variation: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) primary_party_ids: Option<[&'static str; 1]>,
     pub(super) sub_units_reported: u64,

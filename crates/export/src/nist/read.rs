@@ -168,6 +168,11 @@ impl NistFacts<'_, '_> {
                 Fact::Candidacy,
                 candidate.pre_election_status.as_deref(),
             )?;
+            self.maybe(
+                group,
+                Fact::Winner,
+                candidate.post_election_status.as_deref(),
+            )?;
         }
         for ballots in &election.ballot_counts {
             let place = named(&ballots.gp_unit_id)?;

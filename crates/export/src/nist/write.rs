@@ -20,9 +20,13 @@ use crate::Official;
 use crate::areas::{Area, areas, places_of};
 use crate::place::{Level, Place, area_of};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
+use crate::supplement::Supplement;
 
 /// The document's bytes.
-pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
+pub(crate) fn write(
+    publication: &Publication,
+    supplement: &Supplement,
+) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
     let whole = areas.first().map(|area| area.counts).unwrap_or_default();
     let registered = BTreeMap::from_iter(of_room(publication, &areas, REGISTERED));
@@ -48,14 +52,14 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         ),
         is_test: publication.mode == Mode::Rehearsal,
         test_type,
-        notes: notes(publication),
+        notes: notes(publication) + &outcomes(&publication.rules, supplement),
         external_identifier: vec![
             other(LOG_SIZE, log.size.to_string()),
             other(LOG_ROOT, log.root.to_hex()),
         ],
         gp_unit: areas
             .iter()
-            .map(|area| area_unit(publication, &areas, area))
+            .map(|area| area_unit(publication, &areas, area, supplement.fips(area.place)))
             .chain(contests.iter().filter_map(Contest::district))
             .chain(units)
             .map(|unit| OutputGpUnit {
@@ -67,7 +71,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
             id: PARTY,
             name: text(&publication.issuer.name),
         }],
-        election: [election(publication, &areas, &contests)],
+        election: [election(publication, supplement, &areas, &contests)],
     };
     serde_json::to_vec(&report)
 }
@@ -114,6 +118,15 @@ fn notes(publication: &Publication) -> String {
     )
 }
 
+/// The standard has no field for whether a question has passed, or for a seat that is not filled.
+fn outcomes(rules: &Rules, supplement: &Supplement) -> String {
+    let lines = rules.parts().filter_map(|part| {
+        let name = part.contest().map_or_else(|| part.title(), |it| &it.name);
+        Some(format!("\n{name}: {}", supplement.outcome(part)?.text()))
+    });
+    lines.collect()
+}
+
 /// An identifier of a kind that the standard does not name.
 fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> OutputIdentifier<'a> {
     OutputIdentifier {
@@ -127,15 +140,20 @@ fn area_unit<'a>(
     publication: &'a Publication,
     areas: &[Area<'a>],
     area: &Area<'a>,
+    fips: Option<&'static str>,
 ) -> OutputGpUnit<'a> {
     let place = area.place;
     let id = |kind| vec![identifier(kind, place.id)];
     let (r#type, other_type, identifiers) = match place.level {
         Level::District => ("congressional", None, id("state-level")),
         Level::County => {
-            let fips = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
-            let kind = if fips { "fips" } else { "state-level" };
-            ("county", None, id(kind))
+            let is_code = place.id.len() == 5 && place.id.bytes().all(|byte| byte.is_ascii_digit());
+            let mut ids = id(if is_code { "fips" } else { "state-level" });
+            ids.extend(
+                fips.filter(|_| !is_code)
+                    .map(|code| identifier("fips", code)),
+            );
+            ("county", None, ids)
         }
         Level::Pool => ("other", Some(POOL), id("state-level")),
         Level::State
@@ -237,6 +255,7 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
 
 fn election<'a>(
     publication: &'a Publication,
+    supplement: &Supplement,
     areas: &[Area<'a>],
     contests: &[Contest<'a>],
 ) -> OutputElection<'a> {
@@ -249,7 +268,10 @@ fn election<'a>(
         other_type: "caucus",
         election_scope_id: STATE,
         external_identifier: [other(ELECTION, publication.election.as_str())],
-        candidate: contests.iter().flat_map(Contest::candidates).collect(),
+        candidate: contests
+            .iter()
+            .flat_map(|it| it.candidates(supplement))
+            .collect(),
         ballot_counts: ballots(publication, areas),
         contest: contests.iter().map(|it| it.output(areas)).collect(),
     }

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::colours::Colours;
 use super::headline::Headline;
 use super::sets::digits;
-use crate::{Shown, Summary, precincts};
+use crate::{Announcement, Shown, Summary, precincts};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]
@@ -91,7 +91,15 @@ pub(super) fn list<T: Tables>(
     for view in view.contests()? {
         let summary = Summary::of(&view, Shown::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
-        listed.extend(summary.and_then(|it| ListedContest::of(&it, &withdrawn, colours)));
+        let Some((mut contest, summary)) =
+            summary.and_then(|it| Some((ListedContest::of(&it, &withdrawn, colours)?, it)))
+        else {
+            continue;
+        };
+        if contest.released_precincts > 0 {
+            contest.headline.announcement = Announcement::read(&view, &summary)?;
+        }
+        listed.push(contest);
     }
     Ok(listed)
 }

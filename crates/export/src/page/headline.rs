@@ -4,6 +4,7 @@ use caucus::{Ranking, Rules};
 use serde::Serialize;
 
 use super::outcome::Outcome;
+use crate::announcement::{Announcement, Sentence};
 
 /// Who leads in an area.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -18,22 +19,9 @@ pub(super) struct Headline {
     /// In a whole contest with several seats or a threshold: who has them.
     #[serde(skip_serializing_if = "Option::is_none")]
     outcome: Option<Outcome>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSentence"))]
-struct Sentence {
-    /// Which sentence it is, for translations. More kinds may come.
-    kind: &'static str,
-    /// The ids of the groups that it names, in its order.
-    groups: Vec<String>,
-    /// Its number as it is printed; empty if it has none.
-    number: String,
-    /// In a sentence about a threshold: the base, the percentage and the votes needed, as they are printed.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    further: Vec<String>,
-    /// In English, without the last full stop.
-    text: String,
+    /// In a whole contest: the words for this stage of the night. Pages show them instead of `headline`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) announcement: Option<Announcement>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -45,13 +33,7 @@ struct NamedUnit {
 
 impl Headline {
     pub(super) fn of(part: &Rules, ranking: &Ranking) -> Self {
-        let sentences = ranking.headline().into_iter().map(|it| Sentence {
-            kind: it.kind,
-            groups: it.groups.iter().map(ToString::to_string).collect(),
-            text: it.to_string(),
-            number: it.number,
-            further: it.further,
-        });
+        let sentences = ranking.headline().into_iter().map(Sentence::from);
         let units = ranking.being_checked().iter().map(|unit| NamedUnit {
             id: unit.id.to_string(),
             name: unit.name.clone(),
@@ -60,6 +42,7 @@ impl Headline {
             sentences: sentences.collect(),
             being_checked: units.collect(),
             outcome: Outcome::of(part, ranking),
+            announcement: None,
         }
     }
 }

@@ -21,7 +21,6 @@ mod corrections;
 mod disputes;
 mod edits;
 mod headline;
-mod map;
 mod outcome;
 mod precinct;
 mod sets;
@@ -33,10 +32,10 @@ pub use corrections::{Change, CorrectionLog, Corrections};
 pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
 };
-pub use map::{Map, NoMap};
 pub use precinct::{Precinct, Precincts, Scan};
 pub use totals::{Counties, Totals};
 
+pub use crate::map::{Map, NoMap};
 pub use crate::names::area_name;
 
 use caucus::Standing;

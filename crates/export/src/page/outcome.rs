@@ -1,7 +1,9 @@
 //! A ranking's seats and threshold in page documents.
 
-use caucus::{Ranking, Rules};
+use caucus::{Ranking, ResultRow, Rules};
 use serde::Serialize;
+
+use super::sets::digits;
 
 /// How a contest is won, and who has its seats.
 #[derive(Debug, Clone, Serialize)]
@@ -31,6 +33,34 @@ struct Threshold {
     votes: u64,
     /// The id of the answer that it tests; null in a race.
     answer: Option<String>,
+    /// For each group, best first: its share of the base in percent. It is never rounded across the threshold.
+    shares: Vec<String>,
+}
+
+/// How the answer in favour of a question stands in one county.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSupport"))]
+pub(super) struct Support {
+    /// Whether it would reach the threshold if only this county voted.
+    reaches: bool,
+    /// Its share of the county's base in percent. It is never rounded across the threshold.
+    share: String,
+    /// Its distance to the threshold, in whole points.
+    points: u64,
+}
+
+impl Support {
+    /// `None` unless the contest is a question with a threshold, and the county has votes.
+    pub(super) fn of(part: &Rules, rows: &[ResultRow]) -> Option<Self> {
+        let ranking = Ranking::of(part, rows, &[])?;
+        let (answer, threshold) = (ranking.in_favour()?, ranking.threshold()?);
+        let distance = digits(&answer.total, 0).abs_diff(threshold.votes);
+        Some(Self {
+            reaches: ranking.winners().passed?,
+            share: ranking.share_of_base(answer)?,
+            points: distance.saturating_mul(100).checked_div(threshold.base)?,
+        })
+    }
 }
 
 impl Outcome {
@@ -49,6 +79,11 @@ impl Outcome {
                 base: needed.base,
                 votes: needed.votes,
                 answer: ranking.in_favour().map(|it| it.group.to_string()),
+                shares: (ranking
+                    .lines()
+                    .iter()
+                    .filter_map(|it| ranking.share_of_base(it)))
+                .collect(),
             }),
         })
     }

@@ -13,10 +13,11 @@ use super::colours::Colours;
 use super::contests::{self, ListedContest};
 use super::headline::Headline;
 use super::is_published;
-use super::map::Map;
+use super::outcome::Support;
 use super::sets::{self, DataSet, Order};
 use crate::canvass::PaperCounts;
-use crate::{Progress, Shown, Summary, precincts};
+use crate::map::Map;
+use crate::{Announcement, Progress, Shown, Summary, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -52,6 +53,9 @@ pub struct Totals {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     embargoed: bool,
     certified: Option<Certified>,
+    /// The leaf of the latest certification, if it has ended because one of its keys was revoked as stolen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    revoked_certification: Option<u64>,
     /// When the log was last recovered from a copy, in Unix seconds; absent if it never was.
     #[serde(skip_serializing_if = "Option::is_none")]
     recovered: Option<u64>,
@@ -97,7 +101,7 @@ struct Certified {
     leaf: u64,
     /// When the publishers signed, in Unix seconds.
     time: u64,
-    /// Whether a figure, a name, the roster or a withdrawal has changed since.
+    /// Whether a figure, a name, the roster, a withdrawal or an outcome has changed since.
     corrected: bool,
 }
 
@@ -142,6 +146,9 @@ struct Area {
     /// For a county, if the election has a map: the Census Bureau's code of its outline.
     #[serde(skip_serializing_if = "Option::is_none")]
     outline: Option<&'static str>,
+    /// For a county, in a question with a threshold.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    support: Option<Support>,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -176,7 +183,10 @@ impl Totals {
         };
         let results = summary.results();
         let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
-        let whole = Area::new(&rules, ("", ""), &units, statewide);
+        let mut whole = Area::new(&rules, ("", ""), &units, statewide);
+        if !whole.values.is_empty() {
+            whole.headline.announcement = Announcement::read(view, &summary)?;
+        }
         let contests = contests::list(view, &rules, &units, colours)?;
         let colours = Some(colours).filter(|_| !whole.values.is_empty());
         let seats = rules.national().into_iter().flat_map(|national| {
@@ -201,6 +211,7 @@ impl Totals {
                 time: it.signed.get(),
                 corrected: it.is_corrected,
             }),
+            revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
             recovered: view.recovery()?.map(|it| it.signed.get()),
             official: summary.official().as_str(),
             question: rules.is_question(),
@@ -273,6 +284,7 @@ impl Counties {
             let ranked = rows.zip(summary.of_county(&it.id));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.outline(&it.id)),
+                support: rows.and_then(|rows| Support::of(&rules, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked)?
             })
         });

@@ -224,7 +224,7 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     assert_eq!(
         poll.outlook(),
         "José Núñez leads Ann Ames by 18 votes. Write-ins have more votes than José Núñez. They are not counted by name. \
-         The missing paper sheets and unpublished precinct could change who leads."
+         The missing paper sheets and unpublished precinct could change the outcome."
     );
     poll.decide(Leaf::Hold, Scope::All);
     assert_eq!(poll.outlook(), "No figures are published.");
@@ -278,11 +278,11 @@ fn duel(ada: u64, ben: u64) -> Worksheet {
 #[test]
 fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
     for (voters, verdict) in [
-        ("1033", "cannot change who leads."),
-        ("1034", "could change who leads."),
+        ("1033", "cannot change the outcome."),
+        ("1034", "could change the outcome."),
         (
             "-",
-            "could change who leads. The number of voters is unknown for 1 open precinct, so there is no limit.",
+            "could change the outcome. The number of voters is unknown for 1 open precinct, so there is no limit.",
         ),
     ] {
         let mut poll = count(&["Ada", "Ben"], [("a", "-"), ("b", voters)]);
@@ -308,14 +308,14 @@ fn canvass_names_what_is_open_in_a_tie() {
     poll.attest("a", (Channel::Photo, 1), readable(&duel(5, 5)));
     assert_eq!(
         poll.outlook(),
-        tied("The unchecked precinct could change who leads")
+        tied("The unchecked precinct could change the outcome")
     );
     poll.attest("a", (Channel::Paper, 1), readable(&duel(5, 5)));
     assert_eq!(poll.outlook(), tied("No open question can change that"));
     poll.review("a", Decision::Ask, &[]);
     assert_eq!(
         poll.outlook(),
-        tied("The open review could change who leads")
+        tied("The open review could change the outcome")
     );
 }
 
@@ -406,7 +406,7 @@ fn canvass_decides_each_contest_by_its_own_precincts() {
     assert_eq!((canvass.counts.units, canvass.counts.missing), (12, 4));
     assert_eq!(
         canvass.lead.outlook,
-        "Unchecked paper or open questions could change who leads in 3 of 4 contests."
+        "Unchecked paper or open questions could change the outcome of 3 of 4 contests."
     );
     let unpublished = poll.canvass(Shown::Released).contests;
     assert!(unpublished.iter().all(|it| it.lead.leaders.is_empty()));

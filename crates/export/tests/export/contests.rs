@@ -100,8 +100,8 @@ fn files_of_a_contest_have_its_precincts_and_name_it() {
     assert!(wide.contains(",570,7,337,226,"), "{wide}");
     let press = text(Download::Press, &house);
     let mut lines = press.lines();
-    assert!(lines.next().unwrap().ends_with(",As of,Contest"));
-    assert!(lines.all(|line| line.ends_with(",House district 13")));
+    assert!(lines.next().unwrap().contains(",As of,Contest,"));
+    assert!(lines.all(|line| line.contains(",House district 13,")));
 
     let name = Download::Press.file_name(&house);
     let (election, size) = (&house.election, house.log.size);

@@ -6,6 +6,7 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
+mod announcement;
 mod canvass;
 mod changed;
 mod common;

@@ -139,7 +139,7 @@ fn press_file_has_names_sums_and_a_byte_order_mark() {
         .split("\r\n")
         .map(|row| row.split(",Straw poll,").next().unwrap());
     let expected = "\u{feff}\
-Level,County,Precinct,Status,Precincts included,Precincts,Ballots cast,\"Ann Ames, Votes\",\"José Núñez, Votes\",\"Write-ins, Votes\",Note,Election,Results,As of
+Level,County,Precinct,Status,Precincts included,Precincts,Ballots cast,\"Ann Ames, Votes\",\"José Núñez, Votes\",\"Write-ins, Votes\",Note,Election,Results,As of,Percent of precincts,FIPS,Outcome,Elected,Passed,Final
 Total,,,,3,4,4112,28,44,80,Includes 1 precinct whose figures cannot be right
 County,Doña Ana,,,2,2,4100,21,39,80,Includes 1 precinct whose figures cannot be right
 County,Polk,,,1,2,12,7,5,0,

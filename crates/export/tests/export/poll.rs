@@ -198,8 +198,9 @@ impl Poll {
             generated,
             build: "tally".to_owned(),
         };
-        let publication = Publication::of(&View::new(&self.state), edition).unwrap();
-        String::from_utf8(download.checked(&publication.unwrap()).unwrap()).unwrap()
+        let publication = Publication::of(&self.view(), edition).unwrap().unwrap();
+        let supplement = export::Supplement::read(&self.view()).unwrap();
+        String::from_utf8(download.checked_with(&publication, &supplement).unwrap()).unwrap()
     }
 }
 

@@ -1,0 +1,214 @@
+//! What may be said about a contest's outcome at this stage of the night. Pages, commands, files and the statement all
+//! print it.
+
+use caucus::{ContestId, Ranking, Winners};
+use ledger::{Fault, Tables, View};
+use serde::Serialize;
+
+use crate::night::Shown;
+use crate::official::Official;
+use crate::open::OpenPrecincts;
+use crate::summary::Summary;
+
+/// The outcome of one contest, in words and as data.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(
+    test,
+    derive(schemars::JsonSchema),
+    schemars(rename = "PageAnnouncement")
+)]
+#[non_exhaustive]
+pub struct Announcement {
+    /// `counting`, `certified`, or `corrected` since the certification.
+    pub stage: &'static str,
+    /// The ids of those who are elected, the best first. Empty while counting, and if a correction has changed the outcome.
+    pub elected: Vec<String>,
+    /// Whether a question has passed. Null in a race and in a poll, and whenever nobody would be elected.
+    pub passed: Option<bool>,
+    /// Whether the outcome is certified, and nothing was corrected since.
+    pub is_final: bool,
+    /// Whether precincts that are missing or open can change it.
+    pub can_change: bool,
+    /// The first is the title. If a correction has changed the outcome, it is the only one, and says what was certified.
+    sentences: Vec<Sentence>,
+    /// What a correction would change. Absent if the outcome is as it was certified.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    correction: Vec<Sentence>,
+    /// Whether open precincts can change the outcome. Null if there is nothing to say.
+    outlook: Option<Sentence>,
+    /// The contest, if the election has several.
+    #[serde(skip)]
+    pub contest: Option<ContestId>,
+    /// The names of the elected.
+    #[serde(skip)]
+    pub elected_names: Vec<String>,
+}
+
+/// One sentence, with the parts from which pages translate it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageSentence"))]
+pub(crate) struct Sentence {
+    /// Which sentence it is, for translations. More kinds may come.
+    kind: &'static str,
+    /// The ids of the groups that it names, in its order.
+    groups: Vec<String>,
+    /// Its number as it is printed; empty if it has none.
+    number: String,
+    /// Its other parts as they are printed. For a threshold: the base, the percentage and the votes needed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    further: Vec<String>,
+    /// In English, without the last full stop.
+    text: String,
+}
+
+impl From<caucus::Sentence> for Sentence {
+    fn from(sentence: caucus::Sentence) -> Self {
+        Self {
+            kind: sentence.kind,
+            groups: sentence.groups.iter().map(ToString::to_string).collect(),
+            text: sentence.to_string(),
+            number: sentence.number,
+            further: sentence.further,
+        }
+    }
+}
+
+/// The words that depend on the stage.
+#[derive(Default)]
+struct Words {
+    stage: &'static str,
+    sentences: Vec<caucus::Sentence>,
+    correction: Vec<caucus::Sentence>,
+    /// Whether they name the winners of the current figures.
+    are_final: bool,
+}
+
+impl Announcement {
+    /// Reads it from the view of the summary's contest. `None` where the summary has no ranking.
+    pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Option<Self>, Fault> {
+        let Some(ranking) = summary.ranking() else {
+            return Ok(None);
+        };
+        let words = Words::read(view, summary, &ranking)?;
+        let open = OpenPrecincts::read(view, summary)?;
+        let (can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
+        let outlook = match (can_change, words.are_final) {
+            _ if summary.progress().included() == 0 && !words.are_final => None,
+            (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
+            (false, false) if !counts.is_empty() => Some(caucus::Sentence::cannot_change()),
+            (false, _) => None,
+        };
+        let winners = if words.are_final {
+            ranking.winners()
+        } else {
+            Winners::default()
+        };
+        let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
+        Ok(Some(Self {
+            stage: words.stage,
+            elected: elected().map(|it| it.group.to_string()).collect(),
+            elected_names: elected().map(|it| it.name.clone()).collect(),
+            passed: winners.passed,
+            is_final: words.stage == "certified" && !winners.is_in_doubt,
+            can_change,
+            sentences: words.sentences.into_iter().map(Into::into).collect(),
+            correction: words.correction.into_iter().map(Into::into).collect(),
+            outlook: outlook.map(Into::into),
+            contest: summary.rules().contest().map(|it| it.id),
+        }))
+    }
+
+    /// One for each contest of the view that has a ranking, in the order of the paper.
+    pub fn of_contests<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<Self>, Fault> {
+        let summaries = Summary::of_contests(view, shown)?.into_iter();
+        let all = summaries
+            .map(|it| Self::read(&view.of_contest(it.rules().contest().map(|it| it.id)), &it));
+        all.filter_map(Result::transpose).collect()
+    }
+
+    /// The first sentence, without its full stop: `Ana Ruiz wins`, or `Passing so far`.
+    pub fn title(&self) -> &str {
+        self.sentences.first().map_or("", |it| &it.text)
+    }
+
+    /// The sentences after the title.
+    pub fn details(&self) -> String {
+        joined(self.all().skip(1))
+    }
+
+    /// All sentences.
+    pub fn text(&self) -> String {
+        joined(self.all())
+    }
+
+    /// What a correction would change. Empty if the outcome is as it was certified.
+    pub fn correction(&self) -> String {
+        joined(self.correction.iter())
+    }
+
+    /// All sentences but that about open precincts.
+    pub(crate) fn without_outlook(&self) -> String {
+        joined(self.sentences.iter().chain(&self.correction))
+    }
+
+    fn all(&self) -> impl Iterator<Item = &Sentence> {
+        self.sentences
+            .iter()
+            .chain(&self.correction)
+            .chain(&self.outlook)
+    }
+}
+
+impl Words {
+    /// If a precinct is not shown, the certified outcome is not that of the shown figures, and stays hidden.
+    fn read<T: Tables>(
+        view: &View<'_, T>,
+        summary: &Summary,
+        ranking: &Ranking,
+    ) -> Result<Self, Fault> {
+        let mut words = Self::default();
+        let certification = match summary.official() {
+            _ if summary.progress().unpublished > 0 => None,
+            Official::Unofficial => None,
+            Official::Certified | Official::Withheld => {
+                (words.stage, words.sentences, words.are_final) =
+                    ("certified", ranking.final_words(), true);
+                return Ok(words);
+            }
+            Official::Corrected => view.certification()?,
+        };
+        let certified = certification
+            .map(|it| view.certified_scenario(&it))
+            .transpose()?
+            .flatten();
+        let Some((then, changed)) =
+            certified.and_then(|(it, changed)| Some((it.ranking()?, changed)))
+        else {
+            (words.stage, words.sentences) = ("counting", ranking.words_so_far());
+            let revoked = view.revoked_certification()?;
+            words
+                .sentences
+                .extend(revoked.map(|_| caucus::Sentence::certification_revoked()));
+            return Ok(words);
+        };
+        words.stage = "corrected";
+        words.are_final = then.winners() == ranking.winners();
+        if words.are_final {
+            words.sentences = ranking.final_words();
+            words
+                .sentences
+                .extend(changed.first().map(|_| caucus::Sentence::outcome_stands()));
+        } else {
+            let places: Vec<String> = changed.into_iter().map(|unit| unit.name).collect();
+            (words.sentences, words.correction) = (
+                then.words_of_certified(),
+                ranking.words_of_correction(&places),
+            );
+        }
+        Ok(words)
+    }
+}
+
+fn joined<'s>(sentences: impl Iterator<Item = &'s Sentence>) -> String {
+    caucus::with_full_stops(sentences.map(|it| &it.text))
+}

@@ -1,0 +1,158 @@
+//! The precincts whose figures may still change, and whether they can change the outcome. Every outlook takes them from
+//! here.
+
+use std::collections::BTreeMap;
+
+use caucus::{
+    Dispute, OpenReason, Prospect, Ranking, Standing, TotalsError, Unit, UnitId, UnitState,
+    Worksheet,
+};
+use ledger::{Fault, Table, Tables, View};
+
+use crate::summary::Summary;
+
+/// The open precincts of one contest. A closed precinct that has reported all the same is among them.
+#[derive(Debug, Clone)]
+pub struct OpenPrecincts(BTreeMap<UnitId, OpenPrecinct>);
+
+#[derive(Debug, Clone)]
+struct OpenPrecinct {
+    unit: Unit,
+    reason: OpenReason,
+    /// `None` unless its figures are in the sums.
+    sheet: Option<Worksheet>,
+}
+
+impl OpenPrecincts {
+    /// Reads them from the view of the summary's contest.
+    pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
+        let listed = summary.open.iter();
+        let listed =
+            listed.filter_map(|(id, reason)| Some((summary.roster.unit(id)?.clone(), *reason)));
+        let mut open = BTreeMap::new();
+        for (unit, reason) in listed.chain(view.questioned_units()?) {
+            if !open.contains_key(&unit.id) {
+                let is_shown = ![OpenReason::Missing, OpenReason::Unpublished].contains(&reason);
+                let sheet = is_shown
+                    .then(|| sheet_of(view, summary, &unit))
+                    .transpose()?
+                    .flatten();
+                open.insert(
+                    unit.id.clone(),
+                    OpenPrecinct {
+                        unit,
+                        reason,
+                        sheet,
+                    },
+                );
+            }
+        }
+        Ok(Self(open))
+    }
+
+    /// Why a precinct is open. `None` if it is not.
+    pub fn reason(&self, unit: &UnitId) -> Option<OpenReason> {
+        self.0.get(unit).map(|it| it.reason)
+    }
+
+    /// One of them.
+    pub fn unit(&self, unit: &UnitId) -> Option<&Unit> {
+        self.0.get(unit).map(|it| &it.unit)
+    }
+
+    /// Their states, ascending by id.
+    pub fn states(&self) -> impl Iterator<Item = UnitState<'_>> {
+        self.0.values().map(|it| UnitState {
+            unit: &it.unit,
+            worksheet: it.sheet.as_ref(),
+            standing: match (&it.sheet, it.reason) {
+                (None, _) => Standing::Silent,
+                (Some(_), OpenReason::UnderReview) => Standing::Held,
+                (Some(_), _) => Standing::Received,
+            },
+            dispute: Dispute::Open,
+        })
+    }
+
+    /// The outlook of each area. `others` are the contest's precincts; open ones among them are replaced.
+    pub fn prospects<'a>(
+        &'a self,
+        summary: &Summary,
+        others: impl Iterator<Item = UnitState<'a>>,
+    ) -> Result<Vec<Prospect>, Fault> {
+        let others = others.filter(|it| self.reason(&it.unit.id).is_none());
+        caucus::prospects(
+            summary.rules(),
+            &summary.roster,
+            others.chain(self.states()),
+        )
+        .map_err(too_large)
+    }
+
+    pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
+        let mut counts = BTreeMap::new();
+        for precinct in self.0.values() {
+            *counts.entry(precinct.reason).or_default() += 1;
+        }
+        counts
+    }
+
+    pub(crate) fn can_change<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        summary: &Summary,
+        ranking: &Ranking,
+    ) -> Result<bool, Fault> {
+        let Some(results) = summary.results() else {
+            return Ok(false);
+        };
+        let can_change = |states: &[UnitState<'_>]| {
+            caucus::can_change(
+                (summary.rules(), &summary.roster),
+                (ranking, results),
+                states,
+            )
+            .map_err(too_large)
+        };
+        let mut states: Vec<UnitState<'_>> = self.states().collect();
+        let is_enough = can_change(&states)?;
+        if is_enough || summary.rules().award().is_none() {
+            return Ok(is_enough);
+        }
+        // In a caucus any other sheet may lack a game of chance.
+        let mut others = Vec::new();
+        for unit in summary
+            .roster
+            .precincts()
+            .filter(|it| self.reason(&it.id).is_none())
+        {
+            others.push((unit, sheet_of(view, summary, unit)?));
+        }
+        states.extend(others.iter().map(|(unit, sheet)| UnitState {
+            unit,
+            worksheet: sheet.as_ref(),
+            standing: Standing::Received,
+            dispute: Dispute::Settled,
+        }));
+        can_change(&states)
+    }
+}
+
+const fn too_large(_: TotalsError) -> Fault {
+    Fault::Corrupt {
+        table: Table::CountyTotal,
+        what: "the sums are beyond 64 bits",
+    }
+}
+
+fn sheet_of<T: Tables>(
+    view: &View<'_, T>,
+    summary: &Summary,
+    unit: &Unit,
+) -> Result<Option<Worksheet>, Fault> {
+    let sheet = view.head(&unit.id)?.map(|head| view.figures_of(&head));
+    Ok(sheet
+        .transpose()?
+        .flatten()
+        .and_then(|it| it.part(summary.rules())))
+}
