@@ -103,6 +103,12 @@ codes! {
     PaperUnchecked = "paper_unchecked", Confirm;
     /// `count` precincts have not reported.
     Unreported = "unreported", Confirm;
+    /// Missing or open precincts can change the outcome of `count` contests; the first are in `names`.
+    OutcomesOpen = "outcomes_open", Confirm;
+    /// `count` signed records have other figures than those that count, and are not settled; the first are in `names`.
+    ContraryRecords = "contrary_records", Confirm;
+    /// A key of the certification is revoked as stolen, so the results become unofficial.
+    EndsCertification = "ends_certification", Confirm;
     /// `count` precincts are under review.
     UnderReview = "under_review", Confirm;
     /// `count` precincts are certified without being published.

@@ -190,6 +190,10 @@ fn preview<T: Tables>(
                 totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
                 totals::list_contests(effect, Shown::Everything, &view, &after)?;
+            } else if certified(leaf).is_some() {
+                let all = Summary::of_contests(&after, Shown::Everything)?;
+                let all = all.iter().map(|it| super::summary::encode(&after, it));
+                effect.summaries = all.collect::<Result<_, _>>()?;
             }
         }
         Preview::Refused(refusal) => {

@@ -46,6 +46,7 @@ pub(crate) struct Issues {
 #[derive(Debug)]
 pub(crate) struct Issue {
     pub(crate) publication: Publication,
+    supplement: export::Supplement,
     pub(crate) contests: ContestNames,
     files: Mutex<BTreeMap<Download, Compressed>>,
 }
@@ -150,7 +151,9 @@ impl Issues {
         }
         let of = Arc::clone(issue);
         let writing = crate::process::blocking::run(move || {
-            format.checked(&of.publication).map(Compressed::new)
+            format
+                .checked_with(&of.publication, &of.supplement)
+                .map(Compressed::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::CutShort)?;
         let file = written.map_err(|fault| self.failed(format, fault))?;
@@ -231,8 +234,10 @@ fn within<T: Tables>(
 impl Issue {
     fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let contests = ContestNames::read(view)?;
+        let supplement = export::Supplement::read(view)?;
         Ok(publication(core, view)?.map(|publication| Self {
             publication,
+            supplement,
             contests,
             files: Mutex::default(),
         }))

@@ -1,18 +1,18 @@
 //! The results that can still change. If only released figures are shown, a unit without a release counts like one that
 //! has not reported.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, Dispute, OpenKind, Outlook, OutlookArea, Prospect, Rival, Roster, Rules, Standing,
-    UnitId, UnitState,
+    Decision, Dispute, OpenKind, OpenReason, Outlook, OutlookArea, Prospect, Rival, Roster, Rules,
+    Standing, UnitId, UnitState,
 };
-use export::{Shown, Summary};
-use ledger::{Fault, Release, Table, Tables, UnitView, View};
+use export::{OpenPrecincts, Shown, Summary};
+use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
 
-use super::PLACES;
 use super::contest::ContestNames;
+use super::{PLACES, summary};
 
 /// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,45 +46,62 @@ pub(crate) fn of<T: Tables>(
     for unit in roster.precincts() {
         recorded.extend(view.unit(&unit.id)?);
     }
-    let is_withheld =
-        |unit: &UnitView| shown == Shown::Released && unit.release == Release::Withheld;
-    let withheld = recorded
-        .iter()
-        .filter(|unit| unit.head.is_some() && is_withheld(unit));
-    let withheld: BTreeSet<UnitId> = withheld.map(|unit| unit.unit.id.clone()).collect();
+    let open = OpenPrecincts::read(view, &summary)?;
     let units = recorded.iter().map(|unit| UnitState {
         unit: &unit.unit,
-        worksheet: unit.worksheet.as_ref().filter(|_| !is_withheld(unit)),
-        standing: if is_withheld(unit) {
-            Standing::Silent
-        } else {
-            unit.standing
-        },
-        dispute: if unit.marks.disputed.is_set() {
-            Dispute::Open
-        } else {
-            Dispute::Settled
-        },
+        worksheet: unit.worksheet.as_ref(),
+        standing: unit.standing,
+        dispute: Dispute::Settled,
     });
-    let units: Vec<UnitState<'_>> = units.collect();
-    let outlooks = caucus::prospects(summary.rules(), &roster, units.iter().copied());
-    let outlooks = outlooks.map_err(|_| Fault::Corrupt {
-        table: Table::CountyTotal,
-        what: "the sums are beyond 64 bits",
-    })?;
-    answer.contests = outlooks
-        .iter()
-        .map(
-            |Prospect {
-                 outlook, outcome, ..
-             }| v1::ContestOutlook {
-                outcome_decided: outcome.map(|it| it == Decision::Decided),
-                questions: count_questions(outlook, summary.rules(), &roster, &units, &withheld),
-                ..contest(outlook, &summary, &roster, (questions, listed), &withheld)
-            },
-        )
-        .collect();
+    let prospects = open.prospects(&summary, units)?;
+    let areas = prospects.iter().map(
+        |Prospect {
+             outlook, outcome, ..
+         }| v1::ContestOutlook {
+            outcome_decided: outcome.map(|it| it == Decision::Decided),
+            questions: count_questions(outlook, summary.rules(), &roster, &open),
+            ..contest(outlook, &summary, &roster, (questions, listed), &open)
+        },
+    );
+    answer.contests = areas.collect();
+    answer.outcomes.extend(summary::outcome(view, &summary)?);
+    answer.contrary_records = contrary_records(view, &open, listed)?;
     Ok(answer)
+}
+
+/// The outcome of every contest of the election.
+pub(crate) fn outcomes<T: Tables>(
+    view: &View<'_, T>,
+    shown: Shown,
+) -> Result<Vec<v1::Outcome>, Fault> {
+    let summaries = Summary::of_contests(view, shown)?;
+    let outcomes = summaries.iter().map(|it| summary::outcome(view, it));
+    outcomes.filter_map(Result::transpose).collect()
+}
+
+/// At most `listed` records that are not settled. A precinct that is not shown has none.
+fn contrary_records<T: Tables>(
+    view: &View<'_, T>,
+    open: &OpenPrecincts,
+    listed: usize,
+) -> Result<Vec<v1::ContraryRecord>, Fault> {
+    let mut records = Vec::new();
+    for UnitState { unit, .. } in open.states() {
+        if records.len() < listed && open.reason(&unit.id) != Some(OpenReason::Unpublished) {
+            let all = view.contrary_records_of(unit)?.into_iter();
+            records.extend(all.filter(|it| it.settled_by.is_none()));
+        }
+    }
+    let records = records
+        .into_iter()
+        .take(listed)
+        .map(|it| v1::ContraryRecord {
+            unit: it.unit.id.to_string(),
+            name: it.unit.name,
+            leaf_index: it.leaf.get(),
+            description: it.kind.to_string(),
+        });
+    Ok(records.collect())
 }
 
 /// Screens print these numbers beside the progress. So a precinct that is missing or under review counts even if it
@@ -93,12 +110,11 @@ fn count_questions(
     outlook: &Outlook,
     rules: &Rules,
     roster: &Roster,
-    units: &[UnitState<'_>],
-    withheld: &BTreeSet<UnitId>,
+    open: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
     let mut kinds: BTreeMap<&UnitId, OpenKind> = listed.collect();
-    let inside = units.iter().filter(|it| match &outlook.contest {
+    let inside = open.states().filter(|it| match &outlook.contest {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
@@ -109,19 +125,19 @@ fn count_questions(
     }));
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
-        let word = word(unit, kind, withheld);
-        *counts.entry(word.to_owned()).or_default() += 1;
+        *counts.entry(word(unit, kind, open).to_owned()).or_default() += 1;
     }
     counts
 }
 
-fn word(unit: &UnitId, kind: OpenKind, withheld: &BTreeSet<UnitId>) -> &'static str {
-    match kind {
-        OpenKind::Held => "held",
-        OpenKind::Disputed => "disputed",
-        OpenKind::Silent if withheld.contains(unit) => "unreleased",
-        OpenKind::Silent => "silent",
-        OpenKind::Chance => "coin",
+fn word(unit: &UnitId, kind: OpenKind, open: &OpenPrecincts) -> &'static str {
+    match (open.reason(unit), kind) {
+        (Some(OpenReason::Unpublished), _) => "unreleased",
+        (Some(OpenReason::Contradicted), _) => "contradicted",
+        (_, OpenKind::Held) => "held",
+        (_, OpenKind::Disputed) => "disputed",
+        (_, OpenKind::Silent) => "silent",
+        (_, OpenKind::Chance) => "coin",
     }
 }
 
@@ -130,7 +146,7 @@ fn contest(
     summary: &Summary,
     roster: &Roster,
     (questions, listed): (Questions, usize),
-    withheld: &BTreeSet<UnitId>,
+    open: &OpenPrecincts,
 ) -> v1::ContestOutlook {
     let rules = summary.rules();
     let (id, name, ranking) = match &outlook.contest {
@@ -166,9 +182,10 @@ fn contest(
                 unit: question.unit.to_string(),
                 name: roster
                     .unit(&question.unit)
+                    .or_else(|| open.unit(&question.unit))
                     .map(|unit| unit.name.clone())
                     .unwrap_or_default(),
-                question: word(&question.unit, question.kind, withheld).to_owned(),
+                question: word(&question.unit, question.kind, open).to_owned(),
                 effect: question.effect.decimal(places),
                 pool: question
                     .pool

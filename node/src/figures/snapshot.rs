@@ -29,6 +29,10 @@ pub(crate) fn read<T: Tables>(
         summary = Summary::of(view, shown, &units)?;
     }
     let mut snapshot = ResultsSnapshot {
+        summary: summary
+            .as_ref()
+            .map(|it| summary::encode(view, it))
+            .transpose()?,
         contest: own.id,
         contest_name: own.name,
         other_contests: others,
@@ -130,7 +134,6 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         ..ResultsSnapshot::default()
     };
     if let Some(summary) = summary {
-        snapshot.summary = Some(summary::encode(summary));
         areas(night, summary, &mut snapshot);
     }
     let units = night.units.iter().flatten();

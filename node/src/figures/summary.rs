@@ -1,14 +1,20 @@
 //! Summaries and rankings as messages.
 
 use caucus::{Line, Ranking, Rules};
-use export::Summary;
+use export::{Announcement, Summary};
+use ledger::{Fault, Tables, View};
 use proto::v1;
 
 use super::PLACES;
 
-pub(super) fn encode(summary: &Summary) -> v1::Summary {
+/// `view` is that of the summary's contest, or of the whole election.
+pub(super) fn encode<T: Tables>(
+    view: &View<'_, T>,
+    summary: &Summary,
+) -> Result<v1::Summary, Fault> {
     let (rules, progress) = (summary.rules(), summary.progress());
-    v1::Summary {
+    Ok(v1::Summary {
+        outcome: outcome(view, summary)?,
         contest_name: rules
             .contest()
             .map(|it| it.name.clone())
@@ -23,7 +29,25 @@ pub(super) fn encode(summary: &Summary) -> v1::Summary {
             under_review: progress.under_review,
             not_published: progress.unpublished,
         }),
-    }
+    })
+}
+
+pub(super) fn outcome<T: Tables>(
+    view: &View<'_, T>,
+    summary: &Summary,
+) -> Result<Option<v1::Outcome>, Fault> {
+    let contest = summary.rules().contest();
+    let announcement = Announcement::read(&view.of_contest(contest.map(|it| it.id)), summary)?;
+    Ok(announcement.map(|it| v1::Outcome {
+        stage: it.stage.to_owned(),
+        text: it.text(),
+        passed: it.passed,
+        is_final: it.is_final,
+        can_change: it.can_change,
+        elected: it.elected,
+        contest: contest.map(|it| it.id.to_string()).unwrap_or_default(),
+        contest_name: contest.map(|it| it.name.clone()).unwrap_or_default(),
+    }))
 }
 
 pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {

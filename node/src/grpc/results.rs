@@ -173,6 +173,7 @@ impl ResultsService {
             units,
             contest,
         } = request.into_inner();
+        let wants_all = contest.is_empty();
         let contest = contest::choose(&self.core, &contest)?;
         confirm(&self.core, local).await?;
         let listed = match usize::try_from(units).unwrap_or(MOST_OPEN_UNITS) {
@@ -182,12 +183,12 @@ impl ResultsService {
         let mut outlook = self
             .core
             .read_for_caller(move |_, view| {
-                outlook::of(
-                    &view.of_contest(contest),
-                    Shown::Everything,
-                    Questions::All,
-                    listed,
-                )
+                let (own, shown) = (view.of_contest(contest), Shown::Everything);
+                let mut outlook = outlook::of(&own, shown, Questions::All, listed)?;
+                if wants_all && contest.is_some() {
+                    outlook.outcomes = outlook::outcomes(&view.of_contest(None), shown)?;
+                }
+                Ok(outlook)
             })
             .await?;
         outlook.linearizable = !local;

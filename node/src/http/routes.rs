@@ -110,7 +110,7 @@ fn results() -> Vec<Route> {
             .query("unreleased", Flag, UNRELEASED)
             .json("Outlook"),
         Route::get("/v1/canvass", PUBLIC_RESULTS, results::canvass)
-            .summary("The state of every unit's paper, and whether unchecked units could change who leads")
+            .summary("The state of every unit's paper, and whether unchecked units could change an outcome")
             .query("unreleased", Flag, UNRELEASED)
             .json("Canvass"),
         Route::get("/v1/timeline", PUBLIC_RESULTS.showing(Released), results::timeline)

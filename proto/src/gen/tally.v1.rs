@@ -908,7 +908,7 @@ pub struct ResultsSnapshot {
         skip_serializing_if = "::prost::bytes::Bytes::is_empty"
     )]
     pub rules_hash: ::prost::bytes::Bytes,
-    /// Absent until two publishers have certified the results.
+    /// Absent until two publishers have certified the results, and if one of their keys was revoked as stolen.
     #[prost(message, optional, tag = "25")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub certification: ::core::option::Option<Certification>,
@@ -960,6 +960,42 @@ pub struct Summary {
     pub official: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
     pub progress: ::core::option::Option<Progress>,
+    /// What may be said about the outcome. Absent if `ranking` is.
+    #[prost(message, optional, tag = "5")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub outcome: ::core::option::Option<Outcome>,
+}
+/// The outcome of one contest, in the words for this stage of the night and as data.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Outcome {
+    /// counting, certified, or corrected since the certification.
+    #[prost(string, tag = "1")]
+    pub stage: ::prost::alloc::string::String,
+    /// In English sentences, with what a correction would change and whether open precincts can change it.
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+    /// The ids of those who are elected, the best first. Empty while counting, and if a correction has changed the outcome.
+    #[prost(string, repeated, tag = "3")]
+    pub elected: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Whether a question has passed. Absent in a race and in a poll, and whenever nobody would be elected.
+    #[prost(bool, optional, tag = "4")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub passed: ::core::option::Option<bool>,
+    /// Whether the outcome is certified, and nothing was corrected since.
+    #[prost(bool, tag = "5")]
+    pub is_final: bool,
+    /// Whether precincts that are missing or open can change it.
+    #[prost(bool, tag = "6")]
+    pub can_change: bool,
+    /// The id of the contest, if the election has several.
+    #[prost(string, tag = "7")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest: ::prost::alloc::string::String,
+    /// The name of that contest.
+    #[prost(string, tag = "8")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contest_name: ::prost::alloc::string::String,
 }
 /// The order of the groups by their results as reported.
 #[derive(serde::Serialize)]
@@ -1025,7 +1061,7 @@ pub struct Certification {
     /// When the publishers claim to have signed it, Unix seconds.
     #[prost(uint64, tag = "3")]
     pub time: u64,
-    /// True if a figure, a name, the roster or a withdrawal has changed since.
+    /// True if a figure, a name, the roster, a withdrawal or an outcome has changed since.
     #[prost(bool, tag = "4")]
     pub corrected: bool,
 }
@@ -1212,6 +1248,27 @@ pub struct Outlook {
     #[prost(message, repeated, tag = "7")]
     #[serde(skip)]
     pub other_contests: ::prost::alloc::vec::Vec<ContestName>,
+    /// The outcome of the contest. If a gRPC request names none, those of all contests in the order of the paper.
+    #[prost(message, repeated, tag = "8")]
+    pub outcomes: ::prost::alloc::vec::Vec<Outcome>,
+    /// The signed records with other figures than those that count, which nobody has settled.
+    #[prost(message, repeated, tag = "9")]
+    pub contrary_records: ::prost::alloc::vec::Vec<ContraryRecord>,
+}
+/// A signed record whose figures differ from those that count.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ContraryRecord {
+    #[prost(string, tag = "1")]
+    pub unit: ::prost::alloc::string::String,
+    /// The name of the unit.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub leaf_index: u64,
+    /// What it is, in English words such as `upheld dispute`.
+    #[prost(string, tag = "4")]
+    pub description: ::prost::alloc::string::String,
 }
 /// One contest total: who leads, by how much, and how much is still open.
 #[derive(serde::Serialize)]
@@ -1228,7 +1285,7 @@ pub struct ContestOutlook {
     /// In a tie: the groups with the largest total. Margins are then measured from the first of them.
     #[prost(string, repeated, tag = "9")]
     pub tied: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// True: no answer to the open questions can change who is ahead. False: this cannot be decided yet.
+    /// True: no answer to the open questions can change who is ahead, also of the write-ins. False: this cannot be decided yet.
     #[prost(bool, tag = "4")]
     pub decided: bool,
     /// All other groups, the smallest margin first.
@@ -1292,7 +1349,8 @@ pub struct OpenUnit {
     pub unit: ::prost::alloc::string::String,
     #[prost(string, tag = "2")]
     pub name: ::prost::alloc::string::String,
-    /// held, disputed, silent, coin or unreleased. An unreleased unit has reported, but its figures are not released.
+    /// held, disputed, contradicted, silent, coin or unreleased. An unreleased unit has reported, but its figures are not
+    /// released. A contradicted one has a signed record with other figures.
     #[prost(string, tag = "3")]
     pub question: ::prost::alloc::string::String,
     #[prost(string, tag = "4")]

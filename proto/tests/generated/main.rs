@@ -29,7 +29,7 @@ const FILES: [&str; 15] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 29] = [
+const SHOWN: [&str; 31] = [
     "ContestName",
     "ActEffect",
     "Warning",
@@ -42,6 +42,8 @@ const SHOWN: [&str; 29] = [
     "EarlyReport",
     "ResultsSnapshot",
     "Summary",
+    "Outcome",
+    "ContraryRecord",
     "Ranking",
     "Progress",
     "Certification",
@@ -70,7 +72,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 47] = [
+const FIELDS: [(&str, &str); 51] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -90,6 +92,10 @@ const FIELDS: [(&str, &str); 47] = [
     ("ResultsSnapshot.certification", IF_ANY),
     ("ResultsSnapshot.summary", IF_ANY),
     ("Summary.ranking", IF_ANY),
+    ("Summary.outcome", IF_ANY),
+    ("Outcome.passed", IF_ANY),
+    ("Outcome.contest", UNLESS_BLANK),
+    ("Outcome.contest_name", UNLESS_BLANK),
     ("AreaResult.ranking", IF_ANY),
     ("AreaResult.test_line", IF_TRUE),
     ("ResultsSnapshot.units_impossible", IF_ANY),

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use caucus::{FindingCode, Ranking, Standing, UnitId, listed};
 use export::canvass::PaperStates;
-use export::{Shown, Summary};
+use export::{Announcement, Shown, Summary};
 use headquarters::{Headquarters, ItemKind, OpenItem};
 use ledger::{Fault, Tables};
 use proto::v1::Warning;
@@ -24,6 +24,7 @@ impl<T: Tables> Warnings<'_, T> {
         let certifies = certified(self.leaf).is_some();
         if certifies {
             self.of_certified_figures()?;
+            self.of_contrary_records()?;
         }
         if certifies || !night.closed && (closes || self.ends_embargo()) {
             let risk = match (certifies, closes) {
@@ -36,6 +37,7 @@ impl<T: Tables> Warnings<'_, T> {
             self.add_count(Code::Unreported, missing, text);
         }
         if closes {
+            self.of_open_outcomes()?;
             self.of_late_reports()?;
             self.of_headquarters()?;
         } else if self.ends_embargo() {
@@ -84,6 +86,32 @@ impl<T: Tables> Warnings<'_, T> {
         let withheld = self.before.reported.saturating_sub(self.before.published);
         let text = format!("precincts that are certified without being published: {withheld}");
         self.add_count(Code::Withheld, withheld, text);
+        Ok(())
+    }
+
+    fn of_open_outcomes(&mut self) -> Result<(), Fault> {
+        let Some(rules) = self.view().shared_rules()? else {
+            return Ok(());
+        };
+        let outcomes = Announcement::of_contests(&self.view(), Shown::Everything)?;
+        let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
+            let contest = it.contest.and_then(|id| rules.part(id)?.contest());
+            contest
+                .map_or_else(|| rules.title(), |it| &it.name)
+                .to_owned()
+        });
+        let text = "precincts that are missing or open can still change the outcome of";
+        self.add_first(Code::OutcomesOpen, names.collect(), text);
+        Ok(())
+    }
+
+    fn of_contrary_records(&mut self) -> Result<(), Fault> {
+        let records = self.view().contrary_records()?.into_iter();
+        let unsettled = records.filter(|it| it.settled_by.is_none());
+        let names =
+            unsettled.map(|it| format!("{} ({}, entry {})", it.unit.name, it.kind, it.leaf));
+        let text = "these signed records differ from the figures that count, and are not settled";
+        self.add_first(Code::ContraryRecords, names.collect(), text);
         Ok(())
     }
 
@@ -172,7 +200,7 @@ impl<T: Tables> Warnings<'_, T> {
         self.found.extend((count > 0).then_some(found));
     }
 
-    /// Adds a warning that counts these precincts and names the first.
+    /// Adds a warning that counts these names and lists the first.
     fn add_first(&mut self, code: Code, mut names: Vec<String>, text: &str) {
         let number = names.len();
         names.truncate(MOST_NAMED);

@@ -55,7 +55,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
         effect
             .leads
             .extend(leads.filter(|it| it.before != it.after));
-        effect.summaries.push(summary::encode(new));
+        effect.summaries.push(summary::encode(after, new)?);
     }
     Ok(())
 }
@@ -69,7 +69,8 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
     let [old, new] = summaries(shown, before, after)?;
-    effect.summaries = new.iter().map(summary::encode).collect();
+    let encoded = new.iter().map(|it| summary::encode(after, it));
+    effect.summaries = encoded.collect::<Result<_, _>>()?;
     let Some(rules) = after.shared_rules()?.filter(|rules| rules.has_contests()) else {
         return Ok(());
     };
@@ -139,6 +140,7 @@ fn lead(
 fn remark(ranking: &Ranking, line: &Line) -> &'static str {
     match (ranking.threshold(), line.seat) {
         (_, Seat::Tied) if !ranking.method().is_plain() => " (tied)",
+        _ if ranking.winners().challenged.contains(&line.group) => " (unless write-ins win)",
         (_, Seat::Short) => " (not enough)",
         (Some(_), _) => " (enough)",
         (None, _) => "",

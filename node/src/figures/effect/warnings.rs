@@ -235,6 +235,10 @@ impl<T: Tables> Warnings<'_, T> {
             let text = "the results are certified, and this marks them as corrected since";
             self.add(Code::ChangesCertified, text);
         }
+        if before.certification != "none" && after.certification == "none" {
+            let text = "this key has signed the certification, so the results become unofficial";
+            self.add(Code::EndsCertification, text);
+        }
         let [old, new] = [before, after].map(|it| Official::parse(&it.official));
         if decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
             let text = "the results are certified, but the results page calls them unofficial while any are withheld";
