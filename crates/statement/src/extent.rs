@@ -2,7 +2,7 @@
 
 use caucus::UnitId;
 use export::canvass::Canvass;
-use export::{Official, Shown, Summary};
+use export::{Announcement, Official, Shown, Summary};
 use ledger::{Fault, Recovery, Tables, View};
 use merkle::{Hash, LeafIndex, TreeSize};
 
@@ -21,6 +21,8 @@ pub struct Extent {
     pub has_later_records: bool,
     /// The canvass at the end of the log.
     pub canvass: Option<Canvass>,
+    /// The outcomes at the end of the log.
+    pub outcomes: Vec<Announcement>,
     /// The newest recovery of the log, before the certification or after it.
     pub recovery: Option<Recovery>,
 }
@@ -48,6 +50,7 @@ impl Extent {
         Ok(Self {
             size,
             has_later_records,
+            outcomes: Announcement::of_contests(view, Shown::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,
             official: summary.map_or(Official::Unofficial, |it| it.official()),

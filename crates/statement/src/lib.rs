@@ -3,9 +3,12 @@
 //! [`Extent`] finds the part of a log that a statement covers, and [`Document`] reads the state after that part. This
 //! crate uses no network, clock or file, so every copy of the log gives the same statement.
 
+mod contrary;
 mod document;
 mod extent;
-mod lists;
+mod first_page;
+mod history;
+mod source;
 mod totals;
 
 pub use document::Document;

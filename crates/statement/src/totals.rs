@@ -1,13 +1,22 @@
 //! The tables of a statement's totals.
 
+use std::collections::BTreeSet;
 use std::iter::once;
 
-use caucus::{Line, Ranking, ResultRow, Roster, Rules, Sde, Seat, percent};
-use export::{Summary, with_commas};
+use caucus::{Line, Ranking, ResultRow, Roster, Rules, Sde, Seat, Unit, UnitId};
+use export::{Figures, Summary, with_commas};
 use pdf::statement::{Block, Column};
 
+use crate::source::{Part, Source, capitalised};
+
 /// As many columns of numbers as fit beside a name.
-const COLUMNS: usize = 6;
+const COLUMNS: usize = 7;
+
+/// An election with more precincts, in several counties, lists them only on request.
+const MOST_PRECINCTS: usize = 100;
+
+/// A place with its sums. They are empty if it has no report.
+type PlaceRow = (String, Vec<ResultRow>);
 
 /// A number that each candidate has.
 #[derive(Clone, Copy)]
@@ -20,7 +29,7 @@ enum Figure<'r> {
     /// The part that a line has of the sum of all lines.
     Share(&'r Sde),
     /// The part that a line has of the base of the threshold.
-    ShareOfBase(u64),
+    ShareOfBase(&'r Ranking),
 }
 
 impl<'r> Figure<'r> {
@@ -42,14 +51,12 @@ impl<'r> Figure<'r> {
     }
 
     fn name(self) -> String {
-        let mut letters = match self {
-            Self::Column(_, name) => name.chars(),
-            Self::Result => "result".chars(),
-            Self::Equivalents => "state delegate equivalents".chars(),
-            Self::Share(_) | Self::ShareOfBase(_) => "share".chars(),
-        };
-        let first = letters.next().into_iter().flat_map(char::to_uppercase);
-        first.chain(letters).collect()
+        capitalised(match self {
+            Self::Column(_, name) => name,
+            Self::Result => "result",
+            Self::Equivalents => "state delegate equivalents",
+            Self::Share(_) | Self::ShareOfBase(_) => "share",
+        })
     }
 
     fn of(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
@@ -62,100 +69,253 @@ impl<'r> Figure<'r> {
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
             Self::ShareOfBase(_) if line.group.is_abstention() => None,
-            Self::ShareOfBase(base) => {
-                percent(row.of(rules, rules.form().result()), base, 1).map(|it| format!("{it}%"))
-            }
+            Self::ShareOfBase(ranking) => ranking.share_of_base(line).map(|it| format!("{it}%")),
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(crate) fn overall(summary: &Summary, ranking: &Ranking) -> Vec<Block> {
+pub(crate) fn overall(source: &Source<'_>, part: &Part<'_>) -> Vec<Block> {
+    let Part {
+        summary, ranking, ..
+    } = part;
     let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
     let mut figures = Figure::all(rules);
-    let of_base = ranking.threshold().map(|it| Figure::ShareOfBase(it.base));
-    figures.push(of_base.unwrap_or(Figure::Share(&all)));
+    figures.push(
+        ranking
+            .threshold()
+            .map_or(Figure::Share(&all), |_| Figure::ShareOfBase(ranking)),
+    );
     let first = if rules.is_question() {
         "Answer"
     } else {
         "Candidate"
     };
-    let mut blocks = Vec::new();
+    let heading = rules.contest().map_or("Totals", |_| &part.name);
+    let mut blocks = vec![Block::Heading(heading.to_owned())];
     for figures in figures.chunks(COLUMNS) {
         let rows = lines.iter().map(|line| {
-            let numbers = figures.iter().map(|it| it.of(rules, totals, line));
-            once(name(line) + seat(ranking, line))
-                .chain(numbers)
-                .collect()
+            let (remark, numbers) = (
+                remark(part, line),
+                figures.iter().map(|it| it.of(rules, totals, line)),
+            );
+            let cells = once(name(line)).chain(numbers).chain([remark.to_owned()]);
+            (["Elected", "Passed"].contains(&remark), cells.collect())
         });
-        blocks.push(table(first, figures.iter().map(|it| it.name()), rows));
+        let headings = figures.iter().map(|it| it.name()).chain([String::new()]);
+        blocks.push(table(first, headings, rows));
     }
-    if let Some(room) = totals.iter().find(|row| row.group.is_none()) {
-        let numbers = rules.form().room().iter().zip(&room.numbers);
-        let numbers: Vec<String> = numbers
-            .map(|(it, number)| format!("{}: {}.", it.name, with_commas(number)))
-            .collect();
-        blocks.push(Block::Paragraph(numbers.join(" ")));
+    blocks.push(Block::Note(caucus::with_full_stops(notes(
+        source, part, totals,
+    ))));
+    blocks
+}
+
+fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<String> {
+    let (rules, progress, mut notes) = (part.summary.rules(), part.summary.progress(), Vec::new());
+    if source.parts.len() > 1 {
+        let [included, units] = [progress.included(), progress.units].map(|it| with_commas(&it));
+        notes.push(format!(
+            "{included} of {units} precincts with this contest have reported"
+        ));
     }
-    let mut method = rules.method_in_words();
-    if rules.method().marks() > 1 && ranking.threshold().is_none() {
-        method.push("shares are of all marks".to_owned());
-    }
+    let room = totals.iter().filter(|row| row.group.is_none());
+    let room = rules
+        .form()
+        .room()
+        .iter()
+        .zip(room.flat_map(|it| &it.numbers));
+    notes.extend(room.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
     if rules.is_split() {
-        method.push("the ballots cast include those of voters in split precincts who did not have this contest".to_owned());
+        notes.push(
+            "The ballots include those of voters in split precincts who did not have this contest"
+                .to_owned(),
+        );
     }
-    method.extend(ranking.threshold().map(|it| {
-        format!(
-            "shares are of {} {}",
+    notes.extend(match part.ranking.threshold() {
+        Some(it) => Some(format!(
+            "Shares are of {} {}",
             with_commas(&it.base),
             rules.base_name()
-        )
-    }));
+        )),
+        None => (rules.method().marks() > 1).then(|| "Shares are of all marks".to_owned()),
+    });
+    notes
+}
+
+/// What the certified figures mean for a line.
+fn remark(part: &Part<'_>, line: &Line) -> &'static str {
+    let (words, winners) = (&part.announcement, part.ranking.winners());
+    match words
+        .passed
+        .filter(|_| part.ranking.in_favour() == Some(line))
+    {
+        _ if !words.is_final => "",
+        Some(true) => "Passed",
+        Some(false) => "Failed",
+        None if !part.ranking.elects() => "",
+        None if winners.elected.contains(&line.group) => "Elected",
+        None => match line.seat {
+            Seat::Tied => "Tied",
+            Seat::Short => "Too few",
+            Seat::In => "Not settled",
+            Seat::Out | Seat::Never | _ => "",
+        },
+    }
+}
+
+/// The tables by county and by precinct. The `marked` precincts have a contrary record.
+pub(crate) fn by_place(
+    source: &Source<'_>,
+    lists_precincts: bool,
+    marked: &BTreeSet<&UnitId>,
+) -> Vec<Block> {
+    let (night, mut blocks) = (&source.night, Vec::new());
+    let is_large = night.roster.precincts().count() > MOST_PRECINCTS && source.has_areas;
+    let mut has_marks = false;
+    for part in &source.parts {
+        let roster = night.roster.part(&night.rules, part.summary.rules());
+        let counties = counties(&roster, &part.summary);
+        if is_large && counties.len() > 1 {
+            blocks.extend(tables("County", part, &counties));
+        }
+        let units = night.units.iter().flatten();
+        let units =
+            units.filter_map(|it| Some((roster.unit(&it.row.unit)?, it.row.report.figures())));
+        let units = units.filter(|(unit, _)| !roster.is_test_line(unit));
+        let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
+            let mark = if marked.contains(&unit.id) { "*" } else { "" };
+            (
+                source.place(unit) + mark,
+                figures
+                    .map(|it| rows_of(part.summary.rules(), it))
+                    .unwrap_or_default(),
+            )
+        };
+        let precincts: Vec<PlaceRow> = units.map(precinct).collect();
+        if (lists_precincts || !is_large) && precincts.len() > 1 {
+            has_marks |= !marked.is_empty();
+            blocks.extend(tables("Precinct", part, &precincts));
+        }
+    }
+    let note = has_marks
+        .then_some("* A signed record of this precinct differs from the figures that count.");
+    let advice = (is_large && !lists_precincts)
+        .then_some("With --precincts, the command at the end also prints each precinct.");
     blocks.extend(
-        (!method.is_empty()).then(|| Block::Paragraph(format!("Note: {}.", method.join("; ")))),
+        note.into_iter()
+            .chain(advice)
+            .map(|it| Block::Note(it.to_owned())),
     );
     blocks
 }
 
-/// The remark after a candidate's name in a race with several seats or a threshold.
-fn seat(ranking: &Ranking, line: &Line) -> &'static str {
-    let is_shown = !ranking.method().is_plain()
-        && ranking.in_favour().is_none()
-        && ranking.being_checked().is_empty();
-    match Some(line.seat).filter(|_| is_shown) {
-        Some(Seat::In) => " (has a seat)",
-        Some(Seat::Tied) => " (tied for a seat)",
-        Some(Seat::Short) => " (not enough votes)",
-        Some(_) | None => "",
-    }
-}
-
-/// A table for each figure, with a row for each county and each pool of satellites.
-pub(crate) fn by_county(roster: &Roster, summary: &Summary, lines: &[Line]) -> Vec<Block> {
-    let rules = summary.rules();
-    let areas = areas(roster, summary);
+/// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
+fn tables(noun: &str, part: &Part<'_>, places: &[PlaceRow]) -> Vec<Block> {
+    let (rules, lines) = (part.summary.rules(), part.ranking.lines());
+    let total = (
+        "Total".to_owned(),
+        part.summary
+            .results()
+            .map(|it| it.statewide.clone())
+            .unwrap_or_default(),
+    );
+    let (figures, room) = match rules.award() {
+        Some(_) => (Figure::all(rules), &[][..]),
+        None => (vec![Figure::Result], rules.form().room()),
+    };
+    let headings: Vec<String> = lines
+        .iter()
+        .map(name)
+        .chain(room.iter().map(|it| it.name.clone()))
+        .collect();
     let mut blocks = Vec::new();
-    for figure in Figure::all(rules) {
-        blocks.push(Block::Heading(match rules.contest() {
-            Some(contest) => format!("By county: {} ({})", contest.name, figure.name()),
-            None => format!("By county: {}", figure.name()),
-        }));
-        for lines in lines.chunks(COLUMNS) {
-            let rows = areas.iter().map(|(name, rows)| {
-                let numbers = lines.iter().map(|line| figure.of(rules, rows, line));
-                once(name.clone()).chain(numbers).collect()
+    for figure in figures {
+        let subject = [
+            rules.contest().map(|_| part.name.clone()),
+            rules.award().map(|_| figure.name()),
+        ];
+        let subject: String = subject
+            .into_iter()
+            .flatten()
+            .flat_map(|it| [": ".to_owned(), it])
+            .collect();
+        blocks.push(Block::Heading(format!(
+            "By {}{subject}",
+            noun.to_lowercase()
+        )));
+        let numbers = |rows: &[ResultRow]| -> Vec<String> {
+            let of_room = rows.iter().find(|it| it.group.is_none());
+            let of_room = (0..room.len()).map(|at| {
+                of_room
+                    .and_then(|it| it.numbers.get(at))
+                    .map_or_else(|| "-".to_owned(), with_commas)
             });
-            blocks.push(table("County", lines.iter().map(name), rows));
-        }
+            lines
+                .iter()
+                .map(|line| figure.of(rules, rows, line))
+                .chain(of_room)
+                .collect()
+        };
+        let all = places.iter().map(|it| (false, it)).chain([(true, &total)]);
+        let all: Vec<_> = all
+            .map(|(is_total, (name, rows))| (is_total, name, numbers(rows)))
+            .collect();
+        blocks.extend(side_by_side(noun, &headings, &all));
     }
     blocks
 }
 
-/// The name and the sums of each county and pool that has a precinct, and last those of the whole election.
-fn areas<'r>(roster: &Roster, summary: &'r Summary) -> Vec<(String, &'r [ResultRow])> {
+/// As many tables of about equal width as these columns need.
+fn side_by_side(
+    noun: &str,
+    headings: &[String],
+    rows: &[(bool, &String, Vec<String>)],
+) -> Vec<Block> {
+    let width = headings
+        .len()
+        .div_ceil(headings.len().div_ceil(COLUMNS).max(1))
+        .max(1);
+    let tables = headings.chunks(width).enumerate().map(|(at, headings)| {
+        let rows = rows.iter().map(|(is_total, name, numbers)| {
+            let numbers = numbers.iter().skip(at * width).take(width);
+            (*is_total, once(*name).chain(numbers).cloned().collect())
+        });
+        table(noun, headings.iter().cloned(), rows)
+    });
+    tables.collect()
+}
+
+/// A precinct's sheet in the form of an area's sums.
+fn rows_of(part: &Rules, figures: &Figures) -> Vec<ResultRow> {
+    let Some(sheet) = figures.worksheet.part(part) else {
+        return Vec::new();
+    };
+    let groups = part
+        .groups()
+        .iter()
+        .map(|it| (Some(&it.id), part.form().columns()));
+    let rows = groups
+        .chain([(None, part.form().room())])
+        .map(|(group, columns)| ResultRow {
+            group: group.cloned(),
+            numbers: columns
+                .iter()
+                .map(|it| sheet.number(it.id, group))
+                .collect(),
+            sde: group
+                .and_then(|it| figures.sde.get(it))
+                .cloned()
+                .unwrap_or_default(),
+        });
+    rows.collect()
+}
+
+/// Each county and pool that has a precinct.
+fn counties(roster: &Roster, summary: &Summary) -> Vec<PlaceRow> {
     let Some(results) = summary.results() else {
         return Vec::new();
     };
@@ -165,11 +325,9 @@ fn areas<'r>(roster: &Roster, summary: &'r Summary) -> Vec<(String, &'r [ResultR
     let pools = summary.rules().pools().iter();
     let pools = pools.filter(|it| has_unit(it.id.as_str()));
     let pools = pools.map(|it| (it.name.clone(), results.pools.get(&it.id)));
-    let areas = counties
-        .chain(pools)
-        .chain([("Total".to_owned(), Some(&results.statewide))]);
+    let areas = counties.chain(pools);
     areas
-        .map(|(name, rows)| (name, rows.map(Vec::as_slice).unwrap_or_default()))
+        .map(|(name, rows)| (name, rows.cloned().unwrap_or_default()))
         .collect()
 }
 
@@ -180,13 +338,12 @@ fn name(line: &Line) -> String {
 
 fn table(
     first: &str,
-    numbers: impl Iterator<Item = impl Into<String>>,
-    rows: impl Iterator<Item = Vec<String>>,
+    numbers: impl Iterator<Item = String>,
+    rows: impl Iterator<Item = (bool, Vec<String>)>,
 ) -> Block {
-    let numbers = numbers.map(|name| Column::Numbers(name.into()));
-    Block::Table {
+    Block::Figures {
         columns: once(Column::Text(first.to_owned(), 2))
-            .chain(numbers)
+            .chain(numbers.map(Column::Numbers))
             .collect(),
         rows: rows.collect(),
     }

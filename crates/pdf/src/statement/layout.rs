@@ -1,15 +1,24 @@
 //! Breaks the blocks of a statement into lines and pages.
 
-use super::{Block, Column};
+use super::{Block, Column, Fact};
 use crate::Paper;
 use crate::fonts::{Fonts, Type};
-use crate::page::{CODE, MARGIN, type_width, wrapped};
+use crate::page::{MARGIN, type_width, wrapped};
 
 const TITLE: Style = Style::new(Type::Bold, 19.0);
 const HEADING: Style = Style::new(Type::Bold, 12.5);
 const TEXT: Style = Style::new(Type::Plain, 10.0);
 const HEADER: Style = Style::new(Type::Bold, 8.5);
 const CELL: Style = Style::new(Type::Plain, 8.5);
+const OUTCOME: Style = Style::new(Type::Bold, 11.5);
+const FACT: Style = Style::new(Type::Plain, 9.0);
+const NOTE: Style = Style::new(Type::Plain, 7.5);
+
+/// The side of the code beside the signatures: 25 mm.
+pub(super) const CODE: f32 = 70.0;
+
+/// The height of handwriting.
+const HANDWRITING: f32 = 24.0;
 
 /// Space between columns, and below a paragraph.
 const GAP: f32 = 6.0;
@@ -82,12 +91,23 @@ impl Layout {
                     layout.y -= GAP;
                     // People must see what they sign.
                     let is_signed = matches!(blocks.get(place + 2), Some(Block::Signatures { .. }));
-                    layout.make_room(AFTER_HEADING + if is_signed { CODE } else { 0.0 });
+                    layout.make_room(AFTER_HEADING + if is_signed { HANDWRITING } else { 0.0 });
                     layout.paragraph(HEADING, MARGIN, text);
                     layout.continued = Some(format!("{text} (continued)"));
                 }
                 Block::Paragraph(text) => layout.paragraph(TEXT, MARGIN, text),
-                Block::Table { columns, rows } => layout.table(columns, rows),
+                Block::Note(text) => layout.paragraph(NOTE, MARGIN, text),
+                Block::PageBreak => {
+                    layout.continued = None;
+                    layout.make_room(height);
+                }
+                Block::Facts(facts) => layout.facts(facts),
+                Block::Table { columns, rows } => {
+                    layout.table(columns, rows.iter().map(|it| (false, it)));
+                }
+                Block::Figures { columns, rows } => {
+                    layout.table(columns, rows.iter().map(|(is_bold, it)| (*is_bold, it)));
+                }
                 Block::Signatures { code, signers } => layout.signatures(code, signers),
             }
         }
@@ -117,10 +137,66 @@ impl Layout {
         self.y -= GAP;
     }
 
-    fn table(&mut self, columns: &[Column], rows: &[Vec<String>]) {
+    /// A fact stays on one page, unless it is too high for that.
+    fn facts(&mut self, facts: &[Fact]) {
+        let (beside, rest) = (self.width * 0.27, self.width * 0.73);
+        let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
+            let lines = |(style, text): (Style, &String)| {
+                layout
+                    .lines(style, width, text)
+                    .into_iter()
+                    .map(move |it| (style, it))
+            };
+            parts.into_iter().flat_map(lines).collect()
+        };
+        for fact in facts {
+            let left = styled(
+                self,
+                beside - GAP,
+                [(FACT, &fact.label), (NOTE, &fact.note)],
+            );
+            let right = styled(self, rest, [(OUTCOME, &fact.title), (FACT, &fact.text)]);
+            let [of_left, of_right] =
+                [&left, &right].map(|lines| lines.iter().map(|it| it.0.height()).sum::<f32>());
+            let blank = if fact.blank.is_empty() {
+                0.0
+            } else {
+                HANDWRITING + NOTE.height()
+            };
+            self.make_room(of_left.max(of_right + blank).min(UNBROKEN_ROW) + 2.0 * PADDING);
+            let (top, page) = (self.y, self.full_pages.len());
+            for (style, text) in left {
+                self.write(style, vec![Mark::Text(style, MARGIN, text)]);
+            }
+            let below = std::mem::replace(&mut self.y, top);
+            for (style, text) in right {
+                self.make_room(style.height() + blank + PADDING);
+                self.write(style, vec![Mark::Text(style, MARGIN + beside, text)]);
+            }
+            if !fact.blank.is_empty() {
+                self.y -= HANDWRITING - PADDING;
+                self.rule(MARGIN + beside);
+                self.write(
+                    NOTE,
+                    vec![Mark::Text(NOTE, MARGIN + beside, fact.blank.clone())],
+                );
+            }
+            if page == self.full_pages.len() {
+                self.y = self.y.min(below);
+            }
+            self.rule(MARGIN);
+        }
+        self.y -= GAP;
+    }
+
+    fn table<'r>(
+        &mut self,
+        columns: &[Column],
+        rows: impl Iterator<Item = (bool, &'r Vec<String>)>,
+    ) {
         let header = self.row(HEADER, columns, columns.iter().map(Column::heading));
-        for (place, row) in rows.iter().enumerate() {
-            let lines = self.row(CELL, columns, row.iter());
+        for (place, (is_bold, row)) in rows.enumerate() {
+            let lines = self.row(if is_bold { HEADER } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
             if self.make_room(height.min(UNBROKEN_ROW) + 2.0 * PADDING) || place == 0 {
                 self.header(&header);
@@ -180,20 +256,28 @@ impl Layout {
     }
 
     fn signatures(&mut self, code: &str, signers: &[String]) {
-        const QUIET_ZONE: f32 = 20.0;
-        const HANDWRITING: f32 = 55.0;
+        const QUIET_ZONE: f32 = 12.0;
         self.make_room(CODE + QUIET_ZONE);
         self.y -= QUIET_ZONE - GAP;
         self.page.push((self.y, Mark::Code(code.to_owned())));
-        let below = self.y - CODE - GAP;
-        let x = MARGIN + CODE + 2.0 * QUIET_ZONE;
-        for signer in signers {
-            self.make_room(HANDWRITING + PADDING + CELL.height());
-            self.y -= HANDWRITING;
-            self.rule(x);
-            self.paragraph(CELL, x, signer);
+        let mut below = self.y - CODE - QUIET_ZONE;
+        let left = MARGIN + CODE + 2.0 * QUIET_ZONE;
+        let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
+        for pair in signers.chunks(2) {
+            let line = self.y - 1.5 * HANDWRITING;
+            for (x, signer) in [left, left + width + 2.0 * QUIET_ZONE]
+                .into_iter()
+                .zip(pair)
+            {
+                self.y = line;
+                self.page.push((line, Mark::Rule { x, width }));
+                for text in self.lines(NOTE, width, signer) {
+                    self.write(NOTE, vec![Mark::Text(NOTE, x, text)]);
+                }
+                below = below.min(self.y);
+            }
         }
-        self.y = self.y.min(below);
+        self.y = below;
     }
 
     fn write(&mut self, style: Style, line: Line) {

@@ -4,7 +4,7 @@ mod layout;
 
 use self::layout::{Layout, Mark};
 use crate::fonts::{Fonts, Type};
-use crate::page::{CODE, MARGIN, Page};
+use crate::page::{MARGIN, Page};
 use crate::qr::TooLarge;
 use crate::{Error, Paper, Sheet};
 
@@ -29,6 +29,19 @@ pub enum Block {
     Heading(String),
     /// A paragraph.
     Paragraph(String),
+    /// A paragraph in small type.
+    Note(String),
+    /// The next block begins a page.
+    PageBreak,
+    /// Labels, each beside its text.
+    Facts(Vec<Fact>),
+    /// As [`Block::Table`], with the rows that are marked `true` in bold.
+    Figures {
+        /// The columns, from the left.
+        columns: Vec<Column>,
+        /// The rows.
+        rows: Vec<(bool, Vec<String>)>,
+    },
     /// A table. Its header is repeated on every page.
     Table {
         /// The columns, from the left.
@@ -43,6 +56,21 @@ pub enum Block {
         /// The name under each line.
         signers: Vec<String>,
     },
+}
+
+/// One row of [`Block::Facts`]. Empty parts take no room.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Fact {
+    /// What it is about.
+    pub label: String,
+    /// Small text under the label.
+    pub note: String,
+    /// Bold text beside the label.
+    pub title: String,
+    /// The text under the title.
+    pub text: String,
+    /// The caption of a line to write on.
+    pub blank: String,
 }
 
 /// A column of a table, with its heading.
@@ -95,7 +123,7 @@ impl Sheet for NumberedPage<'_> {
             match mark {
                 Mark::Text(style, x, text) => page.beside(style.kind, style.size, *x, text),
                 Mark::Rule { x, width } => page.rule(*x, *width),
-                Mark::Code(text) => page.code(text, CODE)?,
+                Mark::Code(text) => page.code(text, layout::CODE)?,
             }
         }
         page.y = MARGIN - 18.0;

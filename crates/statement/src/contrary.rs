@@ -1,0 +1,246 @@
+//! The signed records that differ from the figures that count: their table, and what they would change.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{Cell, Rules, UnitId, counted_as, with_commas};
+use ledger::{ContraryRecord, Fault, RecordKind};
+use merkle::LeafIndex;
+use pdf::statement::{Block, Column};
+use receipt::Leaf;
+use receipt::leaf::{Decision, LeafKind};
+
+use crate::source::{Part, Source, capitalised};
+
+/// How many cells of a record are printed.
+const CELLS: usize = 8;
+
+#[derive(Debug)]
+pub(crate) struct Contrary {
+    /// Each with the places of the contests whose outcome it alone would change.
+    records: Vec<(ContraryRecord, BTreeSet<usize>)>,
+    /// The contests whose outcome the unsettled records would change, alone or together.
+    by_unsettled: BTreeSet<usize>,
+    /// The same for all records.
+    by_all: BTreeSet<usize>,
+}
+
+impl Contrary {
+    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+        let all = source.view.contrary_records()?;
+        let mut by_unsettled = changed_by(source, all.iter().filter(|it| it.settled_by.is_none()))?;
+        let (mut by_all, mut records) = (changed_by(source, all.iter())?, Vec::new());
+        for record in all {
+            let changed = changed_by(source, std::iter::once(&record))?;
+            by_unsettled.extend(changed.iter().filter(|_| record.settled_by.is_none()));
+            by_all.extend(&changed);
+            records.push((record, changed));
+        }
+        Ok(Self {
+            records,
+            by_unsettled,
+            by_all,
+        })
+    }
+
+    pub(crate) fn units(&self) -> BTreeSet<&UnitId> {
+        self.records.iter().map(|(it, _)| &it.unit.id).collect()
+    }
+
+    /// The sentences of the first page.
+    pub(crate) fn summary(&self, source: &Source<'_>) -> String {
+        if self.records.is_empty() {
+            return "No signed record differs from the figures that count.".to_owned();
+        }
+        let all = counted_as(
+            with_commas(&self.records.len()),
+            "signed record differs",
+            "signed records differ",
+        );
+        let unsettled = self
+            .records
+            .iter()
+            .filter(|(it, _)| it.settled_by.is_none())
+            .count();
+        let state = match unsettled {
+            0 => "Each was corrected or overruled".to_owned(),
+            count => format!(
+                "{} not settled",
+                counted_as(with_commas(&count), "is", "are")
+            ),
+        };
+        let effect = match (self.by_unsettled.is_empty(), self.by_all.is_empty()) {
+            (false, _) => format!(
+                "If the unsettled figures are right, {} is different",
+                outcomes(source, &self.by_unsettled)
+            ),
+            (true, false) => format!(
+                "Only figures that were corrected or overruled would change {}",
+                outcomes(source, &self.by_all)
+            ),
+            (true, true) => "No outcome above would change if those figures were right".to_owned(),
+        };
+        format!(
+            "{all} from the figures that count. {state}. {effect}. See the list after the totals."
+        )
+    }
+
+    pub(crate) fn table(&self, source: &Source<'_>) -> Result<Vec<Block>, Fault> {
+        let mut rows = Vec::new();
+        for (record, changed) in &self.records {
+            let mut settled = match record.settled_by {
+                Some(leaf) => settlement(source, leaf)?,
+                None => format!("NOT SETTLED. {}", open_words(source, record)?),
+            };
+            if !changed.is_empty() {
+                settled = format!(
+                    "{settled}\nIts figures would change {}.",
+                    outcomes(source, changed)
+                );
+            }
+            let kind = format!(
+                "{}, entry {}",
+                capitalised(&record.kind.to_string()),
+                record.leaf
+            );
+            rows.push(vec![
+                source.place(&record.unit),
+                kind,
+                cells(&source.night.rules, record),
+                settled,
+            ]);
+        }
+        let columns = [
+            ("Precinct", 3),
+            ("Record", 3),
+            ("It says (what counts)", 5),
+            ("Settled by", 6),
+        ];
+        let columns = columns
+            .map(|(name, shares)| Column::Text(name.to_owned(), shares))
+            .into();
+        let heading =
+            Block::Heading("Signed records that differ from the figures that count".to_owned());
+        Ok(if rows.is_empty() {
+            Vec::new()
+        } else {
+            vec![heading, Block::Table { columns, rows }]
+        })
+    }
+}
+
+/// The places of the contests whose outcome changes if these records are right. Of one precinct's records the newest is taken.
+fn changed_by<'r>(
+    source: &Source<'_>,
+    records: impl Iterator<Item = &'r ContraryRecord>,
+) -> Result<BTreeSet<usize>, Fault> {
+    let newest: BTreeMap<&UnitId, &ContraryRecord> = records.map(|it| (&it.unit.id, it)).collect();
+    let sheets: Vec<_> = newest
+        .into_values()
+        .map(|it| (it, it.if_right(&source.night.rules)))
+        .collect();
+    let mut changed = BTreeSet::new();
+    for (place, part) in source.parts.iter().enumerate() {
+        let (mut scenario, mut has_changed) = (part.scenario.clone(), false);
+        for (record, sheet) in &sheets {
+            has_changed |= scenario.exchange(&record.unit, record.counted.as_ref(), Some(sheet))?;
+        }
+        changed
+            .extend((has_changed && scenario.winners() != part.ranking.winners()).then_some(place));
+    }
+    Ok(changed)
+}
+
+fn outcomes(source: &Source<'_>, places: &BTreeSet<usize>) -> String {
+    let parts: Vec<&Part<'_>> = places
+        .iter()
+        .filter_map(|it| source.parts.get(*it))
+        .collect();
+    source.outcomes(&parts)
+}
+
+/// The differing cells, in the order of the paper.
+fn cells(rules: &Rules, record: &ContraryRecord) -> String {
+    let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
+    let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
+        let says = with_commas(stated.get(&cell)?);
+        let counts = record.counted.as_ref().and_then(|it| it.get(&cell));
+        let counts = counts.map_or_else(|| "none".to_owned(), with_commas);
+        Some(format!("{}: {says} ({counts})", cell_name(rules, &cell)))
+    });
+    let mut lines: Vec<String> = lines.take(CELLS).collect();
+    let more = record.cells.len().saturating_sub(CELLS);
+    lines.extend((more > 0).then(|| format!("and {more} more")));
+    lines.join("\n")
+}
+
+fn cell_name(rules: &Rules, cell: &Cell) -> String {
+    let form = rules.form();
+    let mut columns = form.room().iter().chain(form.each()).chain(form.columns());
+    let name = columns
+        .find(|it| it.id == cell.column)
+        .map_or(cell.column.as_str(), |it| &it.name);
+    match (
+        cell.group.as_ref().and_then(|id| rules.row_name(id)),
+        form.columns(),
+    ) {
+        (None, _) => name.to_owned(),
+        (Some(row), [only]) if only.id == cell.column => row.to_owned(),
+        (Some(row), _) => format!("{row}, {name}"),
+    }
+}
+
+fn open_words(source: &Source<'_>, record: &ContraryRecord) -> Result<String, Fault> {
+    let state = match record.kind {
+        RecordKind::UpheldDispute => "A reviewer upheld it, but the precinct was not corrected.",
+        RecordKind::Dispute => "It has no answer.",
+        RecordKind::Recanvass | RecordKind::Recount => {
+            "Two reviewers recorded it, but did not adopt it."
+        }
+        RecordKind::OfClosedPrecinct => {
+            "The precinct was closed or merged, so its figures do not count."
+        }
+        RecordKind::Report | RecordKind::Paper | RecordKind::SecondEntry | _ => {
+            "Reviewers have not decided."
+        }
+    };
+    let reason = source
+        .view
+        .reason_of(record.leaf)?
+        .map(|it| format!(" Its reason: “{it}”"));
+    Ok(state.to_owned() + &reason.unwrap_or_default())
+}
+
+/// Who has signed a leaf that settles a record, when, and why.
+fn settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
+    let leaf = source.leaf(index)?;
+    let act = match (&leaf, leaf.kind()) {
+        (Leaf::Review(it), _) if it.decision == Decision::Accept => {
+            "A review kept the figures that count"
+        }
+        (_, LeafKind::Review) => "A review took another record",
+        (_, LeafKind::Recount) => "A recount was adopted",
+        (_, LeafKind::Recanvass) => "A recanvass was adopted",
+        (_, LeafKind::Answer) => "The dispute was rejected",
+        (_, LeafKind::Void) => "The report was voided",
+        (_, LeafKind::Revoke) => "Its key was revoked as stolen",
+        (_, LeafKind::Attest) => "Its signer replaced it",
+        _ => "Another report replaced it",
+    };
+    let day = leaf
+        .header()
+        .map(|it| source.day(it.time))
+        .unwrap_or_default();
+    let reason = leaf
+        .reason()
+        .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"));
+    let signers = source
+        .view
+        .changes(index, 1)?
+        .into_iter()
+        .flat_map(|it| it.signers);
+    let signers: Vec<String> = signers.map(|key| key.name.to_string()).collect();
+    Ok(format!(
+        "{act} on {day}{reason} Entry {index}, signed by {}.",
+        caucus::listed(&signers, "and")
+    ))
+}

@@ -1,0 +1,204 @@
+//! The first page of a statement: the outcomes and what they rest on. Also the names behind its numbers of precincts.
+
+use std::collections::BTreeMap;
+
+use caucus::{Standing, counted, counted_as, with_commas};
+use export::canvass::{Canvass, PaperCounts};
+use export::{Announcement, Shown, Summary};
+use ledger::{Fault, PaperState};
+use pdf::statement::{Block, Fact};
+
+use crate::contrary::Contrary;
+use crate::history::History;
+use crate::source::{Part, Source};
+
+/// `later` are the outcomes after a correction.
+pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2] {
+    let facts = source.parts.iter().map(|part| {
+        let (words, winners) = (&part.announcement, part.ranking.winners());
+        let later = later.iter().find(|it| it.contest == words.contest);
+        let correction = later
+            .map(Announcement::correction)
+            .filter(|it| !it.is_empty());
+        let mark = if correction.is_some() {
+            "OUT OF DATE: "
+        } else {
+            ""
+        };
+        let correction = correction.map(|it| format!("\n{it}"));
+        let is_left = winners.write_ins_could_win
+            || !winners.tied.is_empty()
+            || !winners.withdrawn.is_empty();
+        let blank = if is_left && words.is_final && part.ranking.elects() {
+            "For the publishers to fill in by hand: who is elected, and how that was settled"
+        } else {
+            ""
+        };
+        Fact {
+            label: part.name.clone(),
+            note: part.summary.rules().method_in_words().join("; "),
+            title: format!("{mark}{}", words.title()),
+            text: (words.details() + &correction.unwrap_or_default())
+                .trim()
+                .to_owned(),
+            blank: blank.to_owned(),
+        }
+    });
+    [
+        Block::Heading("The result".to_owned()),
+        Block::Facts(facts.collect()),
+    ]
+}
+
+pub(crate) fn basis(
+    source: &Source<'_>,
+    canvass: &Canvass,
+    contrary: &Contrary,
+    history: &History,
+) -> Result<[Block; 2], Fault> {
+    let facts = [
+        ("Precincts", precincts(source)?),
+        ("Signed paper", paper(source, canvass)),
+        ("Other figures", contrary.summary(source)),
+        ("Earlier statements", history.earlier.clone()),
+        ("Stolen keys", history.stolen_keys()),
+    ];
+    let facts = facts.into_iter().filter(|(_, text)| !text.is_empty());
+    let facts = facts.map(|(label, text)| Fact {
+        label: label.to_owned(),
+        text,
+        ..Fact::default()
+    });
+    Ok([
+        Block::Heading("What it rests on".to_owned()),
+        Block::Facts(facts.collect()),
+    ])
+}
+
+fn precincts(source: &Source<'_>) -> Result<String, Fault> {
+    let progress =
+        |shown| Ok::<_, Fault>(Summary::read(source.view, shown)?.map(|it| it.progress()));
+    let (all, public) = progress(Shown::Everything)?
+        .zip(progress(Shown::Released)?)
+        .unwrap_or_default();
+    let [included, units, confirmed, once, review] = [
+        all.included(),
+        all.units,
+        all.confirmed,
+        all.reported_once,
+        all.under_review,
+    ]
+    .map(|it| with_commas(&it));
+    let mut sentences = vec![if all.confirmed == all.included() && all.confirmed > 0 {
+        format!(
+            "{included} of {units} precincts have reported. A second person has confirmed every report"
+        )
+    } else {
+        format!(
+            "{included} of {units} precincts have reported: {confirmed} confirmed, {once} reported once, {review} under review"
+        )
+    }];
+    let some = |count: u64| (count > 0).then(|| with_commas(&count));
+    sentences.extend(
+        some(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
+    );
+    sentences.extend(
+        some(public.unpublished)
+            .map(|it| format!("The totals include {it} of them that were not published")),
+    );
+    Ok(caucus::with_full_stops(sentences))
+}
+
+fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
+    let PaperCounts {
+        units,
+        checked,
+        agrees,
+        overruled,
+        ..
+    } = canvass.counts;
+    if !canvass.has_paper {
+        return "No signed paper sheet was typed, so no report was checked against paper."
+            .to_owned();
+    }
+    let mut sentences = vec![format!(
+        "{} with the figures",
+        counted_as(with_commas(&agrees), "sheet agrees", "sheets agree")
+    )];
+    sentences.extend((overruled > 0).then(|| {
+        format!(
+            "Reviewers overruled {}",
+            counted(with_commas(&overruled), "sheet")
+        )
+    }));
+    if checked < units {
+        let is_open = |part: &&Part<'_>| {
+            let id = part.announcement.contest;
+            let contest = canvass
+                .contests
+                .iter()
+                .find(|it| id.is_some_and(|id| id.as_str() == it.contest));
+            let (counts, lead) =
+                contest.map_or((canvass.counts, &canvass.lead), |it| (it.counts, &it.lead));
+            counts.checked < counts.units && !lead.decided
+        };
+        let effect = match source
+            .parts
+            .iter()
+            .filter(is_open)
+            .collect::<Vec<_>>()
+            .as_slice()
+        {
+            [] => "cannot change an outcome".to_owned(),
+            open => format!("could change {}", source.outcomes(open)),
+        };
+        let rest = counted_as(
+            with_commas(&units.saturating_sub(checked)),
+            "precinct is",
+            "precincts are",
+        );
+        sentences.push(format!(
+            "{rest} not checked against paper. Their paper {effect}"
+        ));
+    }
+    caucus::with_full_stops(sentences)
+}
+
+/// The precincts that have not reported, are under review, or lack agreeing paper although others have it. Paper that
+/// differs is among the contrary records.
+pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Vec<Block> {
+    let papers: BTreeMap<&str, PaperState> = canvass
+        .units
+        .iter()
+        .map(|it| (it.unit.as_str(), it.paper))
+        .collect();
+    let mut names: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for row in source.night.units.iter().flatten().map(|it| &it.row) {
+        let label = match (row.standing, papers.get(row.unit.as_str())) {
+            (_, None) => continue,
+            (Standing::Silent, _) => "No report",
+            (Standing::Held, _) => "Under review",
+            (_, Some(PaperState::Missing)) if canvass.has_paper => "Without a signed sheet",
+            (_, Some(PaperState::Photograph)) => "With only a photograph",
+            _ => continue,
+        };
+        let name = source
+            .night
+            .roster
+            .unit(&row.unit)
+            .map(|it| source.place(it));
+        names.entry(label).or_default().extend(name);
+    }
+    if names.is_empty() {
+        return Vec::new();
+    }
+    let facts = names.into_iter().map(|(label, names)| Fact {
+        label: format!("{label}: {}", with_commas(&names.len())),
+        text: names.join("; "),
+        ..Fact::default()
+    });
+    vec![
+        Block::Heading("Precincts that are missing or not checked".to_owned()),
+        Block::Facts(facts.collect()),
+    ]
+}

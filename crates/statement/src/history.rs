@@ -1,0 +1,245 @@
+//! What happened after the close, the changes of the election before it, and the statement that this one replaces.
+
+use std::collections::BTreeMap;
+
+use caucus::{Unit, UnitId, Winners, counted_as};
+use ledger::{Fault, Scenario, UnitChange, UnitEvent};
+use merkle::LeafIndex;
+use pdf::statement::{Block, Column};
+use receipt::leaf::{Amendment, Earlier};
+use receipt::{Leaf, ShortCode};
+
+use crate::source::{Part, Source, capitalised};
+
+#[derive(Debug, Default)]
+pub(crate) struct History {
+    /// The time and the words of each event, the newest first.
+    after_close: Vec<Vec<String>>,
+    before_close: Vec<Vec<String>>,
+    /// The sentences about the newest earlier certification. Empty if there is none.
+    pub(crate) earlier: String,
+    stolen_keys: u64,
+}
+
+/// One contest while its leaves are taken back.
+struct Past<'p> {
+    part: &'p Part<'p>,
+    scenario: Scenario,
+    winners: Winners,
+}
+
+impl History {
+    /// Walks from the newest leaf to the oldest.
+    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+        let (view, mut history) = (source.view, Self::default());
+        let (closed, own) = (view.closed()?, source.night.certification.map(|it| it.by));
+        let past = source.parts.iter().map(|part| Past {
+            part,
+            scenario: part.scenario.clone(),
+            winners: part.ranking.winners(),
+        });
+        let mut past: Vec<Past<'_>> = past.collect();
+        for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
+            let leaf = source.leaf(index)?;
+            let mut events = history.acts(source, index, &leaf)?;
+            let is_after_close = closed.is_some_and(|it| index >= it);
+            if is_after_close && Some(index) != own {
+                events.extend(history.closes(source, index, &leaf, &past)?);
+                events.extend(changes(source, index, &leaf, &mut past)?);
+            }
+            if let Some(header) = leaf.header().filter(|_| !events.is_empty()) {
+                let rows = if is_after_close {
+                    &mut history.after_close
+                } else {
+                    &mut history.before_close
+                };
+                rows.push(vec![
+                    source.moment(header.time),
+                    index.to_string(),
+                    events.join(" "),
+                ]);
+            }
+        }
+        Ok(history)
+    }
+
+    pub(crate) fn stolen_keys(&self) -> String {
+        match self.stolen_keys {
+            0 => String::new(),
+            count => format!(
+                "{} revoked as stolen. See the lists after the totals.",
+                counted_as(count, "key was", "keys were")
+            ),
+        }
+    }
+
+    pub(crate) fn tables(self) -> Vec<Block> {
+        let lists = [
+            (
+                "Changes of the election before the close",
+                self.before_close,
+            ),
+            ("What happened after the close", self.after_close),
+        ];
+        let lists = lists.into_iter().filter(|(_, rows)| !rows.is_empty());
+        let blocks = lists.flat_map(|(heading, mut rows)| {
+            rows.reverse();
+            let columns = [("Signed", 3), ("Entry", 1), ("Event", 10)];
+            let columns = columns
+                .map(|(name, shares)| Column::Text(name.to_owned(), shares))
+                .into();
+            [
+                Block::Heading(heading.to_owned()),
+                Block::Table { columns, rows },
+            ]
+        });
+        blocks.collect()
+    }
+
+    /// The words for an amendment, a change of the roster, a stolen key or a recovery.
+    fn acts(
+        &mut self,
+        source: &Source<'_>,
+        index: LeafIndex,
+        leaf: &Leaf,
+    ) -> Result<Vec<String>, Fault> {
+        let what = if let Leaf::Amend(_) = leaf {
+            let amendments = source.view.amendments()?.into_iter();
+            let edits = amendments
+                .filter(|it| it.leaf.index == index)
+                .flat_map(|it| it.edits);
+            edits
+                .map(|it| it.words(&source.night.rules))
+                .collect::<Vec<_>>()
+                .join("; ")
+        } else if let Leaf::Roster(change) = leaf {
+            roster_change(source, &change.amendment)?
+        } else if let Leaf::Revoke(revoke) = leaf
+            && revoke.earlier == Earlier::Doubt
+        {
+            self.stolen_keys += 1;
+            format!("the key {} was revoked as stolen", revoke.key.name)
+        } else if matches!(leaf, Leaf::Manifest(_))
+            && source.view.recovery()?.is_some_and(|it| it.by == index)
+        {
+            "the log was recovered from a copy".to_owned()
+        } else {
+            return Ok(Vec::new());
+        };
+        let reason = leaf
+            .reason()
+            .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"));
+        Ok(vec![capitalised(&what) + &reason])
+    }
+
+    /// The words for the first close, or for an earlier certification. `past` has the outcomes at that leaf.
+    fn closes(
+        &mut self,
+        source: &Source<'_>,
+        index: LeafIndex,
+        leaf: &Leaf,
+        past: &[Past<'_>],
+    ) -> Result<Option<String>, Fault> {
+        let (Leaf::Close(close), view) = (leaf, source.view) else {
+            return Ok(None);
+        };
+        if !view.is_certification(index)? {
+            return Ok((view.closed()? == Some(index)).then(|| "The night was closed.".to_owned()));
+        }
+        let code = ShortCode::of_leaf(&merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
+        if self.earlier.is_empty() {
+            let which = format!("{} (code {code})", source.day(close.header.time));
+            let changed = past
+                .iter()
+                .filter(|it| it.winners != it.part.ranking.winners());
+            let effect = match changed.map(|it| it.part).collect::<Vec<_>>().as_slice() {
+                [] => "No outcome has changed".to_owned(),
+                parts => capitalised(&format!("{} has changed since", source.outcomes(parts))),
+            };
+            self.earlier = match view.revoked_certification()? {
+                Some(_) => format!(
+                    "The certification of {which} has ended, because one of its keys was revoked as stolen. {effect}."
+                ),
+                None => format!("This statement replaces that of {which}. {effect}."),
+            };
+        }
+        Ok(Some(format!(
+            "The result was certified, with the code {code}."
+        )))
+    }
+}
+
+/// Takes a leaf back. Returns the words for the precincts that it changed, and for its effect on the outcomes.
+fn changes(
+    source: &Source<'_>,
+    index: LeafIndex,
+    leaf: &Leaf,
+    past: &mut [Past<'_>],
+) -> Result<Vec<String>, Fault> {
+    let (mut units, mut changed) = (BTreeMap::<UnitId, Unit>::new(), Vec::new());
+    for contest in past {
+        let own = contest.part.view.undo(&mut contest.scenario, index)?;
+        if !own.is_empty() || matches!(leaf, Leaf::Roster(_)) {
+            let before = contest.scenario.winners();
+            changed.extend((before != contest.winners).then_some(contest.part));
+            contest.winners = before;
+        }
+        units.extend(own.into_iter().map(|it| (it.id.clone(), it)));
+    }
+    let changes = source.view.unit_changes(index)?;
+    let words = changes
+        .iter()
+        .filter_map(|it| Some(event(it, &source.place(units.get(&it.unit)?))));
+    let mut words: Vec<String> = words.collect();
+    if !changed.is_empty() {
+        words.push(format!("This changed {}.", source.outcomes(&changed)));
+    } else if !words.is_empty() {
+        words.push("No outcome changed.".to_owned());
+    }
+    Ok(words)
+}
+
+fn event(change: &UnitChange, place: &str) -> String {
+    let has = |event| change.deeds.contains(&event);
+    if has(UnitEvent::Voided) {
+        format!("The report of {place} was voided.")
+    } else if has(UnitEvent::Recounted) {
+        format!("{place} was recounted.")
+    } else if has(UnitEvent::Recanvassed) || has(UnitEvent::Taken) {
+        let which = change.before.head.map_or("first", |_| "other");
+        format!("Reviewers gave {place} {which} figures.")
+    } else if has(UnitEvent::Corrected) {
+        format!("{place} corrected its report.")
+    } else if has(UnitEvent::Reported) {
+        format!("{place} reported.")
+    } else if has(UnitEvent::Accepted) {
+        format!("Reviewers accepted the figures of {place}.")
+    } else {
+        format!("The figures of {place} are in doubt again.")
+    }
+}
+
+fn roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
+    let place = |id| {
+        Ok::<_, Fault>(
+            source
+                .view
+                .unit(id)?
+                .map(|it| source.place(&it.unit))
+                .unwrap_or_default(),
+        )
+    };
+    Ok(match amendment {
+        Amendment::Add(unit) => format!("the precinct {} was added", source.place(unit)),
+        Amendment::Close(unit) => format!("the precinct {} was closed", place(unit)?),
+        Amendment::Merge { from, into, .. } => format!(
+            "the precinct {} was merged into {}",
+            place(from)?,
+            place(into)?
+        ),
+        Amendment::Withdraw(group) => {
+            let name = source.night.rules.row_name(group);
+            format!("{} withdrew", name.unwrap_or(group.as_str()))
+        }
+    })
+}

@@ -1,0 +1,131 @@
+//! The state from which a statement is made, and the words that its sections share.
+
+use caucus::{Ranking, Unit, listed};
+use client_core::clock::timestamp;
+use export::page::area_name;
+use export::{Announcement, Night, Shown, Summary};
+use jiff::tz::TimeZone;
+use ledger::{Fault, Memory, Scenario, Table, View};
+use merkle::LeafIndex;
+use note::UnixSeconds;
+use receipt::Leaf;
+
+/// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
+#[derive(Debug)]
+pub(crate) struct Source<'v> {
+    pub(crate) view: &'v View<'v, Memory>,
+    pub(crate) zone: &'v TimeZone,
+    /// The whole election. Its sums mix all contests.
+    pub(crate) night: Night,
+    /// One for each contest, or one in all if the election has none.
+    pub(crate) parts: Vec<Part<'v>>,
+    /// Whether the precincts lie in more than one county or pool.
+    pub(crate) has_areas: bool,
+}
+
+/// One count, with all reports.
+#[derive(Debug)]
+pub(crate) struct Part<'v> {
+    pub(crate) view: View<'v, Memory>,
+    pub(crate) name: String,
+    pub(crate) summary: Summary,
+    pub(crate) ranking: Ranking,
+    pub(crate) announcement: Announcement,
+    pub(crate) scenario: Scenario,
+}
+
+impl<'v> Source<'v> {
+    /// `None` before the first manifest.
+    pub(crate) fn read(
+        view: &'v View<'v, Memory>,
+        zone: &'v TimeZone,
+    ) -> Result<Option<Self>, Fault> {
+        let Some(night) = Night::read(view, Shown::Everything, true)? else {
+            return Ok(None);
+        };
+        let mut parts = Vec::new();
+        for summary in Summary::of_contests(view, Shown::Everything)? {
+            let (rules, contest) = (summary.rules(), summary.rules().contest());
+            let view = view.of_contest(contest.map(|it| it.id));
+            let found = (
+                summary.ranking(),
+                Announcement::read(&view, &summary)?,
+                view.scenario()?,
+            );
+            if let (Some(ranking), Some(announcement), Some(scenario)) = found {
+                let name = contest
+                    .map_or_else(|| rules.title(), |it| &it.name)
+                    .to_owned();
+                parts.push(Part {
+                    view,
+                    name,
+                    summary,
+                    ranking,
+                    announcement,
+                    scenario,
+                });
+            }
+        }
+        let areas: Vec<&str> = night.roster.precincts().map(|it| it.kind.area()).collect();
+        let has_areas = areas.iter().any(|it| Some(it) != areas.first());
+        Ok(Some(Self {
+            view,
+            zone,
+            night,
+            parts,
+            has_areas,
+        }))
+    }
+
+    pub(crate) fn leaf(&self, index: LeafIndex) -> Result<Leaf, Fault> {
+        let entry = self.view.leaf(index)?.unwrap_or_default();
+        let parsed = Leaf::parse_entry(&entry).map(|(leaf, _)| leaf);
+        parsed.map_err(|_| Fault::Corrupt {
+            table: Table::Leaf,
+            what: "a leaf cannot be read",
+        })
+    }
+
+    /// A precinct's name, after that of its county if there are several.
+    pub(crate) fn place(&self, unit: &Unit) -> String {
+        match area_name(&self.night.roster, &self.night.rules, unit) {
+            area if self.has_areas => format!("{area}: {}", unit.name),
+            _ => unit.name.clone(),
+        }
+    }
+
+    /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
+    pub(crate) fn outcomes(&self, parts: &[&Part<'_>]) -> String {
+        const NAMED: usize = 4;
+        let names: Vec<String> = parts.iter().map(|it| format!("“{}”", it.name)).collect();
+        match names.len() {
+            _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
+            ..=NAMED => format!("the outcome of {}", listed(&names, "and")),
+            count => format!("the outcome of {count} contests"),
+        }
+    }
+
+    /// `February 9, 2028`.
+    pub(crate) fn day(&self, time: UnixSeconds) -> String {
+        self.formatted(time, "%B %-d, %Y")
+    }
+
+    /// `Feb 9, 2028, 3:55 PM`.
+    pub(crate) fn moment(&self, time: UnixSeconds) -> String {
+        self.formatted(time, "%b %-d, %Y, %-I:%M %p")
+    }
+
+    fn formatted(&self, time: UnixSeconds, format: &str) -> String {
+        timestamp(time)
+            .to_zoned(self.zone.clone())
+            .strftime(format)
+            .to_string()
+    }
+}
+
+/// The same text with a capital first letter.
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+    first.chain(letters).collect()
+}
