@@ -281,7 +281,7 @@ fn check_dialogue(confirmation: &str) {
     let mut keys = terminal.stdin.take().unwrap();
     let mut screen = BufReader::new(terminal.stdout.take().unwrap());
     screen.skip_until(b'?').unwrap();
-    write!(keys, "{confirmation}\rYoung\rAsh\r\rOur poll\r").unwrap();
+    write!(keys, "{confirmation}\rYoung\rAsh\r\rOur poll\r\r").unwrap();
     let shown = std::io::read_to_string(screen).unwrap();
     assert!(terminal.wait().unwrap().success(), "{shown}");
     let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";

@@ -128,9 +128,8 @@ fn check_commands(stage: &Stage) {
     let others = "house13  House district 13";
     for (line, shown) in [
         ("results", "Governor: 12 of 12 precincts"),
-        ("outlook", "Governor: Ash leads "),
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
-        ("export --format press", ",Governor\r\n"),
+        ("export --format press", ",Governor,100.00,"),
     ] {
         let first = printed(stage, line, 0);
         assert!(first.contains(shown) && first.contains(others), "{first}");
@@ -140,6 +139,17 @@ fn check_commands(stage: &Stage) {
         let unknown = printed(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }
+    let all = printed(stage, "outlook", 0);
+    assert!(
+        all.contains("(governor): Ash leads ") && all.contains("(levy): "),
+        "{all}"
+    );
+    let named = printed(stage, "outlook --contest house12", 0);
+    assert!(
+        named.contains("Oak leads ") && !named.contains("Ash"),
+        "{named}"
+    );
+    assert!(printed(stage, "outlook --contest mayor", 2).contains("governor, house12"));
     let whole = printed(stage, "trace alder-001", 0).to_lowercase();
     assert!(whole.contains("governor: blank or rejected 9"), "{whole}");
     assert!(whole.contains(" yes: votes 405"), "{whole}");

@@ -23,11 +23,12 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
     assert_eq!(night.done("trace 4").await.json["paper"], "agrees");
 
     let lines = "1 of 3 precincts agrees with paper. 2 are missing.\n\
-        Ada leads Ben by 2 votes. The missing paper sheets could change who leads.\n";
+        Certified: Nobody is elected. A correction in Hilltop gives another outcome, which is not certified. \
+        Ada leads Ben by 2 votes. The missing paper sheets could change the outcome.\n";
     let list = printed(night, "canvass").await;
     assert!(list.ends_with(lines), "{list}");
     assert!(
-        list.contains("Lakeside") && !list.contains("Hilltop"),
+        list.contains("Lakeside") && !list.contains(" 4  Hilltop"),
         "{list}"
     );
     let table = printed(night, "canvass --state agrees --csv").await;

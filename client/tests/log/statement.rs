@@ -77,34 +77,41 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     assert_eq!(statement(&copy, "UTC").0, 0);
     let text = text_of(&copy);
     for expected in [
-        "1,766 of 1,774 precincts agree with paper. 8 are missing.",
-        "Santorum leads Romney by 34 votes. The missing paper sheets could change who leads.",
-        "Candidate Votes Share Santorum 29,839 34.8% Romney 29,805 34.8% Paul 26,036 30.4%",
-        "Precincts without agreeing paper: 8 ",
-        "Changes after the close: 139 ",
-        "Emmet: Estherville Ward 2 (P0001) missing not reported",
-        "(P0008) Romney: 17 to 16 Review, entry 1778: the paper is right",
+        "Santorum wins Santorum has the most votes, 34 more than Romney. The 8 missing precincts could still change this.",
+        "1,766 sheets agree with the figures. 8 precincts are not checked against paper. Their paper could change the outcome.",
+        "139 signed records differ from the figures that count. Each was corrected or overruled.",
+        "Candidate Votes Share Santorum 29,839 34.8% Elected Romney 29,805 34.8% Paul 26,036 30.4%",
+        "Polk 29,839 29,805 26,036 Total 29,839 29,805 26,036",
+        "Report, entry 9 Romney: 17 (16) A review took another record on February",
+        "No report: 8 Cerro Gordo: Mason City Ward 2, Precinct 3; Emmet: Estherville Ward 2;",
         &format!("Certification {code}"),
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }
-    let named = (0..1_774).filter(|unit| text.contains(&format!("({})", id(*unit))));
-    assert!(named.eq(0..139));
+    assert_eq!(
+        text.matches("Reviewers gave Polk: Ward other figures.")
+            .count(),
+        131
+    );
+    assert!(text.contains("This changed the outcome.") && !text.contains("By precinct"));
+    std::fs::remove_file(copy.path().join("statement.pdf")).unwrap();
+    assert_eq!(statement_with(&copy, "--precincts").0, 0);
+    assert_eq!(text_of(&copy).matches("Polk: Ward* ").count(), 131);
     assert!(!text.contains("DRAFT"));
 }
 
 #[test]
-fn statement_depends_only_on_leaves_up_to_certification() {
+fn statement_changes_only_by_a_correction_and_names_the_one_that_it_replaces() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     log.report(0, [1, 2, 3]);
     log.dispute(0);
     log.close(reason("the night is over"));
-    log.certify();
+    let code = log.certify();
     let first = log.copy(&[1, 2]);
     assert_eq!(statement(&first, "America/Chicago").0, 0);
     assert_eq!(statement(&first, "UTC").0, 0, "the same file again");
-    assert!(text_of(&first).contains("Paul: 7 claimed, 1 counted"));
+    assert!(text_of(&first).contains("Paul: 7 (1) NOT SETTLED. It has no answer."));
 
     log.paper(0, [1, 2, 3]);
     let later = log.copy(&[2, 3]);
@@ -115,19 +122,35 @@ fn statement_depends_only_on_leaves_up_to_certification() {
     );
     assert!(pdf_of(&later) == pdf_of(&first));
 
-    log.report(1, [4, 5, 6]);
+    log.report(1, [4, 9, 6]);
     let changed = log.copy(&[1, 3]);
     let (exit, said) = statement(&changed, "UTC");
     assert!(
         exit == 1 && said.contains("Corrected since certification"),
         "{said}"
     );
+    let text = text_of(&changed);
+    assert_eq!(
+        text.matches("CORRECTED SINCE").count(),
+        text.matches("Page ").count()
+    );
+    assert!(
+        text.contains("OUT OF DATE: Santorum wins")
+            && text.contains("Romney leads Santorum by 2 votes.")
+    );
+    std::fs::write(changed.path().join("statement.pdf"), pdf_of(&first)).unwrap();
+    assert_eq!(statement(&changed, "UTC").0, 1);
     assert!(pdf_of(&changed) == pdf_of(&first));
 
     log.certify();
     let again = log.copy(&[1, 2]);
     assert_eq!(statement(&again, "UTC").0, 0);
-    assert!(text_of(&again).contains("Paul: 0 to 4 Late report"));
+    let text = text_of(&again);
+    assert!(
+        text.contains(&format!("(code {code}). The outcome has changed since.")),
+        "{text}"
+    );
+    assert!(text.contains("Emmet: Estherville Ward 2 reported. This changed the outcome."));
 }
 
 #[test]
@@ -149,7 +172,10 @@ fn statement_keeps_changes_of_closed_precinct_and_warns_of_later_dispute() {
     let copy = log.copy(&[1, 2]);
     let warning = "lacks what was recorded after the certification";
     assert!(!statement(&copy, "UTC").1.contains(warning));
-    assert!(text_of(&copy).contains("Paul: 4 to 0 Report voided"));
+    assert!(
+        text_of(&copy)
+            .contains("The report of Emmet: Estherville Ward 2 was voided. No outcome changed.")
+    );
 
     log.dispute(0);
     assert!(statement(&log.copy(&[1, 2]), "UTC").1.contains(warning));
@@ -198,7 +224,7 @@ fn statement_gives_current_status_and_lists_amendments() {
     check(&log, 0, "unofficial");
     log.certify();
     let certified = check(&log, 0, "withheld");
-    assert!(certified.contains("Amendments and withdrawals: none"));
+    assert!(certified.contains("Santorum wins"));
     log.act(Role::Publisher, 2, |header| {
         let (scope, reason) = (Scope::All, reason("all is in"));
         Leaf::Publish(Gate {
@@ -219,7 +245,7 @@ fn statement_gives_current_status_and_lists_amendments() {
             reason,
         })
     });
-    assert_eq!(check(&log, 1, "corrected"), certified);
+    assert!(check(&log, 1, "corrected").contains("The corrections change no outcome."));
     log.certify();
     log.act(Role::Registrar, 2, |header| {
         Leaf::Roster(RosterChange {
@@ -232,11 +258,11 @@ fn statement_gives_current_status_and_lists_amendments() {
     log.certify();
     let text = check(&log, 0, "certified");
     for expected in [
-        "Santorum (withdrawn) leads Romney by 3 votes.",
-        "Santorum (withdrawn) 5 62.5% Romney 2 25.0% Ron Paul 1 12.5%",
-        "Amendments and withdrawals: 2 ",
-        "`Paul` becomes `Ron Paul` Entry 8: the whole name",
-        "Santorum withdrew Entry 13: by letter",
+        "Nobody is elected Santorum (withdrawn) would be elected.",
+        "For the publishers to fill in by hand",
+        "Santorum (withdrawn) 5 62.5% Not settled Romney 2 25.0% Ron Paul 1 12.5%",
+        "`Paul` becomes `Ron Paul`: “the whole name”",
+        "Santorum withdrew: “by letter” This changed the outcome.",
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }
@@ -301,14 +327,13 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     assert!(pdf_of(&first) == pdf_of(&second));
     let text = text_of(&first);
     for expected in [
-        "Unchecked paper or open questions could change who leads in 4 of 4 contests.",
-        "Totals: Governor The totals include the reports of 4 of 12 precincts: 0 confirmed, 4 reported once, 0 under review.",
-        "Totals: House district 12 The totals include the reports of 0 of 7 precincts:",
-        "Totals: House district 13 The totals include the reports of 4 of 5 precincts:",
-        "Pine leads Yew by 231 votes.",
+        "Governor Ash wins Ash has the most votes, 216 more than Elm. The 8 missing precincts could still change this.",
+        "House district 12 No votes were reported",
+        "Pine wins Pine has the most votes, 231 more than Yew. The missing precinct could still change this.",
+        "4 of 12 precincts have reported: 0 confirmed, 4 reported once, 0 under review.",
+        "Pine 697 59.9% Elected Yew 466 40.1% 4 of 5 precincts with this contest have reported.",
         "Answer Votes Share Yes",
-        "Governor, Blank or rejected: 0 to 9",
-        "By county: House district 13 (Votes) County Pine Yew Alder 697 466 Birch - - Total",
+        "Precinct Pine Yew Ballots cast Blank or rejected Alder: Northfield 1 337 226 570 7",
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }

@@ -26,7 +26,7 @@ includes figures that are not published.
   missing     none of these
 
 A precinct is checked if it is `agrees` or `overruled`. The last line says whether the unchecked
-precincts and the other open questions could change who leads.
+precincts and the other open questions could change an outcome.
 
 Examples:
   tally canvass
@@ -101,7 +101,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
         .now("ask another node with --nodes, or update this program")
 }
 
-/// How many precincts agree with paper, and whether the others could change who leads. Each contest has a line between
+/// How many precincts agree with paper, and whether the others could change an outcome. Each contest has a line between
 /// these two.
 pub(crate) fn two_lines(canvass: &Canvass) -> String {
     let mut lines = vec![canvass.summary.clone()];

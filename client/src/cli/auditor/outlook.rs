@@ -1,4 +1,4 @@
-//! `tally outlook`: shows whether open questions can still change who leads.
+//! `tally outlook`: shows whether open questions can still change an outcome.
 
 use caucus::Standing;
 use clap::Args;
@@ -11,17 +11,19 @@ use crate::cli::shared::args::Network;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table};
 
-/// Show whether open questions can still change who leads, for each total.
+/// Show whether open questions can still change the outcome of each contest.
 #[derive(Debug, Args)]
 #[command(after_help = "\
-Open are precincts that are under review, disputed or have not reported, and games of chance without
-a recorded result. For each, the command calculates how much it can change the distance between the
-leader and another candidate at most. A total is decided if all of them together cannot change the
-leader; with several seats or a threshold, if they cannot change a seat or whether it is reached.
+Open are precincts that have not reported, are under review or disputed, or have a signed record with
+other figures that nobody has settled. So are games of chance without a recorded result. An outcome
+is decided if all of them together cannot change who has a seat, or whether a threshold is reached.
+Write-ins count as a rival.
+
+With several contests the command prints the outcome of each. --contest lists the precincts of one.
 
 Examples:
   tally outlook
-  tally outlook --units 10
+  tally outlook --contest governor --units 10
   tally outlook --json | jq -c '.contests[] | [.id, .leader, .decided, .rivals[0].margin]'")]
 pub(crate) struct Outlook {
     /// List at most this many precincts for each total, largest effect first.
@@ -60,6 +62,9 @@ impl Outlook {
             self.wording(connections, outlook.unreleased).await
         };
         output.result("tally.outlook/v1", &outlook, || {
+            if outlook.outcomes.len() > 1 {
+                return all_contests(&outlook.outcomes);
+            }
             self.contest.with_hint(
                 words(&outlook, &wording),
                 &outlook.contest,
@@ -82,45 +87,64 @@ impl Outlook {
     }
 }
 
+const RECORDED: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
+
+fn all_contests(outcomes: &[v1::Outcome]) -> String {
+    let lines = outcomes.iter();
+    let lines: Vec<String> = lines
+        .map(|it| format!("{} ({}): {}", it.contest_name, it.contest, it.text))
+        .collect();
+    let open = outcomes.iter().filter(|it| it.can_change);
+    let open: Vec<String> = open.map(|it| it.contest_name.clone()).collect();
+    let (count, all) = (open.len(), outcomes.len());
+    let verdict = match count {
+        0 => format!("No open precinct can change the outcome of any of the {all} contests."),
+        _ => format!(
+            "Open precincts can change the outcome of {count} of {all} contests: {}. To list them, add --contest ID.",
+            open.join("; ")
+        ),
+    };
+    format!("{}\n\n{RECORDED}\n{verdict}", lines.join("\n"))
+}
+
 fn words(outlook: &v1::Outlook, wording: &Wording) -> String {
     if outlook.contests.is_empty() {
         return "nothing to compare yet: no precinct has reported".to_owned();
     }
     let contests = outlook.contests.iter();
-    let mut parts: Vec<String> = contests.map(|it| contest_words(it, wording)).collect();
-    if outlook.unreleased {
-        let shown = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
-        parts.push(shown.to_owned());
+    let outcome =
+        |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
+    let mut parts: Vec<String> = contests
+        .map(|it| contest_words(it, outcome(it), wording))
+        .collect();
+    if !outlook.contrary_records.is_empty() {
+        let records = outlook.contrary_records.iter();
+        let lines = records.map(|it| {
+            format!(
+                "\n  {} ({}): {}, entry {}",
+                it.name, it.unit, it.description, it.leaf_index
+            )
+        });
+        let heading =
+            "Signed records that differ from the figures that count, and are not settled:";
+        parts.push(std::iter::once(heading.to_owned()).chain(lines).collect());
     }
+    parts.extend(outlook.unreleased.then(|| RECORDED.to_owned()));
     parts.join("\n\n")
 }
 
-fn contest_words(contest: &v1::ContestOutlook, wording: &Wording) -> String {
-    let v1::ContestOutlook {
-        name, leader, tied, ..
-    } = contest;
-    let headline = match (contest.headline.as_str(), leader.as_str()) {
-        // Nodes of earlier releases send only ids.
-        ("", "") => format!("{} are tied.", caucus::listed(tied, "and")),
-        ("", leader) => format!("{leader} leads."),
-        (headline, _) => headline.to_owned(),
-    };
-    let is_decided = contest.outcome_decided.unwrap_or(contest.decided);
-    let verdict = match (is_decided, contest.units_open) {
-        (_, 0) => "No question is open.".to_owned(),
-        (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
-        (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
-        (false, _) => {
-            let counts = contest.questions.iter();
-            let counts = counts.map(|(word, count)| format!("{count} {}", question_words(word)));
-            let counts: Vec<String> = counts.collect();
-            format!(
-                "This can still change. Open precincts: {}.",
-                counts.join(", ")
-            )
-        }
-    };
-    let mut lines = vec![format!("{name}: {headline} {verdict}")];
+/// `outcome` is absent for a district, and with nodes of earlier releases.
+fn contest_words(
+    contest: &v1::ContestOutlook,
+    outcome: Option<&v1::Outcome>,
+    wording: &Wording,
+) -> String {
+    let tied = &contest.tied;
+    let is_decided = outcome.map_or_else(
+        || contest.outcome_decided.unwrap_or(contest.decided),
+        |it| !it.can_change,
+    );
+    let mut lines = vec![first_line(contest, outcome, is_decided)];
     if contest.units_unbounded > 0 {
         let units = counted(contest.units_unbounded, "open precinct");
         lines.push(format!(
@@ -153,9 +177,46 @@ fn contest_words(contest: &v1::ContestOutlook, wording: &Wording) -> String {
     lines.join("\n")
 }
 
+fn first_line(
+    contest: &v1::ContestOutlook,
+    outcome: Option<&v1::Outcome>,
+    is_decided: bool,
+) -> String {
+    let v1::ContestOutlook {
+        name, leader, tied, ..
+    } = contest;
+    let headline = match (contest.headline.as_str(), leader.as_str()) {
+        // Nodes of earlier releases send only ids.
+        ("", "") => format!("{} are tied.", caucus::listed(tied, "and")),
+        ("", leader) => format!("{leader} leads."),
+        (headline, _) => headline.to_owned(),
+    };
+    let is_any_open = contest.units_open > 0 || !contest.questions.is_empty();
+    let verdict = match (is_decided, is_any_open) {
+        (_, false) => "No question is open.".to_owned(),
+        (true, _) => "No precinct that is missing or under review can change this.".to_owned(),
+        (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
+        (false, _) => {
+            let counts = contest.questions.iter();
+            let counts = counts.map(|(word, count)| format!("{count} {}", question_words(word)));
+            let counts: Vec<String> = counts.collect();
+            format!(
+                "This can still change. Open precincts: {}.",
+                counts.join(", ")
+            )
+        }
+    };
+    match outcome {
+        Some(it) if is_any_open || it.can_change => format!("{name}: {}", it.text),
+        Some(it) => format!("{name}: {} {verdict}", it.text),
+        None => format!("{name}: {headline} {verdict}"),
+    }
+}
+
 fn question_words(question: &str) -> &str {
     match question {
         "unreleased" => "not published",
+        "contradicted" => "with other signed figures",
         "coin" => "without a recorded game of chance",
         other => Standing::parse(other).map_or(other, |it| it.in_words()),
     }

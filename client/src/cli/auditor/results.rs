@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
 use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table, without_nulls};
@@ -134,7 +135,7 @@ fn area_words(area: &v1::AreaResult) -> String {
         area.units_total,
         area.units_verified,
         ranked(
-            area.ranking.as_ref(),
+            area.ranking.as_ref().map(|it| (it, &it.headline)),
             [&area.groups, &area.recomputed, &area.verified]
         ),
         impossible.unwrap_or_default()
@@ -143,19 +144,15 @@ fn area_words(area: &v1::AreaResult) -> String {
 
 /// The headline, and the table in the nodes' order.
 fn ranked(
-    ranking: Option<&v1::Ranking>,
+    ranking: Option<(&v1::Ranking, &String)>,
     [reported, recomputed, verified]: [&[v1::GroupResult]; 3],
 ) -> String {
-    let Some(ranking) = ranking else {
+    let Some((ranking, headline)) = ranking else {
         return totals(reported, recomputed, verified);
     };
     let row = |id: &String| reported.iter().find(|row| row.group == *id).cloned();
     let rows: Vec<_> = ranking.order.iter().filter_map(row).collect();
-    format!(
-        "{}\n{}",
-        ranking.headline,
-        totals(&rows, recomputed, verified)
-    )
+    format!("{headline}\n{}", totals(&rows, recomputed, verified))
 }
 
 fn impossible_words(units: u64) -> Option<String> {
@@ -185,7 +182,8 @@ impl Snapshot {
             return self.heading(wording);
         }
         let wire = &self.wire;
-        let ranking = wire.summary.as_ref().and_then(|it| it.ranking.as_ref());
+        let ranking = wire.summary.as_ref();
+        let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
         let mut parts = vec![
             self.heading(wording),
             ranked(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),

@@ -1,4 +1,4 @@
-//! `tally statement`: the certified result as a PDF that depends on no later leaf, except for a recovery.
+//! `tally statement`: the certified result as a PDF. Later leaves change it only by a correction or a recovery.
 
 use std::path::{Path, PathBuf};
 
@@ -27,8 +27,9 @@ The command verifies the whole log, and prints the result as it was at the lates
 The same version, time zone and paper size give the same bytes from every copy of the log. Without
 a certification, every page says DRAFT.
 
-Exit codes: 1 if a figure, a name, the roster or a withdrawal has changed since the certification
-(the PDF is still written), 10 if the log is not valid, 11 if data to verify it is missing.
+Exit codes: 1 if a figure, a name, the roster, a withdrawal or an outcome has changed since the
+certification (the PDF is written, and every page is marked), 10 if the log is not valid, 11 if data
+to verify it is missing.
 
 Examples:
   tally statement --out statement.pdf
@@ -40,6 +41,9 @@ pub(crate) struct Statement {
     /// The size of the paper.
     #[arg(long, value_enum, default_value = "letter")]
     paper: PaperSize,
+    /// Print a table by precinct also if there are more than 100, in several counties.
+    #[arg(long)]
+    precincts: bool,
     /// The time zone, such as America/Chicago [default: that of the nodes or the archive].
     #[arg(long, value_name = "ZONE", value_parser = time_zone::parse)]
     time_zone: Option<TimeZone>,
@@ -53,10 +57,10 @@ impl Statement {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let (extent, state) = self.source.read(output, replay).await?;
         let (view, zone) = (View::new(&state), self.zone().await);
-        let document = Document::read(&view, &zone).or_fail(Exit::Failed, UNREADABLE)?;
+        let document = Document::read(&view, &extent, &zone).or_fail(Exit::Failed, UNREADABLE)?;
         let mut document =
             document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
-        document.recovery = extent.recovery;
+        document.lists_precincts = self.precincts;
         let statement = document
             .statement(self.paper.into())
             .or_fail(Exit::Failed, UNREADABLE)?;
@@ -65,8 +69,8 @@ impl Statement {
         if let Ok(Some(rules)) = view.shared_rules() {
             names::warn_of_missing_letters(&rules);
         }
-        self.write(&pdf, extent.is_embargoed)?;
         let official = extent.official;
+        self.write(&pdf, &extent)?;
         let (file, hash) = (self.out.display(), merkle::sha256(&pdf).to_hex());
         let (summary, outlook) = (&document.canvass.summary, &document.canvass.lead.outlook);
         let mut value = json!({
@@ -88,13 +92,13 @@ impl Statement {
             let (status, canvass) = (status(official, &document), two_lines(&document.canvass));
             format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
-        if let Some(now) = extent.canvass.filter(|now| {
+        if let Some(now) = extent.canvass.as_ref().filter(|now| {
             let then = &document.canvass;
             extent.has_later_records || now.lead != then.lead || now.contests != then.contests
         }) {
             warn(&format!(
                 "the statement lacks what was recorded after the certification; certify again to include it. Now:\n{}",
-                two_lines(&now)
+                two_lines(now)
             ));
         }
         if extent.is_embargoed {
@@ -105,13 +109,22 @@ impl Statement {
         Ok(Exit::Failed.unless(official != Official::Corrected))
     }
 
-    fn write(&self, pdf: &[u8], is_secret: bool) -> Outcome<()> {
-        if std::fs::read(&self.out).is_ok_and(|there| there == pdf) {
+    fn write(&self, pdf: &[u8], extent: &Extent) -> Outcome<()> {
+        let there = std::fs::read(&self.out).ok();
+        if there.as_deref() == Some(pdf) {
             return Ok(());
+        }
+        if there.is_some() && extent.official == Official::Corrected {
+            let what = format!(
+                "Corrected since certification: `{}` is out of date, and was not replaced",
+                self.out.display()
+            );
+            let advice = "for a statement that shows the correction, give --out another name; for a current one, close and certify again";
+            return Err(Failure::new(Exit::Failed, what).now(advice));
         }
         let advice = "it differs from this statement; give --out another name";
         files::expect_absent(&self.out, advice)?;
-        if is_secret {
+        if extent.is_embargoed {
             files::write_private(&self.out, pdf)
         } else {
             files::write_new(&self.out, pdf)
@@ -139,7 +152,7 @@ fn status(official: Official, document: &Document<'_>) -> String {
         return own;
     }
     let advice = if official == Official::Corrected {
-        "\nA figure, a name, the roster or a withdrawal has changed. For a current statement, close and certify again."
+        "\nA figure, a name, the roster, a withdrawal or an outcome has changed. For a current statement, close and certify again."
     } else {
         ""
     };

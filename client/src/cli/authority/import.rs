@@ -3,6 +3,7 @@
 
 mod ballot;
 mod changed;
+mod partial;
 mod precincts;
 mod questions;
 mod winning;
@@ -20,6 +21,7 @@ use lists::import::{self, Night, Winning};
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
+use self::partial::PartialOptions;
 use self::precincts::PrecinctOptions;
 use self::winning::WinningOptions;
 pub(crate) use self::written::ImportResult;
@@ -108,6 +110,8 @@ pub(crate) struct ListOptions {
     ballot: BallotOptions,
     #[command(flatten)]
     winning: WinningOptions,
+    #[command(flatten)]
+    partial: PartialOptions,
     #[command(flatten)]
     precincts: PrecinctOptions,
     /// Accept the guessed columns without a question.
@@ -210,6 +214,9 @@ impl ListOptions {
             }
             None => self.rules(night, defaults, output)?,
         };
+        let rules = self
+            .partial
+            .apply(rules, night, (!self.yes).then_some(output))?;
         let rules = self.with_telephone(rules, output)?;
         let rules = safeguards::set(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {

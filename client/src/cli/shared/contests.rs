@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Roster, Rules, SheetId, listed};
+use caucus::{Method, Roster, Rules, SheetId, listed};
+use proto::v1;
 
 use super::Facts;
 use super::output::counted;
@@ -23,7 +24,7 @@ pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
     const NAMED: usize = 8;
     let parts = rules
         .parts()
-        .filter(|part| rules.has_contests() || !part.method().is_plain());
+        .filter(|part| rules.has_contests() || part.method() != Method::default());
     let lines = parts.map(|part| {
         let name = part.contest().map_or_else(|| rules.title(), |it| &it.name);
         let method = match part.method_in_words() {
@@ -40,8 +41,13 @@ pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
         let split = (!split.is_empty())
             .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
         let precincts = counted(own.precincts().count(), "precinct");
+        let partial = if part.method().is_partial() {
+            "; this count does NOT decide it"
+        } else {
+            ""
+        };
         format!(
-            "{name}: {method}, in {precincts}{}",
+            "{name}: {method}, in {precincts}{}{partial}",
             split.unwrap_or_default()
         )
     });
@@ -77,4 +83,10 @@ pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
         format!("{id} ({}): {}", precincts(Some(id)), contests.join(", "))
     });
     lines.collect()
+}
+
+/// The words for a contest's outcome. Nodes of earlier releases say only who leads.
+pub(crate) fn headline(summary: &v1::Summary) -> Option<&String> {
+    let outcome = summary.outcome.as_ref().map(|it| &it.text);
+    outcome.or_else(|| Some(&summary.ranking.as_ref()?.headline))
 }

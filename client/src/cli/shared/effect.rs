@@ -186,7 +186,7 @@ fn total_row(total: &v1::TotalEffect) -> String {
 }
 
 fn headline_row(summary: &v1::Summary) -> Option<String> {
-    let headline = &summary.ranking.as_ref()?.headline;
+    let headline = super::contests::headline(summary)?;
     Some(match summary.contest_name.as_str() {
         "" => row("headline", headline),
         contest => row("headline", format!("{contest}: {headline}")),

@@ -27,7 +27,9 @@ pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
                 rows.push(wording.row(row));
             }
         }
-        let parts = [rows.join(", "), wording.with_names(figures)];
+        let figures = wording.with_names(figures);
+        rows.retain(|row| !figures.starts_with(&format!("{row}: ")));
+        let parts = [rows.join(", "), figures];
         let parts: Vec<String> = parts.into_iter().filter(|it| !it.is_empty()).collect();
         parts.join(": ")
     };

@@ -99,13 +99,19 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::ClosesNight => "later reports are marked as late",
         Code::TotalsGuessable => "if that matters, wait until the release",
         Code::BreaksRule | Code::ChangesLeader => "compare the figures with the paper once more",
-        Code::ChangesCertified => "publishers must then close and certify again",
+        Code::ChangesCertified | Code::EndsCertification => {
+            "publishers must then close and certify again"
+        }
         Code::HidesCertified => "`tally publish --all --lift-holds` makes them certified again",
         Code::MergedAfterReport => "if it lacks that room's figures, its chair must correct it",
         Code::NoLeader | Code::DecisionsWaiting => "let reviewers settle them first",
         Code::NoPaper => "docs/paper.md says how to check them",
         Code::PaperUnchecked => "`tally canvass` lists them",
         Code::Unreported | Code::UnderReview => "`tally outlook` shows whether they matter",
+        Code::OutcomesOpen => "`tally outlook` says which precincts",
+        Code::ContraryRecords => {
+            "the statement will list them; to settle one, reviewers adopt the right figures with `tally recanvass --adopt`"
+        }
         Code::Withheld => {
             "the results page says \"certified\" only once `tally publish` shows them"
         }

@@ -175,14 +175,15 @@ fn write_tables<T: Tables>(
 ) -> Result<(), NoPage> {
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
+        let supplement = export::Supplement::read(view)?;
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             documents.write(
                 &format!("{prefix}{}.csv", table.as_str()),
-                &table.checked(&publication)?,
+                &table.checked_with(&publication, &supplement)?,
             )?;
         }
         if view.contest().is_none() || !prefix.is_empty() {
-            let results = Download::Data(Format::Json).checked(&publication)?;
+            let results = Download::Data(Format::Json).checked_with(&publication, &supplement)?;
             documents.write(&format!("{prefix}results.json"), &results)?;
         }
     }

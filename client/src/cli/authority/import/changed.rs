@@ -41,6 +41,7 @@ impl ListOptions {
         if earlier.sheets().next().is_some() && !rules.has_contests() {
             return Err(needs_list("the precincts have different sheets"));
         }
+        let rules = self.partial.changed(rules, earlier)?;
         let mut rules = safeguards::set(rules, earlier.has_safeguards());
         if let Some(telephone) = self.telephone.as_ref().or_else(|| earlier.telephone()) {
             rules = rules.with_telephone(telephone.clone());

@@ -1,0 +1,91 @@
+//! The options and the question about counts that do not decide their contest.
+
+use caucus::Rules;
+use clap::Args;
+use dialoguer::{Confirm, MultiSelect};
+use lists::import::Night;
+
+use super::questions::STOPPED;
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
+pub(super) struct PartialOptions {
+    /// The count elects nobody, because it has only a part of the votes, such as one county of a state's race.
+    #[arg(long)]
+    partial: bool,
+    /// As --partial, for the contest with this name or id; repeat it for each.
+    #[arg(long, value_name = "CONTEST", conflicts_with = "partial")]
+    partial_contest: Vec<String>,
+    /// The count decides every contest. That is the default, except for observers.
+    #[arg(long, conflicts_with_all = ["partial", "partial_contest"])]
+    no_partial: bool,
+}
+
+impl PartialOptions {
+    /// The rules with the partial counts of the options, or else of the answers in the `dialogue`.
+    pub(super) fn apply(
+        &self,
+        rules: Rules,
+        night: Night,
+        dialogue: Option<Output>,
+    ) -> Outcome<Rules> {
+        if *self != Self::default() {
+            self.given(rules)
+        } else if night == Night::Observers {
+            Ok(rules.with_partial(|_| true))
+        } else if dialogue.is_some_and(Output::can_ask) {
+            ask(rules)
+        } else {
+            Ok(rules)
+        }
+    }
+
+    /// The rules with the partial counts of the options, or else of the `earlier` rules.
+    pub(super) fn changed(&self, rules: Rules, earlier: &Rules) -> Outcome<Rules> {
+        if *self != Self::default() {
+            return self.given(rules);
+        }
+        let id = |part: &Rules| part.contest().map(|it| it.id);
+        let partial = || earlier.parts().filter(|it| it.method().is_partial());
+        let are_all = partial().count() == earlier.parts().count();
+        Ok(rules.with_partial(|part| are_all || partial().any(|it| id(it) == id(part))))
+    }
+
+    fn given(&self, rules: Rules) -> Outcome<Rules> {
+        let is_named = |part: &Rules, name: &String| {
+            part.contest().is_some_and(|it| {
+                it.id.as_str() == name || text::words(&it.name) == text::words(name)
+            })
+        };
+        let mut names = self.partial_contest.iter();
+        if let Some(name) = names.find(|name| !rules.parts().any(|part| is_named(part, name))) {
+            let failure =
+                Failure::new(Exit::Usage, format!("the election has no contest `{name}`"));
+            return Err(failure.now("give a name from the table of contests, or --partial for all"));
+        }
+        Ok(rules.with_partial(|part| {
+            self.partial || self.partial_contest.iter().any(|it| is_named(part, it))
+        }))
+    }
+}
+
+fn ask(rules: Rules) -> Outcome<Rules> {
+    let decides = Confirm::new()
+        .with_prompt("Do these precincts alone decide who wins? Answer no if they are only a part of a larger race")
+        .default(true)
+        .wait_for_newline(true)
+        .interact()
+        .or_fail(Exit::Interrupted, STOPPED)?;
+    if decides || !rules.has_contests() {
+        return Ok(rules.with_partial(|_| !decides));
+    }
+    let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
+    let chosen = MultiSelect::new()
+        .with_prompt(
+            "The contests that they do NOT decide (Space marks or unmarks one, Enter goes on)",
+        )
+        .items_checked(contests.iter().map(|it| (&it.name, true)))
+        .interact()
+        .or_fail(Exit::Interrupted, STOPPED)?;
+    Ok(rules.with_partial(|part| chosen.iter().any(|at| contests.get(*at) == part.contest())))
+}
