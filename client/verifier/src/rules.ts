@@ -65,6 +65,7 @@ export function parseRules(text: string): Rules {
   const sheets = form !== null && contests.length > 0 ? readSheets(lines, form, contests, unsplit) : [];
   if (contests.length === 0 && form !== null && form.each.length > 0) throw lines.fault("`each` lines need contests, and a count");
   if (form !== null && award === null && contests.length === 0) readMethod(lines, form);
+  if (award !== null) lines.flag("partial");
   const groups = contests.length === 0 ? readGroups(lines, form) : [];
   if (award !== null) national(lines, pools);
   lines.end();
@@ -98,6 +99,7 @@ function readMethod(lines: Lines, { room, each }: Form): boolean {
     const isOfRoom = ids.length <= 2 && !twice(ids) && ids.every((id) => [...room, ...each].some((column) => column.id === id));
     return share(part) !== null && (bound === "at-least" || above !== below) && (of === "votes" ? marks === 1n : isOfRoom) ? of : null;
   });
+  lines.flag("partial");
   return base !== null && base !== "votes";
 }
 

@@ -1,6 +1,6 @@
 /**
- * Recognises sheets in whose arithmetic the nodes surely find no fault. It knows only the plain cases: for any other
- * sheet the answer is false, although the nodes may accept it.
+ * Checks the arithmetic of sheets. Of a caucus and of a split precinct it knows only the plain cases, in which the nodes
+ * surely find no fault.
  */
 import type { Cell } from "../figures.js";
 import type { Unit } from "../files.js";
@@ -11,13 +11,42 @@ import { columnsOf } from "./sums.js";
 /** Adds up some columns of a sheet. */
 type Sum = (columns: string[]) => bigint;
 
+function sumOver(cells: readonly Cell[], rows: (string | null)[]): Sum {
+  const own = cells.filter(({ group }) => rows.includes(group));
+  return (columns) => own.reduce((sum, { column, count }) => (columns.includes(column) ? sum + count : sum), 0n);
+}
+
+/** The findings that say that one contest's figures cannot be right. Null if only the nodes know them. */
+export function contradictions(night: Night, unit: Unit, part: Part, cells: readonly Cell[]): string[] | null {
+  if (night.rules.award !== null || night.isSplit(unit)) return isPlain(night, unit, cells) ? [] : null;
+  const { groups: ofGroups, result } = columnsOf(night.rules);
+  const marks = BigInt(night.method(part, "marks") ?? night.method(part, "seats") ?? 1);
+  const rows = part.groups.map(({ id }) => ({ id, sum: sumOver(cells, [rowOf(part, id)]) }));
+  const whole = sumOver(cells, ["-", part.id, ...part.groups.map(({ id }) => rowOf(part, id))]);
+  // No ballot marks a candidate twice, but write-ins are many.
+  const fewestBallots = (columns: string[]): bigint => {
+    const votes = columns.filter((column) => result.includes(column));
+    const each = rows.filter(({ id }) => !isWriteIns(id)).map(({ sum }) => sum(votes));
+    const [ballots = 0n] = [...each, (whole(votes) + marks - 1n) / marks].sort((a, b) => Number(b - a));
+    return whole(columns) - whole(votes) + ballots;
+  };
+  const holds = (check: string): boolean => {
+    const [left = [], right = []] = check.split(/ <?= /).map((side) => side.split(" + "));
+    const fits = (least: Sum, most: Sum): boolean =>
+      least(left) <= most(right) && (check.includes("<=") || least(right) <= most(left));
+    const isOfGroups = [...left, ...right].every((column) => ofGroups.includes(column));
+    return isOfGroups ? rows.every(({ sum }) => fits(sum, sum)) : fits(fewestBallots, whole);
+  };
+  const isAbove = unit.size !== null && fewestBallots(result) > unit.size;
+  return [...(night.ruleValues("must").every(holds) ? [] : ["E_must"]), ...(isAbove ? ["E_above_roster"] : [])];
+}
+
+export const isWriteIns = (id: string): boolean => /^(\d*-)?write-ins$/.test(id);
+
 export function isPlain(night: Night, unit: Unit, cells: readonly Cell[]): boolean {
   const { rules } = night;
   const { groups: ofGroups, result } = columnsOf(rules);
-  const over = (rows: (string | null)[]): Sum => {
-    const own = cells.filter(({ group }) => rows.includes(group));
-    return (columns) => own.reduce((sum, { column, count }) => (columns.includes(column) ? sum + count : sum), 0n);
-  };
+  const over = (rows: (string | null)[]): Sum => sumOver(cells, rows);
   const isPlainPart = (part: Part): boolean => {
     const rows = part.groups.map(({ id }) => rowOf(part, id));
     const [whole, groups] = [over(["-", part.id, ...rows]), rows.map((row) => over([row]))];
@@ -32,8 +61,7 @@ export function isPlain(night: Night, unit: Unit, cells: readonly Cell[]): boole
     return unit.size === null || whole(result) <= unit.size;
   };
   // Contests that share a precinct's ballots are also checked together.
-  const isSplit = night.ruleValues("sheet").some((line) => line.startsWith(`${unit.sheet} `) && line.includes("("));
-  return !isSplit && night.partsOf(unit).every(isPlainPart);
+  return !night.isSplit(unit) && night.partsOf(unit).every(isPlainPart);
 }
 
 /** Whether no viable group has shrunk, and the rounded shares of the viable groups are exactly the given delegates. */

@@ -3,10 +3,13 @@
  * rows of the state, and the hash of a file with the rows of all areas. Both include the test line.
  */
 import { base64, sha256, utf8 } from "../bytes.js";
+import type { Unit } from "../files.js";
 import type { ContestRecount } from "./contest.js";
 import { exact } from "./fraction.js";
 import { type Certification, label, type Night, type Part, rowOf } from "./night.js";
+import { winnersOf } from "./outcome.js";
 import { Precincts } from "./precincts.js";
+import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord } from "./records.js";
 import { hasVotes, printOf } from "./sheets.js";
 import { areasOf, type Row, ratios, rowsOf, type Sheets, sumOf } from "./sums.js";
@@ -18,19 +21,26 @@ export interface Outcome {
 
 /** Adds a difference to each contest whose file has another status or date. All contests are of these precincts. */
 export function compareCertified(now: Precincts, contests: ContestRecount[]): Outcome {
-  const { certification, records } = now.night;
+  const { records } = now.night;
+  const isRevoked = now.night.certification !== null && now.isStolen(now.night.certification.by);
+  const certification = isRevoked ? null : now.night.certification;
   const then = certification && new Precincts(records, certification.totals.index);
-  const change = certification && then && changeSince(certification, then, now);
+  const change = certification && then && (changeSince(certification, then, now) ?? changedOutcome(certification, now));
+  const certified = certification && then && change !== null ? certifiedPrecincts(certification, then) : null;
   const time = certification && new Date(1000 * Number(field(certification.by, "time")));
   const lacksPrecincts = ({ heads, night }: ContestRecount): boolean =>
     [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit));
   for (const contest of contests) {
-    const unchanged = certification === null || lacksPrecincts(contest) ? "unofficial" : "certified";
+    const isOfficial = certification !== null && !lacksPrecincts(contest);
     contest.differences.members("the election", contest.file.json, {
-      result_status: change === null ? unchanged : "corrected",
+      result_status: change !== null ? "corrected" : isOfficial ? "certified" : "unofficial",
       certified_at: time?.toISOString().replace(".000Z", "Z"),
     });
+    const winners = isOfficial ? winnersOf(now, contest.part) : null;
+    const stands = change === null || (certified !== null && winners?.print === printAt(certified, contest.part));
+    contest.compareOutcome(stands ? winners : null, change === null);
   }
+  if (isRevoked) return { result: "not_checked", sentence: "A key of the certification was revoked as stolen." };
   if (certification === null || then === null)
     return { result: "not_checked", sentence: "The results are not certified." };
   const totals = `the totals that were certified in leaf ${certification.by.index}`;
@@ -58,6 +68,53 @@ function changeSince({ by }: Certification, then: Precincts, now: Precincts): st
   const changed = units.find(({ id }) => figuresOf(before.get(id)) !== figuresOf(after.get(id)));
   return changed === undefined ? null : `${label(changed)} has other figures`;
 }
+
+/** The same figures give another outcome if a sheet that cannot be right was accepted since, or has lost its acceptance. */
+function changedOutcome({ by }: Certification, now: Precincts): string | null {
+  const { records, size, roster, parts } = now.night;
+  const isOfPrecinct = ({ unit }: LogRecord): boolean =>
+    [roster.units.get(unit ?? "")].some((it) => it && !now.night.isTestLine(it));
+  const later = records.all.slice(by.index, size);
+  if (!later.some((one) => one.type === "revoke" || (one.type !== "attest" && isOfPrecinct(one)))) return null;
+  const then = new Precincts(records, by.index);
+  const codesOf = (precincts: Precincts, unit: Unit): string =>
+    [...new Set(precincts.accepted(unit).filter((code) => CONTRADICTIONS.includes(code)))].sort().join();
+  for (const part of parts) {
+    const after = winnersOf(now, part);
+    const unit = now.night.unitsOf(part).find((one) => codesOf(then, one) !== codesOf(now, one));
+    if (after.isUnsure && unit !== undefined) {
+      const why = `a review of ${label(unit)} may have changed an outcome, and only the nodes' own program checks such sheets`;
+      const advice =
+        "ask the publishers to certify again, or compare `tally statement --from ARCHIVE` with the results";
+      throw new Problem(EXIT.incomplete, "the recount cannot decide whether the certification stands", why, advice);
+    }
+    if (printAt(then, part) !== after.print) return `the outcome of ${part.name ?? "the election"} has changed`;
+  }
+  return null;
+}
+
+/** Reviews count up to the certification. Without safeguards, figures can have changed since its totals, `then`. */
+function certifiedPrecincts(certification: Certification, then: Precincts): Precincts {
+  const recorded = new Precincts(then.night.records, certification.by.index);
+  return changeSince(certification, then, recorded) === null ? recorded : then;
+}
+
+/** The outcome that a contest had at an earlier time. */
+function printAt(then: Precincts, { id }: Part): string | undefined {
+  const part = then.night.parts.find((one) => one.id === id);
+  return part && winnersOf(then, part).print;
+}
+
+/** The findings of figures that cannot be right. */
+const CONTRADICTIONS = [
+  "E_must",
+  "E_above_roster",
+  "E_first_gt_attendance",
+  "E_final_gt_attendance",
+  "E_final_gt_first",
+  "E_over_awarded",
+  "E_award_without_votes",
+];
 
 const changesNames = ({ type, edits }: LogRecord): boolean =>
   type === "roster" || edits.some(({ kind }) => kind !== "telephone");

@@ -7,6 +7,7 @@ import type { Head } from "./course.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
+import type { Winners } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -28,6 +29,8 @@ export class ContestRecount {
   readonly night: Night;
   /** The rows of the state on the reported basis, without the test line. */
   readonly totals: Row[];
+  /** Who is elected for good, or whether a question has passed. Empty if the file says neither. */
+  outcome = "";
   private readonly counted = new Map<Unit, Counted>();
 
   constructor(
@@ -51,6 +54,24 @@ export class ContestRecount {
 
   nameOf(group: string | null): string {
     return group === null ? "the room" : (this.part.groups.find(({ id }) => id === group)?.name ?? group);
+  }
+
+  /**
+   * `winners` are null unless they were certified. After a correction a file may name nobody. Files of earlier releases
+   * have no outcome.
+   */
+  compareOutcome(winners: Winners | null, isUnchanged: boolean): void {
+    const stated = object(this.file.json.outcome);
+    if (this.file.json.outcome === undefined) return;
+    const namesNobody = shown(stated.elected) === "[]" && stated.passed === null;
+    const mayNameNobody = !isUnchanged || (winners?.isUnsure === true && stated.is_final === false);
+    const named = namesNobody && mayNameNobody ? null : winners;
+    const { elected = [], passed = null } = named ?? {};
+    const names = elected.map((id) => this.nameOf(id));
+    const isFinal = isUnchanged && named !== null && named.print !== "in doubt";
+    this.differences.members("the outcome", stated, { elected, elected_names: names, passed, is_final: isFinal });
+    if (isFinal && passed !== null) this.outcome = passed ? "Passed" : "Failed";
+    if (isFinal && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
   }
 
   private compareNames(): void {
@@ -160,6 +181,16 @@ export class ContestRecount {
       percent_reporting: percent(shownUnits.length, units.length),
       percent_verified: percent(count("verified"), units.length),
     });
+    const real = units.filter((unit) => !night.isTestLine(unit));
+    const standings = real.flatMap((unit) => this.counted.get(unit)?.standing ?? []);
+    if (entry.precincts_total !== undefined) {
+      this.differences.members(where, entry, {
+        precincts_total: real.length,
+        precincts_reported: standings.length,
+        precincts_confirmed: standings.filter((standing) => standing === "verified").length,
+        precincts_percent_reported: percent(standings.length, real.length),
+      });
+    }
     const summed = units.filter((unit) => level === "county" || !night.isTestLine(unit));
     for (const basis of BASES) {
       const rows = summed.map((unit) => this.counted.get(unit)?.[basis] ?? null).filter((one) => one !== null);

@@ -2,7 +2,7 @@
 import { type Json, list, shown } from "./published.js";
 
 /** Members that programs such as `jq` write again without their last zeros. */
-const DECIMALS = ["sde", "percent_reporting", "percent_verified"];
+const DECIMALS = ["sde", "percent_reporting", "percent_verified", "precincts_percent_reported"];
 
 export class Differences {
   readonly found: string[] = [];

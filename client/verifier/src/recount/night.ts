@@ -52,6 +52,21 @@ export class Night {
     return this.ruleLines.flatMap((line) => (line.startsWith(`${keyword} `) ? line.slice(keyword.length + 1) : []));
   }
 
+  /** The rest of a line that says how a contest is won. Null if it has no such line. */
+  method({ id }: Part, keyword: "seats" | "marks" | "needs" | "partial"): string | null {
+    const later = this.ruleLines.slice(this.ruleLines.findIndex((line) => line.startsWith(`contest ${id} `)) + 1);
+    const own = later.slice(
+      0,
+      later.findIndex((line) => line.startsWith("group ")),
+    );
+    return own.find((line) => line.split(" ")[0] === keyword)?.slice(keyword.length + 1) ?? null;
+  }
+
+  /** Whether only some voters of a unit have one of its contests. */
+  isSplit({ sheet }: Unit): boolean {
+    return this.ruleValues("sheet").some((line) => line.startsWith(`${sheet} `) && line.includes("("));
+  }
+
   /** The contests on a unit's sheet. */
   partsOf({ sheet }: Unit): Part[] {
     return this.parts.filter(({ id }) => sheet === null || this.rules.sheets.get(sheet)?.includes(id ?? ""));

@@ -50,6 +50,21 @@ export class Precincts {
     return [...new Set(courses.flatMap((course) => course.standings(this.around(unit))))];
   }
 
+  /** Whether a key of this record is known to be stolen. */
+  isStolen({ signedBy }: LogRecord): boolean {
+    return signedBy.some(({ key }) => this.doubted.has(key));
+  }
+
+  /** The findings of a precinct's current figures that reviewers have accepted. */
+  accepted(unit: Unit): string[] {
+    const of = this.head(unit)?.record.hash;
+    const reviews = this.night
+      .history(unit)
+      .filter((one) => field(one, "decision") === "accept" && field(one, "of") === of);
+    const trusted = reviews.filter((review) => !this.isStolen(review));
+    return trusted.flatMap(({ text }) => [...text.matchAll(/^finding (\S+)$/gm)].map(([, code = ""]) => code));
+  }
+
   /** The figures that count, by the ids of their precincts. */
   sheets(): Map<string, LogRecord> {
     const units = [...this.night.roster.units.values()];

@@ -9,7 +9,7 @@ import { Records } from "../../dist/recount/records.js";
 
 const unitOf = (file, id) => file.units.find(({ unit }) => unit === id);
 
-/** Files that differ from the true one in one figure, record or status. */
+/** Files that differ from the true one in one figure, record, status or outcome. */
 function* forgeries(honest, earlier) {
   const changed = (change) => {
     const file = structuredClone(honest);
@@ -18,6 +18,12 @@ function* forgeries(honest, earlier) {
   };
   for (const status of ["unofficial", "certified", "corrected", "Certified"]) {
     if (status !== honest.result_status) yield { ...honest, result_status: status };
+  }
+  const { outcome } = honest;
+  if (outcome !== undefined) {
+    const { group, name } = honest.groups.find((one) => !outcome.elected.includes(one.group));
+    yield { ...honest, outcome: { ...outcome, elected: [group], elected_names: [name] } };
+    yield { ...honest, outcome: { ...outcome, is_final: !outcome.is_final } };
   }
   const own = unitOf(honest, "A");
   if (own.figures) yield changed((file) => (unitOf(file, "A").figures.groups[0].votes += 1));

@@ -1,0 +1,144 @@
+/** Derives who is elected and what has passed, from all figures that count. */
+import { contradictions, isWriteIns } from "./arithmetic.js";
+import { type Night, type Part, rowOf } from "./night.js";
+import type { Precincts } from "./precincts.js";
+import { type Row, ratios, rowsOf, sumOf } from "./sums.js";
+
+export interface Winners {
+  /** Their ids, the best first. Empty for a question, and for a count that does not decide its contest. */
+  elected: string[];
+  passed: boolean | null;
+  /** Equal for equal outcomes. It has the open seats too. */
+  print: string;
+  /** Whether a sheet may be in doubt although the recount cannot tell. The nodes would then name nobody. */
+  isUnsure: boolean;
+}
+
+interface Line {
+  id: string;
+  /** Its total, over a denominator that all lines share. */
+  total: bigint;
+  seat: "in" | "tied" | "short" | "out";
+}
+
+const [IN_FAVOUR, OPPOSED] = ["yes|si|for|approve|a favor", "no|against|reject|en contra"];
+const ABSTAIN = "abstain|abstencion|abstention|abstentions";
+
+const bare = (id: string): string => id.replace(/^\d*-/, "");
+const isAbstention = (id: string): boolean => ABSTAIN.split("|").includes(bare(id));
+const canLead = ({ id }: { id: string }): boolean => !isWriteIns(id) && !isAbstention(id);
+
+function beginsWith(name: string, answers: string): boolean {
+  const words =
+    name
+      .toLowerCase()
+      .replaceAll("í", "i")
+      .replaceAll("ó", "o")
+      .match(/[\p{Alphabetic}\p{N}]+/gu) ?? [];
+  return new RegExp(`^(${answers})( |$)`).test(words.join(" "));
+}
+
+/** Null in a race. `answer` is the one that must reach the threshold, if there is exactly one in favour. */
+function questionOf(night: Night, part: Part): { answer: string | null } | null {
+  const isAnswer = (name: string): boolean => beginsWith(name, `${IN_FAVOUR}|${OPPOSED}|${ABSTAIN}`);
+  const lines = part.groups.filter(canLead);
+  if (night.rules.award !== null || lines.length < 2 || night.method(part, "seats") !== null) return null;
+  if (!lines.every(({ id, name }) => isAnswer(bare(id)) || isAnswer(name))) return null;
+  const [first, second] = part.groups.filter(({ id, name }) =>
+    beginsWith(isAnswer(bare(id)) ? bare(id) : name, IN_FAVOUR),
+  );
+  return { answer: second === undefined ? (first?.id ?? null) : null };
+}
+
+/** The words of a contest's threshold. A partial count has none. */
+const thresholdOf = (night: Night, part: Part): string[] | undefined =>
+  (night.method(part, "partial") === null ? night.method(part, "needs") : null)?.split(/[ /]/);
+
+/** The fewest votes that are enough. Null without a threshold. */
+function votesNeeded(night: Night, part: Part, rows: Row[]): bigint | null {
+  const [bound, above = "", below = "", , column = "", , less = ""] = thresholdOf(night, part) ?? [];
+  if (bound === undefined) return null;
+  const room = (id: string): bigint => rows.find(({ group }) => group === null)?.numbers.get(id) ?? 0n;
+  const votes = rows.reduce((sum, { group, worth }) => (isAbstention(group ?? "") ? sum : sum + worth.above), 0n);
+  const base = column === "votes" ? votes : room(column) > room(less) ? room(column) - room(less) : 0n;
+  const share = base * BigInt(above);
+  return (share + BigInt(below) - (bound === "at-least" ? 1n : 0n)) / BigInt(below) || 1n;
+}
+
+/** The outcome of these sums, and the seats that it follows from. */
+function decide(
+  night: Night,
+  part: Part,
+  rows: Row[],
+): Omit<Winners, "isUnsure"> & { seats: string; hasWriteIns: boolean } {
+  const scale = rows.reduce((all, { worth }) => all * worth.below, 1n);
+  const all = rows.map(({ group, worth }) => ({ id: group ?? "", total: (worth.above * scale) / worth.below }));
+  const ranked = all
+    .filter((line) => line.id !== "" && canLead(line))
+    .sort((a, b) => Number(b.total > a.total) - Number(b.total < a.total));
+  const [seats, needed, question] = [
+    Number(night.method(part, "seats") ?? 1),
+    votesNeeded(night, part, rows),
+    questionOf(night, part),
+  ];
+  const [first = 0n, last = 0n, next = 0n] = [0, seats - 1, seats].map((at) => ranked[at]?.total);
+  if (needed !== null && question?.answer != null) {
+    const passed = first === 0n ? null : ranked.some(({ id, total }) => id === question.answer && total >= needed);
+    return { elected: [], passed, print: String(passed), seats: String(passed), hasWriteIns: false };
+  }
+  const seatOf = (total: bigint): Line["seat"] =>
+    total < last || total === 0n ? "out" : total < (needed ?? 0n) ? "short" : total > next ? "in" : "tied";
+  const lines = ranked.map((line): Line => ({ ...line, seat: seatOf(line.total) }));
+  const writeIns = all.find(({ id }) => isWriteIns(id))?.total ?? 0n;
+  const fateOf = ({ id, total, seat }: Line): string => {
+    if (seat !== "in") return seat === "tied" ? seat : "";
+    if (BigInt(lines.filter((other) => other.total >= total).length) + writeIns / total > seats) return "challenged";
+    return night.withdrawn.has(rowOf(part, id)) ? "withdrawn" : "elected";
+  };
+  const printOf = (of: (line: Line) => string): string =>
+    lines
+      .flatMap((line) => (["", "out"].includes(of(line)) ? [] : `${line.id} ${of(line)}`))
+      .sort()
+      .join();
+  const hasWriteIns = writeIns >= (needed ?? 1n) && writeIns >= last;
+  const elects = question === null && night.method(part, "partial") === null;
+  return {
+    elected: lines.filter((line) => elects && fateOf(line) === "elected").map(({ id }) => id),
+    passed: null,
+    print: `${printOf(fateOf)} ${hasWriteIns}`,
+    seats: lines.length > seats || needed !== null ? printOf(({ seat }) => seat) : "",
+    hasWriteIns,
+  };
+}
+
+/** Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, nobody is named. */
+export function winnersOf(precincts: Precincts, part: Part): Winners {
+  const { night } = precincts;
+  const sheets = precincts.sheets();
+  const [ratioOf, ballots] = [ratios(night, sheets), thresholdOf(night, part)?.[4] ?? ""];
+  const units = night.unitsOf(part).flatMap((unit) => {
+    const sheet = sheets.get(unit.id);
+    if (sheet === undefined || night.isTestLine(unit)) return [];
+    const [rows, accepted] = [rowsOf(night.rules, part, sheet, ratioOf(unit)), precincts.accepted(unit)];
+    const codes = contradictions(night, unit, part, sheet.figures?.cells ?? []);
+    const hasTooMany = unit.size !== null && (rows.at(-1)?.numbers.get(ballots) ?? 0n) > unit.size;
+    const isDoubted = (hasTooMany && accepted.length === 0) || codes?.some((code) => !accepted.includes(code));
+    return [{ rows, isDoubted }];
+  });
+  const outcomeOf = (some: typeof units): ReturnType<typeof decide> =>
+    decide(
+      night,
+      part,
+      sumOf(
+        night.rules,
+        part,
+        some.map(({ rows }) => rows),
+      ),
+    );
+  const sound = units.filter(({ isDoubted }) => isDoubted !== true);
+  const all = outcomeOf(units);
+  const rest = sound.length < units.length ? outcomeOf(sound) : all;
+  const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
+  const isUnsure = units.some(({ isDoubted }) => isDoubted === undefined);
+  return isInDoubt ? { elected: [], passed: null, print: "in doubt", isUnsure } : { ...all, isUnsure };
+}
