@@ -47,9 +47,10 @@ const night = (values, more = {}, part = {}) => ({
   },
   ...more,
 });
-const outlook = (leader, decided, more = {}) => ({
-  unreleased: false,
-  contests: [{ id: "state", leader, decided, units_open: 200, questions: { silent: 180, held: 20 }, ...more }],
+/** The totals with a node's sentence on what can change. */
+const withOutlook = (totals, kind, text, further = []) => ({
+  ...totals,
+  whole: { ...totals.whole, announcement: { sentences: [], outlook: { kind, text, groups: [], number: "", further } } },
 });
 
 const CASES = JSON.parse(readFileSync(new URL("../../../crates/caucus/tests/sentences.json", import.meta.url), "utf8"));
@@ -149,37 +150,57 @@ test("waitingHeadline tells a hold from results that were never published", () =
   );
 });
 
-test("status says what can change only of the leader that the page shows", () => {
-  const totals = night([1, 2, 0]);
-  assert.equal(
-    status(totals, outlook("bo best", true)),
-    "No precinct that is missing or under review can change this. 82% of precincts are in.",
-  );
-  assert.equal(status(totals, outlook("ann ames", true)), "82% of precincts are in.");
-  assert.equal(status(totals, { ...outlook("bo best", true), unreleased: true }), "82% of precincts are in.");
+test("status says what can change before how much is in", () => {
+  const text = "The 180 missing precincts and 1 precinct under review can change this";
+  const totals = withOutlook(night([1, 2, 0]), "can_change", text, ["180", "0", "1", "0", "0"]);
+  assert.equal(status(totals), `${text}. 82% of precincts are in.`);
+  assert.match(inSpanish.status(totals), /^Esto .* por 180 precintos que faltan y 1 precinto en revisión\./);
+  assert.equal(status(night([1, 2, 0])), "82% of precincts are in.", "an earlier release");
 });
 
-test("status says why the lead can change", () => {
-  const said = (more, pages = { status }) => pages.status(night([1, 2, 0]), outlook("bo best", false, more));
-  assert.equal(
-    said({}),
-    "This can still change. 180 precincts have not reported and 20 are under review. 82% of precincts are in.",
-  );
-  const few = { questions: { unreleased: 1, disputed: 2, coin: 1 }, units_unbounded: 3 };
-  assert.match(said(few), / 1 precinct is not published, 2 are disputed and 1 has a tie to settle\. .* unknown for 3 /);
-  assert.match(said(few, inSpanish), / 1 precinto está sin publicar, 2 están impugnados y 1 tiene un empate por /);
-  assert.equal(said({ questions: undefined }), "This can still change. 82% of precincts are in.", "an earlier release");
+test("status of several contests counts those that can change, and those about which it knows nothing", () => {
+  const contests = [{ announcement: { can_change: true } }, { announcement: { can_change: false } }, {}];
+  assert.match(status(night([], { contests })), /^The outcome of 2 of 3 contests can still change\./);
+  assert.equal(status(night([], { contests: [contests[1]] })), "82% of precincts are in.");
 });
 
-test("status of certified results names what was open, and that the lead can change only after a correction", () => {
+test("status of certified results names what was open, and whether that could change the outcome", () => {
   const certified = { time: Date.UTC(2020, 1, 9, 18) / 1000 };
   const expected =
     /^Certified as of February 9, 2020 \(\d+:\d\d.+\)\. 180 precincts have not reported\. 20 precincts are included while under review\.$/;
-  assert.match(status(night([1, 2, 0], { certified, official: "certified" }), outlook("bo best", false)), expected);
+  const totals = night([1, 2, 0], { certified, official: "certified" });
+  assert.match(status(totals), expected);
+  assert.match(status(withOutlook(totals, "could_still_change", "They could")), /^They could\. Certified as of/);
   const corrected = night([1, 2, 0], { certified, official: "corrected" });
-  assert.match(status(corrected, null), /corrected after their certification on February 9, 2020 \(.+\)\.$/);
-  assert.match(status(corrected, outlook("bo best", false)), /^This can still change\./);
-  assert.doesNotMatch(status(night([1, 2, 0], { certified, official: "withheld" }), null), /Certified/);
+  assert.match(status(corrected), /corrected after their certification on February 9, 2020 \(.+\)\.$/);
+  assert.doesNotMatch(status(night([1, 2, 0], { certified, official: "withheld" })), /Certified/);
+});
+
+test("every kind of sentence in an announcement has Spanish words", () => {
+  const source = readFileSync(new URL("../../../crates/caucus/src/announcement.rs", import.meta.url), "utf8");
+  const otherWords = ["and", "or", "is", "are", "can", "vote", "votes", "precinct"];
+  const kinds = [...source.matchAll(/"([a-z_]+)"/g)].map(([, word]) => word).filter((it) => !otherWords.includes(it));
+  assert.ok(kinds.length >= 30, `${kinds.length} kinds`);
+  for (const kind of kinds) {
+    const sentences = [
+      { kind, text: "English", groups: ["ann ames", "bo best"], number: "2", further: ["1", "2", "3"] },
+    ];
+    const totals = night([1, 2, 0]);
+    const [said] = inSpanish.headline(totals, { ...totals.whole, announcement: { sentences } });
+    assert.doesNotMatch(said, /English|undefined/, kind);
+  }
+});
+
+test("lookOfSupport colours a county by its side of the threshold, whichever answer is ahead", () => {
+  const look = (reaches, points) => inEnglish.lookOfSupport({ reaches, points }, ["against", "for"]);
+  assert.deepEqual(
+    [look(false, 4), look(true, 5), look(true, 10)],
+    [
+      { fill: "against", shade: 0 },
+      { fill: "for", shade: 1 },
+      { fill: "for", shade: 2 },
+    ],
+  );
 });
 
 test("a share has one decimal, and is 100% of all alone", () => {

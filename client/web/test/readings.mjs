@@ -5,6 +5,8 @@
 //   outcome   { contests, progress, official }
 //   contest   { id, lines: [[id, name, total]] best first, headline: sentences, leaders: ids, margin }
 //             and `beingChecked`, the names of precincts by their ids, if an impossible sheet decides the lead
+//             `soFar`, `final` and `corrected` are the sentences of each stage, where they differ from the one before
+//             `won` is what files say once it is certified: the names of the elected, or whether it has passed
 //   progress  the number of precincts in each of `STATES`; a state without a precinct is left out
 //
 // Names must differ between the contests of an election, so that a text with all of them needs no cutting.
@@ -32,7 +34,10 @@ const sum = (numbers) => numbers.reduce((all, number) => all + Number(number), 0
 const flat = (text) => text.replace(/\s+/g, " ");
 
 /** Every aspect of one contest of an outcome. */
-export function expectedReading({ progress, official }, { lines, headline, leaders, margin, beingChecked = {} }) {
+export function expectedReading({ progress, official }, contest) {
+  const { lines, headline, leaders, margin, beingChecked = {}, soFar = headline, final = soFar, corrected } = contest;
+  const stages = { certified: final, corrected: corrected ?? final };
+  const won = official in stages && !(official === "corrected" && corrected) ? (contest.won ?? "") : "";
   const precincts = sum(Object.values(progress));
   const reported = precincts - (progress["not reported"] ?? 0);
   const [status, resultStatus, nistStatus] = OFFICIAL[official];
@@ -43,6 +48,10 @@ export function expectedReading({ progress, official }, { lines, headline, leade
     byId: paper.map(([id, , total]) => `${id} ${total}`),
     order: lines.map(([id]) => id),
     headline,
+    words: stages[official] ?? soFar,
+    won,
+    winners: official === "certified" && !["true", "false"].includes(won) ? won : "",
+    isFinal: official === "certified" && Object.keys(beingChecked).length === 0,
     otherLeaders: [],
     leaders,
     leaderNames: lines.filter(([id]) => leaders.includes(id)).map(([, name]) => name),
@@ -83,6 +92,8 @@ const IN_TEXT = {
   inPaperOrder: rowsIn,
   headline: (text, { headline }) =>
     headline.every((sentence) => flat(text).includes(sentence)) ? headline : text.match(/\S.*\b(leads?|tied)\b.*/gi),
+  words: (text, { words }) =>
+    words.every((sentence) => flat(text).includes(sentence)) ? words : flat(text).slice(0, 900),
   otherLeaders: (text, contest) =>
     saidToLead(text, contest).filter((name) => !saidToLead(contest.headline.join(), contest).includes(name)),
   beingChecked: (text, { beingChecked = {} }) => Object.values(beingChecked).filter((name) => text.includes(name)),
@@ -121,41 +132,61 @@ const progressOf = (precincts) =>
 
 const distinct = (rows, column) => [...new Set(rows.map((row) => row[column]))].join();
 
+/** What a table's cells say about the outcome. */
+const outcomeIn = (text, elected, passed, isFinal, contest) => ({
+  ...readText(text, contest, ["words"]),
+  won: elected + ({ Yes: "true", No: "false" }[passed] ?? passed),
+  isFinal: ["true", "Yes"].includes(isFinal),
+});
+
+const outcomeInRow = (row, contest) =>
+  outcomeIn(row.outcome_text, row.outcome_elected, row.outcome_passed, row.outcome_final, contest);
+
 /** How a program reads each exported file. */
 export const IN_FILE = {
-  csv(text) {
+  csv(text, contest) {
     const rows = rowsOfCsv(text);
     const totals = rows.filter(({ level, basis, group }) => level === "state" && basis === "reported" && group !== "");
     return {
+      ...outcomeInRow(totals[0], contest),
       byId: totals.map(({ group, figure }) => `${group} ${figure}`),
       progress: progressOf([...new Map(rows.filter(isPrecinct).map((row) => [row.place, row])).values()]),
       resultStatus: distinct(rows, "result_status"),
     };
   },
-  "csv-wide"(text) {
+  "csv-wide"(text, contest) {
     const rows = rowsOfCsv(text).filter(isPrecinct);
     const columns = Object.keys(rows[0]).filter((name) => name.endsWith(" votes"));
     return {
+      ...outcomeInRow(rows[0], contest),
       byId: columns.map((name) => `${name.split(" ")[0]} ${sum(rows.map((row) => row[name]))}`),
       progress: progressOf(rows),
       resultStatus: distinct(rows, "result_status"),
     };
   },
-  json(text) {
-    const { groups, areas, units, result_status: resultStatus } = JSON.parse(text);
+  json(text, contest) {
+    const { groups, areas, units, outcome, result_status: resultStatus } = JSON.parse(text);
     const totals = areas.find(({ level }) => level === "state").results.reported;
     return {
+      ...outcomeIn(
+        outcome.text,
+        outcome.elected_names.join("; "),
+        String(outcome.passed ?? ""),
+        String(outcome.is_final),
+        contest,
+      ),
       inPaperOrder: groups.map(({ group, name }) => `${name} ${totals.find((row) => row.group === group).votes}`),
       progress: progressOf(units.filter(isPrecinct)),
       resultStatus,
     };
   },
-  press(text) {
+  press(text, contest) {
     const rows = rowsOfCsv(text);
     const total = rows.find(({ Level }) => Level === "Total");
     const columns = Object.keys(total).filter((name) => name.endsWith(", Votes"));
     const status = distinct(rows, "Results");
     return {
+      ...outcomeIn(total.Outcome, total.Elected, total.Passed, total.Final, contest),
       inPaperOrder: columns.map((name) => `${name.replace(/( \(withdrawn\))?, Votes$/, "")} ${total[name]}`),
       progress: countEach(rows.filter(({ Level }) => Level === "Precinct").map(({ Status }) => Status.toLowerCase())),
       included: `${total["Precincts included"]} of ${total.Precincts}`,
@@ -163,15 +194,22 @@ export const IN_FILE = {
       ...(!status.startsWith("Rehearsal") && { status }),
     };
   },
-  nist(text, { id }) {
-    const { Election, Status: nistStatus } = JSON.parse(text);
+  nist(text, expected) {
+    const { id } = expected;
+    const { Election, Notes, Status: nistStatus } = JSON.parse(text);
     const contests = Election[0].Contest;
     const contest = id === undefined ? contests[0] : contests.find((contest) => contest["@id"] === `contest-${id}`);
     const rowOf = (selection) => {
       const { Count } = selection.VoteCounts.find(({ GpUnitId, Type }) => GpUnitId === "gp-state" && Type === "total");
       return `${selection["@id"].replace(/^sel-(.+\.)?/, "")} ${Count}`;
     };
+    const own = contest.ContestSelection.flatMap(({ CandidateIds = [] }) => CandidateIds);
+    const winners = Election[0].Candidate.filter(
+      (one) => own.includes(one["@id"]) && one.PostElectionStatus === "winner",
+    );
     return {
+      ...readText(Notes, expected, ["words"]),
+      winners: winners.map(({ BallotName }) => BallotName.Text[0].Content).join("; "),
       byId: contest.ContestSelection.map(rowOf),
       included: `${contest.SubUnitsReported} of ${contest.TotalSubUnits}`,
       hasTestLine: text.includes("Test line"),

@@ -8,7 +8,7 @@ import { begin, publish as say } from "./publishers.mjs";
 import { expectedReading, IN_FILE, readSummary, readText } from "./readings.mjs";
 import { until } from "./wait.mjs";
 
-const LEAD = ["headline", "otherLeaders"];
+const LEAD = ["words", "otherLeaders"];
 const TABLE = [...LEAD, "ranked"];
 const BROWSER = { size: DESK, ignoreHTTPSErrors: true };
 
@@ -31,7 +31,7 @@ export class Screens {
       const place = [screen, contest.id].filter(Boolean).join(", ");
       const expected = expectedReading(outcome, contest);
       try {
-        for (const [aspect, found] of Object.entries(await read(contest))) {
+        for (const [aspect, found] of Object.entries(await read({ ...contest, words: expected.words }))) {
           if (isDeepStrictEqual(found, expected[aspect])) continue;
           const [is, should] = [found, expected[aspect]].map((value) => JSON.stringify(value));
           this.disagreements.push(`${place}: ${aspect} is ${is}, not ${should}`);
@@ -88,8 +88,11 @@ export class Screens {
       ["wall", "wall&", ""],
       ["county's page", "", "#county=alder"],
     ]) {
+      // A county only says who leads there.
+      const own = hash === "" ? aspects : aspects.filter((aspect) => aspect !== "words");
+      if (hash !== "" && outcome.contests.every(({ soFar }) => soFar === undefined)) own.push("headline");
       await this.compare(screen, outcome, async (contest) =>
-        readText(await visit(query + queryFor(contest), hash, page.getByRole("table")), contest, aspects),
+        readText(await visit(query + queryFor(contest), hash, page.getByRole("table")), contest, own),
       );
     }
     if (outcome.contests.length > 1) {
@@ -120,7 +123,7 @@ export class Screens {
       const command = `compare ours.csv ${optionFor(contest)}`;
       const { leaders, margin } = this.json(command).lead;
       const [line] = /^Published.*/m.exec(this.night.tally(command));
-      return { leaders, margin: Number(margin), ...readText(line, contest, LEAD) };
+      return { leaders, margin: Number(margin), ...readText(line, contest, ["headline", "otherLeaders"]) };
     });
   }
 
@@ -130,6 +133,7 @@ export class Screens {
     await this.compare("tally outlook", outcome, (contest) =>
       readText(this.night.tally(`outlook ${optionFor(contest)}`), contest, aspects),
     );
+    await this.compareText("tally outlook of all", outcome, () => this.night.tally("outlook"), aspects);
     await this.compareText("tally canvass", outcome, () => this.night.tally("canvass"), aspects);
   }
 

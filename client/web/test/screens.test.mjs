@@ -58,6 +58,7 @@ const RACE = {
     ["write-ins", "Write-ins", 95],
   ],
   headline: ["Ana Ruiz leads Jo Park by 30 votes", "Write-ins have more votes than Ana Ruiz"],
+  final: ["Nobody is elected", "Write-ins have 95 votes, and could take a seat from Ana Ruiz"],
   leaders: ["02-ruiz"],
   margin: 30,
 };
@@ -84,6 +85,7 @@ const GOVERNOR = {
   ...RACE,
   id: "governor",
   headline: ["Ana Ruiz (withdrawn) leads Jo Park by 30 votes", "Write-ins have more votes than Ana Ruiz (withdrawn)"],
+  final: ["Nobody is elected", "could take a seat from Ana Ruiz (withdrawn)"],
 };
 
 /** Abstentions are the largest line. */
@@ -95,6 +97,7 @@ const LEVY = {
     ["03-abstain", "Abstain", 120],
   ],
   headline: ["“Yes” leads by 30 votes"],
+  final: ["Most votes: “Yes”"],
   leaders: ["02-yes"],
   margin: 30,
 };
@@ -120,6 +123,7 @@ const SHERIFF = {
     ["fir", "Bo Fir", 40],
   ],
   headline: ["Ed Oak and Cy Yew are tied"],
+  final: ["Nobody is elected", "Ed Oak and Cy Yew are tied. The party must break the tie"],
   leaders: ["oak", "yew"],
   margin: 0,
 };
@@ -248,8 +252,87 @@ test("every screen agrees on a withdrawn leader, abstentions, an impossible shee
       /warning: the statement will name no leader of `Mayor`, because the figures of Millpond /,
     );
     night.tally(`roster withdraw sheriff.yew --reason moved ${night.both("registrar")}`);
-    const sheriff = { ...SHERIFF, headline: ["Ed Oak and Cy Yew (withdrawn) are tied"] };
+    const tied = ["Ed Oak and Cy Yew (withdrawn) are tied"];
+    const sheriff = { ...SHERIFF, headline: tied, final: ["Nobody is elected", ...tied] };
     await screens.published({ contests: [sheriff], progress, official: "corrected" });
     await screens.certified(certified, 1);
+  });
+});
+
+const SEATS = `${CONTESTS.slice(0, CONTESTS.indexOf("contest "))}contest board Party board
+seats 2
+group ash Di Ash
+group elm Al Elm
+group yew Cy Yew
+contest bylaws Amend the bylaws?
+needs at-least 2/3 of votes
+group no No
+group yes Yes
+`;
+
+const BOARD = {
+  id: "board",
+  lines: [
+    ["ash", "Di Ash", 150],
+    ["elm", "Al Elm", 130],
+    ["yew", "Cy Yew", 120],
+  ],
+  headline: ["Leading for 2 seats: Di Ash and Al Elm", "Last seat: Al Elm leads Cy Yew by 10 votes"],
+  final: ["Elected: Di Ash and Al Elm", "Al Elm won the last seat by 10 votes over Cy Yew"],
+  won: "Di Ash; Al Elm",
+  leaders: ["ash"],
+  margin: 20,
+};
+
+const BYLAWS = {
+  id: "bylaws",
+  lines: [
+    ["yes", "Yes", 133],
+    ["no", "No", 67],
+  ],
+  headline: ["Not enough to pass"],
+  soFar: ["Failing so far", "It needs at least two thirds, which is 134"],
+  final: ["Failed", "133 of 200 votes were “Yes” (66.5%)"],
+  won: "false",
+  leaders: ["yes"],
+  margin: 66,
+};
+
+test("every screen agrees on seats and a threshold while counting, once certified, and after a correction", async (t) => {
+  const { night, screens, step } = await start(t, SEATS);
+  night.send("submit", "P-1", [200, 150, 130, 120, 0, 67, 133, 0]);
+  night.tally(`publish --all --reason first ${night.both("publisher")}`);
+  const progress = { "reported once": 1, "not reported": 3 };
+  const counting = { contests: [BOARD, BYLAWS], progress, official: "unofficial" };
+  const certified = { ...counting, official: "certified" };
+  const everywhere = async (outcome) => {
+    await screens.published(outcome);
+    await screens.recorded(outcome);
+  };
+
+  await step("counting", async () => {
+    await everywhere(counting);
+    await screens.act(counting, "close --reason over");
+    assert.match(screens.preview, /can still change the outcome of: Party board, Amend the bylaws\?/);
+  });
+  await step("certified", async () => {
+    await screens.act(certified, "certify");
+    await everywhere(certified);
+    await screens.certified(certified);
+  });
+  await step("corrected", async () => {
+    night.send(
+      "recanvass --adopt --reason exchanged",
+      "P-1",
+      [200, 150, 120, 130, 0, 67, 133, 0],
+      night.both("reviewer"),
+    );
+    const board = {
+      ...BOARD,
+      lines: [BOARD.lines[0], ["yew", "Cy Yew", 130], ["elm", "Al Elm", 120]],
+      headline: ["Leading for 2 seats: Di Ash and Cy Yew", "Last seat: Cy Yew leads Al Elm by 10 votes"],
+      corrected: ["Certified: Di Ash and Al Elm elected", "A correction in North", "Cy Yew leads Al Elm by 10 votes"],
+    };
+    await everywhere({ contests: [board, BYLAWS], progress, official: "corrected" });
   });
 });

@@ -5,6 +5,8 @@ import { type Area, type Counties, publishedIn, type Totals } from "../shared/re
 import { count, margin, share } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/ranking.ts";
 import { words } from "../shared/words/index.ts";
+import { label } from "../shared/words/labels.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
 import { areWriteInsAhead } from "./looks.ts";
 import { CountyNote, sumForShares } from "./outcome.tsx";
@@ -48,7 +50,9 @@ export function CountyTable({
             <tr>
               <th scope="col">{words.county}</th>
               <th scope="col" class="left">
-                {words.leadIn(set.name)}
+                {set.at === 0 && totals.whole.outcome?.threshold?.answer != null
+                  ? outcomeWords.againstThreshold
+                  : words.leadIn(set.name)}
               </th>
               {leaders.map(({ id, name }) => (
                 <th key={id} scope="col" class="wider" translate={false}>
@@ -103,6 +107,8 @@ function County({
   const isOpposed = !area.headline?.some(({ kind }) => kind === "unopposed");
   const sum = sumForShares(totals, rows);
   const [leader] = leaders;
+  const support = set.at === 0 ? area.support : null;
+  const answer = rows.find(({ id }) => id === totals.whole.outcome?.threshold?.answer);
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
   const nothing = published > 0 ? words.noLeader : words.state[unpublished > 0 ? "unpublished" : "silent"];
   return (
@@ -115,6 +121,8 @@ function County({
       <td class="left">
         {isWrittenIn ? (
           words.writeInsAhead
+        ) : support != null && leader !== undefined ? (
+          `${label(answer?.name ?? "")} ${support.share}%: ${outcomeWords.side[Number(support.reaches)]}`
         ) : leader === undefined ? (
           <span class="soft">{nothing}</span>
         ) : leaders.length > 1 ? (
@@ -129,7 +137,11 @@ function County({
       </td>
       {columns.map(({ id }) => (
         <td key={id} class={leaders.some((one) => one.id === id) ? "wider most" : "wider less"}>
-          {sum === 0 ? "–" : share(rows.find((row) => row.id === id)?.value ?? 0, sum)}
+          {sum === 0
+            ? "–"
+            : id === answer?.id && support != null
+              ? `${support.share}%`
+              : share(rows.find((row) => row.id === id)?.value ?? 0, sum)}
         </td>
       ))}
       <td class="in">

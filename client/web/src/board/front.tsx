@@ -1,13 +1,11 @@
 /** The front page: the headline, the candidates, the map, the counties and the corrections. */
-import type { Outlook } from "../shared/api.ts";
-import { CONTEST, withContest } from "../shared/results/addresses.ts";
-import { ARCHIVED_AT, type Counties, type Totals, useKnown } from "../shared/results/documents.ts";
-import { headline, status, waitingHeadline } from "../shared/results/headline.ts";
+import { ARCHIVED_AT, type Counties, type Totals } from "../shared/results/documents.ts";
+import { status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar } from "../shared/results/progress.tsx";
 import { isAward } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
-import { withFullStops } from "../shared/words/headline.ts";
+import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { NewestChanges } from "./changes.tsx";
@@ -16,13 +14,14 @@ import { AllEdits } from "./edits.tsx";
 import { byName } from "./lists.tsx";
 import { Loading } from "./loading.tsx";
 import { MapOfCounties } from "./map.tsx";
+import { Correction } from "./outcome.tsx";
 import { useOutlines } from "./outlines.ts";
 import { type Choice, Race } from "./race.tsx";
 import { EmbargoLine, Holds } from "./state.tsx";
 
 export function Front({ totals, counties, choice }: { totals: Totals; counties: Counties | null; choice: Choice }) {
-  const outlook = useKnown<Outlook>(ARCHIVED_AT === null ? withContest("/v1/outlook", CONTEST) : null, totals);
-  const [lead = words.board, ...remarks] = headline(totals);
+  const { sentences, correction } = toldOf(totals.whole, totals.groups);
+  const [lead = words.board, ...remarks] = sentences;
   const map = useOutlines(counties?.counties ?? []);
   const table = counties !== null && (
     <CountyTable totals={totals} counties={counties} set={choice.set} isNarrow={map === null} />
@@ -32,7 +31,8 @@ export function Front({ totals, counties, choice }: { totals: Totals; counties: 
     <>
       <h1 class="lead">{lead}</h1>
       {remarks.length > 0 && <p class="remark">{withFullStops(remarks)}</p>}
-      <p class="status">{status(totals, outlook)}</p>
+      <Correction sentences={correction} />
+      <p class="status">{status(totals)}</p>
       <Holds holds={totals.withheld} />
       <div class="upper">
         <Race totals={totals} area={totals.whole} choice={choice} />

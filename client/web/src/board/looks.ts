@@ -31,6 +31,11 @@ export function lookOf(area: Area, { leaders: [leader, tied], margin, sum }: Ran
   return { fill: colourOf(leader), shade: Number(20 * margin >= sum) + Number(10 * margin >= sum) };
 }
 
+/** In a question with a threshold, a county has the colour of the answer in favour only if that reaches it there. */
+export function lookOfSupport({ reaches, points }: NonNullable<Area["support"]>, colours: readonly string[]): Look {
+  return { fill: colours[Number(reaches)] ?? "others", shade: Number(points >= 5) + Number(points >= 10) };
+}
+
 /** Whether the node's headline says that write-ins have more votes than the first candidate. */
 export const areWriteInsAhead = ({ headline }: Area): boolean =>
   (headline ?? []).some(({ kind }) => kind === "write_ins_ahead" || kind === "only_write_ins");

@@ -3,11 +3,15 @@ import type { CountyMap } from "counties:all";
 import { useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
 import { type Area, publishedIn, type Totals } from "../shared/results/documents.ts";
-import { count, share } from "../shared/results/numbers.ts";
+import { count } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Ranking, rankingOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { words } from "../shared/words/index.ts";
-import { type Look, lookOf } from "./looks.ts";
+import { label } from "../shared/words/labels.ts";
+import { shareInWords } from "../shared/words/method.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
+import { type Look, lookOf, lookOfSupport } from "./looks.ts";
+import { shareInCounty } from "./outcome.tsx";
 import { outlineOf } from "./outlines.ts";
 import { Filled, Swatch, Textures } from "./textures.tsx";
 
@@ -31,9 +35,15 @@ interface RankedArea {
 
 export function MapOfCounties({ totals, map, areas, set }: Props) {
   const [selected, select] = useState<string | null>(null);
+  const question = set.at === 0 ? questionOf(totals) : null;
   const ranked = areas.map((area): RankedArea => {
     const ranking = rankingOf(totals.groups, area, set.at);
-    return { area, ranking, look: lookOf(area, ranking) };
+    const support = area.being_checked?.length ? null : area.support;
+    return {
+      area,
+      ranking,
+      look: question && support ? lookOfSupport(support, question.colours) : lookOf(area, ranking),
+    };
   });
   const card = ranked.find(({ area }) => area.id === selected);
   // A finger selects a county, and the card has the link. A mouse has selected it before the click.
@@ -47,7 +57,7 @@ export function MapOfCounties({ totals, map, areas, set }: Props) {
   return (
     <figure class="atlas">
       <figcaption>
-        <h2>{totals.question ? contestWords.answerByCounty : words.whoLeads}</h2>
+        <h2>{question ? question.title : totals.question ? contestWords.answerByCounty : words.whoLeads}</h2>
         <small class="wider quiet">{words.selectCounty}</small>
       </figcaption>
       <div class="sheet" onPointerLeave={(event) => hovered(event, null)}>
@@ -74,11 +84,24 @@ export function MapOfCounties({ totals, map, areas, set }: Props) {
             </text>
           ))}
         </svg>
-        {card !== undefined && <Card map={map} {...card} />}
+        {card !== undefined && <Card totals={totals} map={map} {...card} />}
       </div>
-      <Key totals={totals} set={set} ranked={ranked} />
+      <Key totals={totals} set={set} ranked={ranked} sides={question?.colours} />
     </figure>
   );
+}
+
+/** For a question with a threshold: the map's title, and the colours below and above the threshold. */
+function questionOf({ groups, whole }: Totals): { title: string; colours: string[] } | null {
+  const threshold = whole.outcome?.threshold;
+  const answer = groups.find(({ id }) => id === threshold?.answer);
+  if (threshold == null || answer === undefined) return null;
+  const against = groups.find((group) => group !== answer && group.can_lead) ?? { colour: null };
+  // An answer that has never led has no colour, and the two sides must differ.
+  const other = (colour: number | null): string => (colour === 0 ? "g1" : "g0");
+  const favour = answer.colour === null ? other(against.colour) : colourOf(answer);
+  const colours = [against.colour === null ? other(Number(favour.slice(1))) : colourOf(against), favour];
+  return { title: outcomeWords.support(label(answer.name), shareInWords(threshold)), colours };
 }
 
 /** The largest counties whose names fit. */
@@ -94,7 +117,7 @@ function named(map: CountyMap, areas: readonly Area[]): { id: string; name: stri
   return names;
 }
 
-function Card({ map, area, ranking: { rows, sum } }: { map: CountyMap; area: Area; ranking: Ranking }) {
+function Card({ totals, map, area, ranking: { rows, sum } }: Pick<Props, "totals" | "map"> & RankedArea) {
   const [x = 0, y = 0] = map.middles[outlineOf(area)] ?? [];
   const [left, top] = [(100 * x) / map.width, (100 * y) / map.height];
   const place = {
@@ -117,19 +140,27 @@ function Card({ map, area, ranking: { rows, sum } }: { map: CountyMap; area: Are
               <i class={`dot ${colourOf(row)}`} />
               {row.name}
             </span>
-            <b>{share(row.value, sum)}</b>
+            <b>{shareInCounty(totals, area, row, sum)}</b>
           </p>
         ))}
     </div>
   );
 }
 
-function Key({ totals, set, ranked }: { totals: Totals; set: DataSet; ranked: readonly RankedArea[] }) {
+interface KeyProps {
+  totals: Totals;
+  set: DataSet;
+  ranked: readonly RankedArea[];
+  /** The colours below and above the threshold of a question. */
+  sides: string[] | undefined;
+}
+
+function Key({ totals, set, ranked, sides }: KeyProps) {
   const leads = (id: string): boolean =>
     ranked.some(({ look, ranking }) => look.shade !== undefined && ranking.leaders[0]?.id === id);
   const leaders = rankingOf(totals.groups, totals.whole, set.at).rows.filter(({ id }) => leads(id));
   const uncoloured = leaders.filter(({ colour }) => colour === null).map(({ name }) => name);
-  const ramps = [
+  const ramps = sides?.map((colour, at) => ({ name: outcomeWords.sides[at], colour })).reverse() ?? [
     ...leaders.filter(({ colour }) => colour !== null).map((row) => ({ name: row.name, colour: colourOf(row) })),
     ...(uncoloured.length === 0 ? [] : [{ name: uncoloured.join(", "), colour: "others" }]),
   ];
@@ -161,7 +192,7 @@ function Key({ totals, set, ranked }: { totals: Totals; set: DataSet; ranked: re
           </li>
         ))}
       </ul>
-      <p class="notes">{words.aboutMap(set.name)}</p>
+      <p class="notes">{sides === undefined ? words.aboutMap(set.name) : outcomeWords.aboutSupport}</p>
     </>
   );
 }

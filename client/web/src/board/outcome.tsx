@@ -3,6 +3,7 @@ import type { JSX } from "preact";
 import type { Area, Totals } from "../shared/results/documents.ts";
 import { count, share } from "../shared/results/numbers.ts";
 import type { Row } from "../shared/results/ranking.ts";
+import { withFullStops } from "../shared/words/headline.ts";
 import { language } from "../shared/words/language.ts";
 import { baseInWords, methodInWords } from "../shared/words/method.ts";
 
@@ -13,7 +14,7 @@ const say =
     ? {
         tags: { tied: "empate", short: "no alcanza" },
         ofMarks: "Los porcentajes son de todas las marcas.",
-        inCounties: "Aquí solo se ve quién va primero en cada condado. El resultado se decide en toda la contienda.",
+        inCounties: "Un condado no decide nada por sí solo. El resultado se decide en toda la contienda.",
         split: "Las boletas incluyen las de votantes que no tenían esta contienda.",
         line: "La línea está debajo del último puesto.",
         mark: (votes: string, base: string) => `La marca está en ${votes} votos. Los porcentajes son de ${base}.`,
@@ -21,7 +22,7 @@ const say =
     : {
         tags: { tied: "tied", short: "not enough" },
         ofMarks: "Shares are of all marks.",
-        inCounties: "This shows only who leads in each county. The whole contest decides the outcome.",
+        inCounties: "A county decides nothing by itself. The whole contest decides the outcome.",
         split: "The ballots include those of voters who did not have this contest.",
         line: "The line is under the last seat.",
         mark: (votes: string, base: string) => `The mark is at ${votes} votes. Shares are of ${base}.`,
@@ -44,8 +45,13 @@ export function shareOf(outcome: Outcome | undefined, at: number, value: number,
   const threshold = outcome?.threshold;
   if (threshold == null) return share(value, sum);
   const isOutside = threshold.of === "votes" && threshold.answer != null && outcome?.lines[at] === "never";
-  return isOutside ? "" : share(value, threshold.base);
+  const exact = threshold.shares?.[at];
+  return isOutside ? "" : exact === undefined ? share(value, threshold.base) : `${exact}%`;
 }
+
+/** What a correction would change of a certified outcome. */
+export const Correction = ({ sentences }: { sentences: readonly string[] }): JSX.Element | null =>
+  sentences.length === 0 ? null : <p class="correction">! {withFullStops(sentences)}</p>;
 
 export function SeatTag({ outcome, at }: { outcome: Outcome | undefined; at: number }): JSX.Element | null {
   const seat = outcome?.lines[at];
@@ -92,3 +98,7 @@ export function sumForShares({ whole }: Totals, rows: readonly Row[]): number {
   const counted = threshold?.of === "votes" && threshold.answer != null ? rows.filter((row) => row.can_lead) : rows;
   return counted.reduce((sum, { value }) => sum + value, 0);
 }
+
+/** A row's share in a county. That of the answer in favour is of the threshold's base, and is never rounded across it. */
+export const shareInCounty = ({ whole }: Totals, { support }: Area, { id, value }: Row, sum: number): string =>
+  support != null && id === whole.outcome?.threshold?.answer ? `${support.share}%` : share(value, sum);

@@ -8,13 +8,14 @@ import { count } from "../shared/results/numbers.ts";
 import { ProgressBar, precinctsShown } from "../shared/results/progress.tsx";
 import { colourOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
-import { sentencesOf, withFullStops } from "../shared/words/headline.ts";
+import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
 import { NewestChanges } from "./changes.tsx";
 import { AllEdits } from "./edits.tsx";
 import { UnitList, useFoundUnits } from "./lists.tsx";
-import { lineUnder, rowsOfSeats, SeatTag, shareOf, ThresholdMark } from "./outcome.tsx";
+import { Correction, lineUnder, rowsOfSeats, SeatTag, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
@@ -62,15 +63,18 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
   );
 }
 
-/** The headline is that of the first contest with votes. The party chose the order of the contests. */
+/** The headline is that of the first contest with votes. The party chose the order of the contests. A changed outcome comes before it. */
 function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
   const published = contests.filter(({ released_precincts: precincts }) => precincts > 0);
   const first = published.find(({ candidates }) => candidates.some(({ votes }) => votes > 0)) ?? published[0];
-  const [lead, ...remarks] = first === undefined ? [] : sentencesOf(first, first.candidates);
+  const told = first === undefined ? undefined : toldOf(first, first.candidates);
+  const changed = contests.filter(({ announcement }) => announcement?.correction !== undefined).length;
+  const ofFirst = [...(told?.sentences ?? []), ...(told?.outlook ?? [])];
+  const [lead, ...remarks] = changed > 0 ? [outcomeWords.changed(changed), outcomeWords.notCertifiedYet] : ofFirst;
   return hasResults(totals) ? (
     <>
       <h1 class="lead">
-        {lead !== undefined && (
+        {lead !== undefined && changed === 0 && (
           <span class="contest-name" translate={false}>
             {first?.name}{" "}
           </span>
@@ -78,7 +82,7 @@ function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
         {lead ?? words.board}
       </h1>
       {remarks.length > 0 && <p class="remark">{withFullStops(remarks)}</p>}
-      <p class="status">{status(totals, null)}</p>
+      <p class="status">{status(totals)}</p>
     </>
   ) : (
     <>
@@ -95,6 +99,8 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
   const outcome = contest.being_checked?.length ? undefined : (contest.outcome ?? undefined);
   const full = Math.max(sum, outcome?.threshold?.base ?? 0);
   const rows = sum === 0 ? [] : candidates.slice(0, Math.max(SHOWN, rowsOfSeats(outcome)));
+  const { sentences, correction, outlook } = toldOf(contest, candidates);
+  const [title = "", ...details] = sentences;
   const more = rows.length === 0 ? 0 : candidates.length - rows.length;
   return (
     <li>
@@ -103,9 +109,9 @@ function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }):
           {name}
         </a>
       </h3>
-      <p class="leads">
-        {published === 0 ? words.nonePublished : sentencesOf(contest, candidates).join(". ").replace("..", ".")}
-      </p>
+      <p class="leads">{published === 0 ? words.nonePublished : title}</p>
+      <Correction sentences={correction} />
+      {details.length + outlook.length > 0 && <p class="details">{withFullStops([...details, ...outlook])}</p>}
       {rows.map((row, at) => (
         <p key={row.id} class={`candidate ${lineUnder(outcome, at)}`}>
           <span>

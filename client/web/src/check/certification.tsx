@@ -45,8 +45,9 @@ function Since({ index }: { index: bigint }): JSX.Element | null {
     const totals = askAnyNode("/v1/page/totals", { cache: "no-cache" });
     void totals.then((answer) => (answer.ok ? answer.json() : null)).then(setNow, () => undefined);
   }, []);
-  if (now?.certified == null || now.certified.leaf < index) return null;
-  const status = now.certified.leaf > index ? "replaced" : now.official;
+  const newest = now?.certified?.leaf ?? now?.revoked_certification;
+  if (now === null || newest == null || newest < index) return null;
+  const status = newest > index ? "replaced" : now.certified === null ? "revoked" : now.official;
   const since = say.certification.now[status];
   if (since === undefined) return null;
   return status === "certified" ? <p>{since}</p> : <Says what="again">{since}</Says>;

@@ -9,7 +9,7 @@ export const en = {
   aboutContests: (id: string) => `The files and addresses on this page have only the contest that you select; the NIST file has all. Programs add “contest=${id}” to each address. Without that they get the first contest.`,
   allContests: "All contests, each with its ID and its leader",
   press: "Download the results for Excel (CSV)",
-  aboutPress: "Candidates, counties and precincts by name. The first row is the total, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
+  aboutPress: "Candidates, counties and precincts by name. The first row has the total and the outcome, then come the counties, then the precincts. Filter the column “Level” before you add anything up.",
   programs: "For programs",
   wide: "Download the table (CSV)",
   aboutWide: "One row for each precinct. Add up its rows for any total: it has no other sums.",
@@ -55,7 +55,7 @@ export const en = {
   formatsTitle: "Other formats",
   formats: [
     ["One figure a row, with totals by county, district and state. Filter “level” and “basis” before you add anything up.", "/v1/exports/csv"],
-    ["JSON. Here and in the file above, “units” and percentages also count the test line, which has no votes in the totals.", "/v1/exports/json"],
+    ["JSON. Here and in the file above, “outcome” says who has won. The fields “precincts_…” leave out the test line; “units” counts it.", "/v1/exports/json"],
     ["NIST 1500-100, the common data format for election results", "/v1/exports/nist"],
     ["Totals now, by county", "/v1/results"],
     ["Reports over time, and every correction with the figures before and after it", "/v1/timeline"],

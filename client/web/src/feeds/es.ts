@@ -11,7 +11,7 @@ export const es: Words = {
   aboutContests: (id) => `Los archivos y las direcciones de esta página tienen solo la contienda que elija; el archivo NIST las tiene todas. Los programas añaden «contest=${id}» a cada dirección. Sin eso reciben la primera contienda.`,
   allContests: "Todas las contiendas, cada una con su ID y quién va primero",
   press: "Descargar los resultados para Excel (CSV)",
-  aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila es el total; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
+  aboutPress: "Candidatos, condados y precintos por su nombre. La primera fila tiene el total y el desenlace; siguen los condados y los precintos. Filtre la columna “Level” antes de sumar.",
   programs: "Para programas",
   wide: "Descargar la tabla (CSV)",
   aboutWide: "Una fila por precinto. Para cualquier total, sume sus filas: no contiene otras sumas.",
@@ -57,7 +57,7 @@ export const es: Words = {
   formatsTitle: "Otros formatos",
   formats: [
     ["Una cifra por fila, con totales por condado, distrito y estado. Filtre «level» y «basis» antes de sumar.", "/v1/exports/csv"],
-    ["JSON. Aquí y en el archivo de arriba, «units» y los porcentajes cuentan también la línea de prueba, que no suma votos a los totales.", "/v1/exports/json"],
+    ["JSON. Aquí y en el archivo de arriba, «outcome» dice quién ganó. Los campos «precincts_…» omiten la línea de prueba; «units» la cuenta.", "/v1/exports/json"],
     ["NIST 1500-100, el formato común de resultados electorales", "/v1/exports/nist"],
     ["Los totales de ahora, por condado", "/v1/results"],
     ["Los reportes por hora, y cada corrección con las cifras de antes y de después", "/v1/timeline"],

@@ -52,6 +52,11 @@ export const en = {
       `Reports that came before the night began: ${count}. They count. Ask their chairs; two registrars can void a trial report. ${names}`,
     late_reports: ({ count, names }: Values) =>
       `Precincts whose figures came or were chosen after the first close: ${count} (${names}). These count, and may have changed the outcome.`,
+    outcomes_open: ({ names }: Values) =>
+      `Precincts that are missing or open can still change the outcome of: ${names}.`,
+    contrary_records: ({ count, names }: Values) =>
+      `Signed records that differ from the figures that count, and are not settled: ${count}. The statement will list them. ${names}`,
+    ends_certification: (_: Values) => "This key has signed the certification, so the results become unofficial.",
     rivals_waiting: ({ count, names }: Values) =>
       `Reports that wait for reviewers and do not count: ${count}. ${names}`,
     decisions_waiting: ({ count }: Values) =>

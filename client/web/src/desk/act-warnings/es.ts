@@ -44,6 +44,11 @@ export const es: typeof en = {
       `Reportes que llegaron antes de empezar la noche: ${count}. Cuentan. Pregunte a sus presidentes; dos registradores pueden anular un reporte de prueba. ${names}`,
     late_reports: ({ count, names }) =>
       `Precintos cuyas cifras llegaron o se eligieron tras el primer cierre: ${count} (${names}). Cuentan, y pueden haber cambiado el desenlace.`,
+    outcomes_open: ({ names }) =>
+      `Los precintos que faltan o están abiertos aún pueden cambiar el desenlace de: ${names}.`,
+    contrary_records: ({ count, names }) =>
+      `Registros firmados que difieren de las cifras que cuentan y no están resueltos: ${count}. El acta los enumerará. ${names}`,
+    ends_certification: () => "Esta clave firmó la certificación, así que los resultados dejan de ser oficiales.",
     rivals_waiting: ({ count, names }) => `Reportes que esperan a los revisores y no cuentan: ${count}. ${names}`,
     decisions_waiting: ({ count }) => `${counted(count, "decisión espera", "decisiones esperan")} al segundo revisor.`,
     disputes_open: ({ count }) =>

@@ -91,7 +91,7 @@ export const es: typeof en = {
   outlook: ({ counts, decided, unbounded }) =>
     [
       counts.checked < counts.units
-        ? `Los precintos sin cotejar ${decided ? "no pueden" : "podrían"} cambiar quién va primero.`
+        ? `Los precintos sin cotejar ${decided ? "no pueden" : "podrían"} cambiar el desenlace.`
         : "Todos los precintos están cotejados.",
       unbounded && "No se conoce el número de votantes de todos ellos, así que su efecto no tiene límite.",
     ]

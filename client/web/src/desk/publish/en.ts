@@ -30,6 +30,7 @@ export const en = {
   reason: "Why? Everybody can read it.",
   recorded: "Results on record",
   included: (reported: string, all: string) => `Precincts included: ${reported} of ${all}.`,
+  statementSays: "What the statement will say",
   noFigures: "No votes are shown.",
   beingChecked: (names: string) =>
     `The figures of ${names} cannot be right, and they decide who leads. Ask the reviewers to check them first.`,

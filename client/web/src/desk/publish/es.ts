@@ -31,6 +31,7 @@ export const es: PublishWords = {
   reason: "¿Por qué? Todos pueden leerlo.",
   recorded: "Resultados registrados",
   included: (reported, all) => `Precintos incluidos: ${reported} de ${all}.`,
+  statementSays: "Lo que dirá el acta, en inglés",
   noFigures: "No se muestran votos.",
   beingChecked: (names) =>
     `Las cifras de ${names} no pueden ser correctas y deciden quién va primero. Pida a los revisores que las comprueben primero.`,

@@ -45,6 +45,7 @@ export function Preview({ kind, effect, now, figures }: Props) {
           <OnRecord key={part.contest} totals={part} heading={kind === "close" ? say.recorded : say.official} />
         ))
       )}
+      {kind === "certify" && <FinalWords effect={effect} />}
       <National totals={figures} before={hasScope(kind) ? now : figures} />
       {figures.whole.progress.impossible > 0 && <Impossible units={figures.whole.progress.impossible} />}
       {!hasScope(kind) && open > 0 && <Prospect totals={now} open={open} />}
@@ -52,6 +53,19 @@ export function Preview({ kind, effect, now, figures }: Props) {
     </>
   );
 }
+
+/** The outcomes as the statement will print them. It is in English. */
+const FinalWords = ({ effect: { summaries = [] } }: { effect: Effect }) => (
+  <section>
+    <h2>{say.statementSays}</h2>
+    {summaries.map(({ contest_name: name, outcome }) => (
+      <p key={name} lang="en">
+        {name !== "" && <b>{name}: </b>}
+        {outcome?.text}
+      </p>
+    ))}
+  </section>
+);
 
 function OnRecord({ totals, heading }: { totals: Totals; heading: string }) {
   const { progress } = totals.whole;

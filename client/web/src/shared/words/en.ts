@@ -1,5 +1,5 @@
 /** The texts of the results page in English. The compiler checks that every other language has the same ones. */
-import { listed, one, table } from "./forms.ts";
+import { one, table } from "./forms.ts";
 import { en as report } from "./report/en.ts";
 
 const precincts = (units: number): string => one(units, "precinct", "precincts");
@@ -44,19 +44,6 @@ export const en = {
   shareIn: (share: string) => `${share} of precincts are in.`,
   sharePublished: (share: string) => `${share} of precincts are published.`,
   allIn: "All precincts are in.",
-  canChange: "This can still change.",
-  /** The reasons why the lead can change, for one precinct and for several. */
-  open: {
-    silent: ["has not reported", "have not reported"],
-    unreleased: ["is not published", "are not published"],
-    held: ["is under review", "are under review"],
-    disputed: ["is disputed", "are disputed"],
-    coin: ["has a tie to settle", "have a tie to settle"],
-  },
-  openUnits: (reasons: readonly string[]) => `${listed(reasons, "and")}.`,
-  precinctNoun: ["precinct", "precincts"],
-  unbounded: (units: string) => `The number of voters is unknown for ${units} of them.`,
-  decided: "No precinct that is missing or under review can change this.",
   certifiedOn: (day: string) => `Certified as of ${day}.`,
   neverReported: (units: number) => `${one(units, "precinct has", "precincts have")} not reported.`,
   stillInReview: (units: number) => `${one(units, "precinct is", "precincts are")} included while under review.`,

@@ -1,6 +1,6 @@
 /** The texts of the results page in Spanish. */
 import type { Words } from "./en.ts";
-import { listed, one } from "./forms.ts";
+import { one } from "./forms.ts";
 import { es as report } from "./report/es.ts";
 
 const precincts = (units: number): string => one(units, "precinto", "precintos");
@@ -44,18 +44,6 @@ export const es: Words = {
   shareIn: (share) => `Ha reportado el ${share} de los precintos.`,
   sharePublished: (share) => `Está publicado el ${share} de los precintos.`,
   allIn: "Todos los precintos han reportado.",
-  canChange: "Esto todavía puede cambiar.",
-  open: {
-    silent: ["no ha reportado", "no han reportado"],
-    unreleased: ["está sin publicar", "están sin publicar"],
-    held: ["está en revisión", "están en revisión"],
-    disputed: ["está impugnado", "están impugnados"],
-    coin: ["tiene un empate por resolver", "tienen un empate por resolver"],
-  },
-  openUnits: (reasons) => `${listed(reasons, "y")}.`,
-  precinctNoun: ["precinto", "precintos"],
-  unbounded: (units) => `No se conoce el número de votantes de ${units} de ellos.`,
-  decided: "Ningún precinto que falta o está en revisión puede cambiar esto.",
   certifiedOn: (day) => `Resultados certificados al ${day}.`,
   neverReported: (units) => `${one(units, "precinto no ha", "precintos no han")} reportado.`,
   stillInReview: (units) => `${units === 1 ? "Se incluye" : "Se incluyen"} ${precincts(units)} en revisión.`,

@@ -4,10 +4,11 @@ import { listed } from "./forms.ts";
 import { label } from "./labels.ts";
 import { language } from "./language.ts";
 import { baseInWords, shareInWords } from "./method.ts";
+import { outcomesInSpanish } from "./outcome.ts";
 
 export type Sentence = components["schemas"]["PageSentence"];
 export type Named = Pick<components["schemas"]["PageGroup"], "id" | "name" | "withdrawn">;
-type Headed = Pick<components["schemas"]["PageArea"], "headline" | "outcome">;
+type Headed = Pick<components["schemas"]["PageArea"], "headline" | "outcome" | "announcement">;
 
 /** A sentence of an unknown kind stays in English. */
 function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed["outcome"]): string {
@@ -22,6 +23,13 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
     ? `tiene ${number} de ${base} ${baseInWords(threshold)} (${percent}%); ${shareInWords(threshold)} son ${needed}`
     : "";
   const sentences: Record<string, string> = {
+    ...outcomesInSpanish({
+      names: kind.startsWith("answer_") ? answers : names,
+      number,
+      further: sentence.further ?? [],
+      base: threshold ? baseInWords(threshold) : "",
+      needs: threshold ? shareInWords(threshold) : "",
+    }),
     all_unopposed: `${listed(names, "y")} son las únicas candidaturas`,
     leading_for_seats: `Van primero para ${number} puestos: ${listed(names, "y")}`,
     last_seat: `Último puesto: ${ahead} supera a ${behind} por ${votes}`,
@@ -45,9 +53,24 @@ function inSpanish(sentence: Sentence, groups: readonly Named[], outcome: Headed
   return (named.length === ids.length ? sentences[kind] : undefined) ?? text;
 }
 
-/** The sentences of a headline, without their last full stops. A node of an earlier release sends none. */
-export const sentencesOf = ({ headline, outcome }: Headed, groups: readonly Named[]): string[] =>
-  (headline ?? []).map((sentence) => (language === "es" ? inSpanish(sentence, groups, outcome) : sentence.text));
+/** What is said about an area. The sentences have no last full stops. */
+export interface Told {
+  /** The first is the title. A node of an earlier release sends none. */
+  sentences: string[];
+  /** What a correction would change of a certified outcome. */
+  correction: string[];
+  /** Whether open precincts can change the outcome. */
+  outlook: string[];
+}
+
+export function toldOf({ headline, outcome, announcement }: Headed, groups: readonly Named[]): Told {
+  const said = (sentences: readonly Sentence[] = []): string[] =>
+    sentences.map((sentence) => (language === "es" ? inSpanish(sentence, groups, outcome) : sentence.text));
+  const [sentences, correction] = [said(announcement?.sentences ?? headline), said(announcement?.correction)];
+  const mark = language === "es" && correction.length > 0 ? "Certificado: " : "";
+  const outlook = said(announcement?.outlook ? [announcement.outlook] : []);
+  return { sentences: sentences.map((sentence) => mark + sentence), correction, outlook };
+}
 
 export const withFullStops = (sentences: readonly string[]): string =>
   sentences.map((sentence) => sentence.replace(/\.?$/, ".")).join(" ");

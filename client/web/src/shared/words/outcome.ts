@@ -1,0 +1,115 @@
+/** The sentences of an announcement in Spanish, and what the results page says around them. */
+import { listed } from "./forms.ts";
+import { language } from "./language.ts";
+
+/** The parts of one sentence, ready to be read. */
+export interface Parts {
+  names: string[];
+  number: string;
+  further: readonly string[];
+  /** Such as `votos`. */
+  base: string;
+  /** Such as `al menos dos tercios`. */
+  needs: string;
+}
+
+/** For one precinct and for several, in the order of the nodes' counts. */
+const OPEN = [
+  ["que falta", "que faltan"],
+  ["sin publicar", "sin publicar"],
+  ["en revisión", "en revisión"],
+  ["impugnado", "impugnados"],
+  ["con otras cifras firmadas", "con otras cifras firmadas"],
+];
+
+function whatCanChange(counts: readonly string[]): string {
+  const causes = counts.flatMap((count, at) =>
+    count === "0" ? [] : `${count} ${count === "1" ? "precinto" : "precintos"} ${OPEN[at]?.[Number(count !== "1")]}`,
+  );
+  return `Esto todavía puede cambiar por ${listed(causes, "y") || "un sorteo sin registrar"}`;
+}
+
+function ofThreshold({
+  names: [name],
+  number,
+  further: [all, percent, needed],
+  base,
+  needs,
+}: Parts): Record<string, string> {
+  const [part, demand] = [`${number} de ${all} ${base} (${percent}%)`, `${needs}, es decir ${needed}`];
+  return {
+    answer_needs: `${name} tiene ${part}. Necesita ${demand}`,
+    answer_needed: `${name} obtuvo ${part}. Necesitaba ${demand}`,
+    winner_needed: `${name} obtuvo ${part}. Para ganar se necesitaba ${demand}`,
+    enough_so_far: `Suficiente hasta ahora: ${name} tiene ${part}. Para ganar se necesita ${demand}`,
+    short_so_far: `Insuficiente hasta ahora: ${name} tiene ${part}. Para ganar se necesita ${demand}`,
+  };
+}
+
+/** The sentences by their kind. */
+export function outcomesInSpanish(parts: Parts): Record<string, string> {
+  const { names, number, further } = parts;
+  const [[first, second], all, isOne] = [names, listed(names, "y"), number === "1"];
+  const votes = `${number} ${isOne ? "voto" : "votos"}`;
+  const cause =
+    number === "0" ? "Un cambio posterior" : `Una corrección en ${listed(further, "y") || `${number} precintos`}`;
+  return {
+    ...ofThreshold(parts),
+    passing: "Se aprueba hasta ahora",
+    failing: "No se aprueba hasta ahora",
+    would_pass: "Se aprobaría",
+    would_fail: "No se aprobaría",
+    passed: "Se aprobó",
+    failed: "No se aprobó",
+    winner: `Gana ${all}`,
+    elected: `Se eligió a ${all}`,
+    nobody_elected: "No se eligió a nadie",
+    none_reported: "No se reportó ningún voto",
+    most_votes: `Más votos: ${all}`,
+    most_votes_here: `Más votos en este conteo: ${all}`,
+    most_delegates_here: `Más delegados estatales en este conteo: ${all}`,
+    partial: "Este conteo no decide la contienda",
+    votes_more: `${first} tiene más votos, ${number} más que ${second}`,
+    delegates_more: `${first} tiene más delegados estatales, ${number} más que ${second}`,
+    won_last_seat: `${first} ganó el último puesto por ${votes} sobre ${second}`,
+    unfilled: `${isOne ? "Queda" : "Quedan"} sin cubrir ${number} de ${further[0]} puestos`,
+    tie_to_break: `${all} empatan. El partido debe resolver el empate`,
+    withdrawn_winner: `Se elegiría a ${all}. El partido debe decidir a quién se elige en su lugar`,
+    write_ins_to_count: `Los candidatos no registrados tienen ${votes}, y podrían obtener un puesto${names.length > 0 ? ` en lugar de ${listed(names, "o")}` : ""}. El partido debe contarlos por nombre`,
+    no_other_candidate: "Ninguna otra candidatura tiene votos",
+    seats_to_fill: `El partido debe decidir cómo cubrir ${isOne ? "el puesto vacante" : "los puestos vacantes"}`,
+    cannot_be_right: `Las cifras de ${listed(further, "y")} no pueden ser correctas, y deciden el desenlace`,
+    corrected: `${cause} da otro desenlace, que no está certificado`,
+    outcome_stands: "Las correcciones desde la certificación no cambian este desenlace",
+    certification_revoked: "La certificación terminó, porque una de sus claves se revocó por robo",
+    can_change: whatCanChange(further),
+    could_still_change: whatCanChange(further),
+    cannot_change: "Ningún precinto que falta o está en revisión puede cambiar esto",
+  };
+}
+
+const en = {
+  changed: (outcomes: number): string =>
+    `A correction changes ${outcomes} certified ${outcomes === 1 ? "outcome" : "outcomes"}`,
+  notCertifiedYet: "The publishers have not certified it yet.",
+  open: (open: number, all: number): string => `The outcome of ${open} of ${all} contests can still change.`,
+  support: (answer: string, needs: string): string => `Where “${answer}” has ${needs}`,
+  sides: ["Below the threshold", "Reaches the threshold"],
+  againstThreshold: "Against the threshold",
+  side: ["below", "enough"],
+  aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
+};
+
+const es: typeof en = {
+  changed: (outcomes) =>
+    `Una corrección cambia ${outcomes} ${outcomes === 1 ? "desenlace certificado" : "desenlaces certificados"}`,
+  notCertifiedYet: "Los publicadores aún no la han certificado.",
+  open: (open, all) => `El desenlace de ${open} de ${all} contiendas todavía puede cambiar.`,
+  support: (answer, needs) => `Dónde «${answer}» tiene ${needs}`,
+  sides: ["Por debajo del umbral", "Alcanza el umbral"],
+  againstThreshold: "Frente al umbral",
+  side: ["no alcanza", "alcanza"],
+  aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
+};
+
+export const outcomeWords = language === "es" ? es : en;
