@@ -76,6 +76,11 @@ impl Ranking {
             ("would_fail", "It would fail"),
         );
         sentences.extend(self.provisional(pass, fail));
+        let winners = self.winners();
+        if self.elects() && !winners.is_in_doubt {
+            let causes = self.obstacles(&winners).into_iter();
+            sentences.extend(causes.filter(|it| it.kind != "tie_to_break"));
+        }
         sentences
     }
 
@@ -94,6 +99,18 @@ impl Ranking {
                 further: units,
                 ..Sentence::plain("cannot_be_right", &text)
             });
+        }
+        if self.method().is_partial() {
+            // Such a count gives no seats.
+            sentences.retain(|it| it.kind != "last_seat");
+            let title = sentences
+                .first_mut()
+                .filter(|it| it.kind == "leading_for_seats");
+            if let Some((title, instead)) = title.zip(self.most_votes_title()) {
+                *title = instead;
+            }
+            let text = "This count does not decide the contest";
+            sentences.push(Sentence::plain("partial", text));
         }
         sentences
     }
@@ -159,6 +176,16 @@ impl Ranking {
     }
 
     fn most_votes(&self) -> Vec<Sentence> {
+        let mut sentences = self.words_so_far();
+        if let Some(title) = self.most_votes_title() {
+            let margin = self.margin().filter(|_| self.method().seats() == 1);
+            sentences.splice(..1, [title].into_iter().chain(margin));
+        }
+        sentences
+    }
+
+    /// `None` if nobody is ahead alone.
+    fn most_votes_title(&self) -> Option<Sentence> {
         let ahead = self.candidates().iter().filter(|it| it.seat == Seat::In);
         let (kind, title) = match (self.method().is_partial(), self.measure) {
             (true, Measure::Delegates) => {
@@ -167,21 +194,9 @@ impl Ranking {
             (true, _) => ("most_votes_here", "Most votes in this count"),
             (false, _) => ("most_votes", "Most votes"),
         };
-        let mut sentences = self.words_so_far();
-        if ahead.clone().next().is_some() {
-            let text = format!("{title}: {}", self.names(ahead.clone(), "and"));
-            sentences.splice(..1, [Sentence::new(kind, ahead, String::new(), text)]);
-        }
-        if self.method().seats() == 1 {
-            sentences.extend(self.margin());
-        }
-        if self.method().is_partial() {
-            sentences.push(Sentence::plain(
-                "partial",
-                "This count does not decide the contest",
-            ));
-        }
-        sentences
+        let text = format!("{title}: {}", self.names(ahead.clone(), "and"));
+        let first = ahead.clone().next();
+        first.map(|_| Sentence::new(kind, ahead, String::new(), text))
     }
 
     /// The distance between the last seat and the next candidate.
@@ -372,6 +387,15 @@ impl Sentence {
     pub fn certification_revoked() -> Self {
         let text = "The certification has ended, because one of its keys was revoked as stolen";
         Self::plain("certification_revoked", text)
+    }
+
+    /// The words instead of a certified outcome, while some of its precincts are not shown.
+    pub fn outcome_withheld() -> [Self; 2] {
+        let text = "These figures leave out precincts that are not published";
+        [
+            Self::plain("outcome_withheld", "The certified outcome is withheld"),
+            Self::plain("leaves_out", text),
+        ]
     }
 
     fn plain(kind: &'static str, text: &str) -> Self {
