@@ -78,7 +78,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     let text = text_of(&copy);
     for expected in [
         "Santorum wins Santorum has the most votes, 34 more than Romney. The 8 missing precincts could still change this.",
-        "1,766 sheets agree with the figures. 8 precincts are not checked against paper. Their paper could change the outcome.",
+        "1,766 sheets agree with the figures. 8 precincts are not checked against paper. That paper could change the outcome.",
         "139 signed records differ from the figures that count. Each was corrected or overruled.",
         "Candidate Votes Share Santorum 29,839 34.8% Elected Romney 29,805 34.8% Paul 26,036 30.4%",
         "Polk 29,839 29,805 26,036 Total 29,839 29,805 26,036",

@@ -25,7 +25,7 @@ pub struct Announcement {
     pub elected: Vec<String>,
     /// Whether a question has passed. Null in a race and in a poll, and whenever nobody would be elected.
     pub passed: Option<bool>,
-    /// Whether the outcome is certified, and nothing was corrected since.
+    /// Whether the outcome is certified, nothing was corrected since, and no open precinct can change it.
     pub is_final: bool,
     /// Whether precincts that are missing or open can change it.
     pub can_change: bool,
@@ -39,6 +39,9 @@ pub struct Announcement {
     /// The contest, if the election has several.
     #[serde(skip)]
     pub contest: Option<ContestId>,
+    /// As `is_final`, whatever open precincts can change.
+    #[serde(skip)]
+    pub is_certified: bool,
     /// The names of the elected.
     #[serde(skip)]
     pub elected_names: Vec<String>,
@@ -81,6 +84,7 @@ struct Words {
     correction: Vec<caucus::Sentence>,
     /// Whether they name the winners of the current figures.
     are_final: bool,
+    is_withheld: bool,
 }
 
 impl Announcement {
@@ -93,9 +97,14 @@ impl Announcement {
         let open = OpenPrecincts::read(view, summary)?;
         let (can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
         let outlook = match (can_change, words.are_final) {
-            _ if summary.progress().included() == 0 && !words.are_final => None,
+            _ if words.is_withheld || summary.progress().included() == 0 && !words.are_final => {
+                None
+            }
             (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
-            (false, false) if !counts.is_empty() => Some(caucus::Sentence::cannot_change()),
+            // Precincts elsewhere can change the outcome of a partial count.
+            (false, false) if !counts.is_empty() && !ranking.method().is_partial() => {
+                Some(caucus::Sentence::cannot_change())
+            }
             (false, _) => None,
         };
         let winners = if words.are_final {
@@ -103,13 +112,15 @@ impl Announcement {
         } else {
             Winners::default()
         };
+        let is_certified = words.stage == "certified" && !winners.is_in_doubt;
         let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
         Ok(Some(Self {
             stage: words.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
             elected_names: elected().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
-            is_final: words.stage == "certified" && !winners.is_in_doubt,
+            is_final: is_certified && !can_change,
+            is_certified,
             can_change,
             sentences: words.sentences.into_iter().map(Into::into).collect(),
             correction: words.correction.into_iter().map(Into::into).collect(),
@@ -168,7 +179,11 @@ impl Words {
     ) -> Result<Self, Fault> {
         let mut words = Self::default();
         let certification = match summary.official() {
-            _ if summary.progress().unpublished > 0 => None,
+            _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
+                words.sentences = caucus::Sentence::outcome_withheld().into();
+                (words.stage, words.is_withheld) = ("counting", true);
+                return Ok(words);
+            }
             Official::Unofficial => None,
             Official::Certified | Official::Withheld => {
                 (words.stage, words.sentences, words.are_final) =

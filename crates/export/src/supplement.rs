@@ -43,9 +43,9 @@ impl Supplement {
         })
     }
 
-    /// The ids that a contest's elected have in `rules`, if the outcome is final.
+    /// The ids that a contest's elected have in `rules`, if the outcome is certified.
     pub(crate) fn final_winners(&self, rules: &Rules, part: &Rules) -> Vec<GroupId> {
-        let outcome = self.outcome(part).filter(|it| it.is_final);
+        let outcome = self.outcome(part).filter(|it| it.is_certified);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());
         ids.map(|id| {

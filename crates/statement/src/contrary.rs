@@ -74,7 +74,7 @@ impl Contrary {
                 outcomes(source, &self.by_unsettled)
             ),
             (true, false) => format!(
-                "Only figures that were corrected or overruled would change {}",
+                "Figures that were corrected or overruled would have changed {}",
                 outcomes(source, &self.by_all)
             ),
             (true, true) => "No outcome above would change if those figures were right".to_owned(),

@@ -3,7 +3,7 @@
 use caucus::UnitId;
 use export::canvass::Canvass;
 use export::{Announcement, Official, Shown, Summary};
-use ledger::{Fault, Recovery, Tables, View};
+use ledger::{Fault, Recovery, Tables, UnitEvent, View};
 use merkle::{Hash, LeafIndex, TreeSize};
 
 /// The part of a log that a statement covers.
@@ -17,7 +17,7 @@ pub struct Extent {
     pub official: Official,
     /// Whether the figures are under embargo at the end of the log.
     pub is_embargoed: bool,
-    /// Whether a later leaf is about a precinct.
+    /// Whether a later leaf is about a precinct, and does not only publish or withhold it.
     pub has_later_records: bool,
     /// The canvass at the end of the log.
     pub canvass: Option<Canvass>,
@@ -41,11 +41,13 @@ impl Extent {
             let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
             unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))
         };
+        let is_of_publishers =
+            |it: &UnitEvent| matches!(it, UnitEvent::Released | UnitEvent::Withheld);
         for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
             has_later_records |= view
                 .unit_changes(leaf)?
                 .iter()
-                .any(|it| is_precinct(&it.unit));
+                .any(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_of_publishers));
         }
         Ok(Self {
             size,

@@ -29,7 +29,7 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
         let is_left = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let blank = if is_left && words.is_final && part.ranking.elects() {
+        let blank = if is_left && words.is_certified && part.ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
         } else {
             ""
@@ -158,7 +158,7 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
             "precincts are",
         );
         sentences.push(format!(
-            "{rest} not checked against paper. Their paper {effect}"
+            "{rest} not checked against paper. That paper {effect}"
         ));
     }
     caucus::with_full_stops(sentences)

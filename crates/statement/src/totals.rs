@@ -153,7 +153,7 @@ fn remark(part: &Part<'_>, line: &Line) -> &'static str {
         .passed
         .filter(|_| part.ranking.in_favour() == Some(line))
     {
-        _ if !words.is_final => "",
+        _ if !words.is_certified => "",
         Some(true) => "Passed",
         Some(false) => "Failed",
         None if !part.ranking.elects() => "",

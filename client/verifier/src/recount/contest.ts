@@ -29,7 +29,7 @@ export class ContestRecount {
   readonly night: Night;
   /** The rows of the state on the reported basis, without the test line. */
   readonly totals: Row[];
-  /** Who is elected for good, or whether a question has passed. Empty if the file says neither. */
+  /** Who is certified as elected, or whether a question has passed. Empty if the file says neither. */
   outcome = "";
   private readonly counted = new Map<Unit, Counted>();
 
@@ -68,10 +68,11 @@ export class ContestRecount {
     const named = namesNobody && mayNameNobody ? null : winners;
     const { elected = [], passed = null } = named ?? {};
     const names = elected.map((id) => this.nameOf(id));
-    const isFinal = isUnchanged && named !== null && named.print !== "in doubt";
+    const isCertified = isUnchanged && named !== null && named.print !== "in doubt";
+    const isFinal = isCertified && stated.can_change !== true;
     this.differences.members("the outcome", stated, { elected, elected_names: names, passed, is_final: isFinal });
-    if (isFinal && passed !== null) this.outcome = passed ? "Passed" : "Failed";
-    if (isFinal && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
+    if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
+    if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
   }
 
   private compareNames(): void {

@@ -28,7 +28,7 @@
 //! ```
 //!
 //! The file has no test line. A question is a `BallotMeasureContest`, and has no candidates. A threshold for which the
-//! standard has no word is the `VoteVariation` `other`, with the rule in words. Candidates who are elected for good have
+//! standard has no word is the `VoteVariation` `other`, with the rule in words. Candidates whose election is certified have
 //! the `PostElectionStatus` `winner`, and `Notes` has a line with each contest's outcome.
 //!
 //! The file of an election with contests has all of them:

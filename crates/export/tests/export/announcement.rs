@@ -158,7 +158,7 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
     let wins = "Ana Ruiz wins. Ana Ruiz has the most votes, 30 more than Jo Park. The missing precinct could still change this.";
     assert_eq!(
         (words(&poll).as_str(), facts(&poll)),
-        (wins, json!(["certified", ["ruiz"], null, true, true]))
+        (wins, json!(["certified", ["ruiz"], null, false, true]))
     );
 
     let areas = &file(&poll, Format::Json)["areas"];
@@ -180,9 +180,9 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
         json!([null, "winner"])
     );
     for (download, end) in [
-        (Download::Press, ",Ana Ruiz,,Yes"),
-        (Download::Data(Format::CsvTidy), ",Ana Ruiz,,true"),
-        (Download::Data(Format::CsvWide), ",Ana Ruiz,,true"),
+        (Download::Press, ",Ana Ruiz,,No"),
+        (Download::Data(Format::CsvTidy), ",Ana Ruiz,,false"),
+        (Download::Data(Format::CsvWide), ",Ana Ruiz,,false"),
     ] {
         let table = poll.file(download);
         assert!(
@@ -195,6 +195,21 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
         );
         assert!(table.contains(",04027,"));
     }
+}
+
+#[test]
+fn partial_count_never_says_that_its_outcome_is_safe() {
+    let mut poll = published(&format!("partial\n{RACE}"));
+    report(&mut poll, "library", [0, 400]);
+    let caveat = "This count does not decide the contest.";
+    assert_eq!(
+        words(&poll),
+        format!("Ana Ruiz leads Jo Park by 400 votes. {caveat}")
+    );
+    certify(&mut poll);
+    assert!(words(&poll).starts_with("Most votes in this count: Ana Ruiz."));
+    assert!(words(&poll).ends_with(caveat));
+    assert_eq!(facts(&poll), json!(["certified", [], null, true, false]));
 }
 
 #[test]
@@ -216,9 +231,10 @@ fn hold_hides_the_certified_and_the_corrected_outcome() {
     certify(&mut poll);
     poll.decide(Leaf::Hold, Scope::Unit(id("library")));
     for status in ["unofficial", "corrected"] {
-        assert!(words(&poll).starts_with(
-            "Jo Park leads Ana Ruiz by 10 votes. The 1 missing precinct and 1 unpublished"
-        ));
+        assert_eq!(
+            words(&poll),
+            "The certified outcome is withheld. These figures leave out precincts that are not published."
+        );
         assert_eq!(facts(&poll), json!([status, [], null, false, true]));
         poll.adopt("library", sheet(&poll, &[200, 0, 170, 30]));
     }
