@@ -190,8 +190,8 @@ fn preview<T: Tables>(
                 totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
                 totals::list_contests(effect, Shown::Everything, &view, &after)?;
-            } else if certified(leaf).is_some() {
-                let all = Summary::of_contests(&after, Shown::Everything)?;
+            } else if let Some(shown) = outcomes_to_show(leaf, &view)? {
+                let all = Summary::of_contests(&after, shown)?;
                 let all = all.iter().map(|it| super::summary::encode(&after, it));
                 effect.summaries = all.collect::<Result<_, _>>()?;
             }
@@ -203,6 +203,16 @@ fn preview<T: Tables>(
         Preview::Unknown => list_units(effect, leaf, None, &view, &view)?,
     }
     Ok(previewed)
+}
+
+/// A certification shows all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
+fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option<Shown>, Fault> {
+    if certified(leaf).is_some() {
+        return Ok(Some(Shown::Everything));
+    }
+    let can_change =
+        matches!(leaf, Leaf::Roster(_) | Leaf::Revoke(_)) && view.certification()?.is_some();
+    Ok(can_change.then_some(Shown::Released))
 }
 
 /// What the warnings need to know of a preview, besides the effect.
