@@ -48,10 +48,11 @@ export function expectedReading({ progress, official }, contest) {
     byId: paper.map(([id, , total]) => `${id} ${total}`),
     order: lines.map(([id]) => id),
     headline,
-    words: stages[official] ?? soFar,
+    words: official === "withheld" ? ["The certified outcome is withheld"] : (stages[official] ?? soFar),
     won,
     winners: official === "certified" && !["true", "false"].includes(won) ? won : "",
-    isFinal: official === "certified" && Object.keys(beingChecked).length === 0,
+    // Each of these nights has a large precinct that never reports.
+    isFinal: false,
     otherLeaders: [],
     leaders,
     leaderNames: lines.filter(([id]) => leaders.includes(id)).map(([, name]) => name),
@@ -72,7 +73,9 @@ export function expectedReading({ progress, official }, contest) {
 /** Each name that is followed by a number, in the order of the text. `skipped` numbers come before the total. */
 function rowsIn(text, { lines }, skipped = 0) {
   const rows = lines.map(([, name]) =>
-    new RegExp(`\\b(${name})(?: \\(?withdrawn\\)?)?(?: \\d+){${skipped}} (\\d+)\\b`, "i").exec(flat(text)),
+    new RegExp(`\\b(${name})(?: \\(?withdrawn\\)?| not enough)?(?: \\d+){${skipped}} (\\d+)\\b(?! seats)`, "i").exec(
+      flat(text),
+    ),
   );
   const found = rows.filter((row) => row !== null).sort((one, other) => one.index - other.index);
   return found.map(([, name, total]) => `${name} ${total}`);

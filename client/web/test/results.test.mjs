@@ -64,8 +64,9 @@ test("results are certified when two publishers have signed the totals", async (
   await checkStatement();
   for (const [name, options] of Object.entries({ "board-certified": { size: PHONE }, "board-certified-es": { size: DESK, language: "es-US", dark: true } })) {
     const page = await open(browser, board(), options);
-    await page.getByText(/^(Certified as of|Resultados certificados al) .+ \d{4} \(.+\)\./).waitFor();
-    assert.doesNotMatch(await page.locator("body").innerText(), /not certified|can still change|no están certificados|puede cambiar/);
+    await page.getByText(/(under review could still change this|en revisión)\. (Certified as of|Resultados certificados al) .+ \d{4} \(.+\)\./).waitFor();
+    await page.getByRole("heading", { name: /^(Bernie Sanders wins|Gana Bernie Sanders)$/ }).waitFor();
+    assert.doesNotMatch(await page.locator("body").innerText(), /not certified|no están certificados/);
     await hold(page, name);
     await page.context().close();
   }
@@ -78,7 +79,7 @@ test("results are certified when two publishers have signed the totals", async (
   await hold(feeds, "feeds-certified");
   assert.match(tally("results"), /^Certified; certification of \w+day, .* [AP]M \(.+\);/m);
   const table = await (await fetch(board("/v1/exports/csv-wide"))).text();
-  assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z$/);
+  assert.match(table.split("\r\n")[1], /,certified,\d{4}-\d\d-\d\dT[\d:]+Z,.*,Bernie Sanders,,false$/);
   tally("hold", "--all", "--reason", "a fault is checked", ...publishers, "--yes");
   await precinct.getByText(/The full results were certified/).waitFor();
 });

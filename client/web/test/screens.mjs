@@ -88,9 +88,9 @@ export class Screens {
       ["wall", "wall&", ""],
       ["county's page", "", "#county=alder"],
     ]) {
-      // A county only says who leads there.
-      const own = hash === "" ? aspects : aspects.filter((aspect) => aspect !== "words");
-      if (hash !== "" && outcome.contests.every(({ soFar }) => soFar === undefined)) own.push("headline");
+      // A county only says who is first there, which is no headline of seats or a threshold.
+      const own = hash === "" ? aspects : aspects.filter((aspect) => !LEAD.includes(aspect));
+      if (hash !== "" && outcome.contests.every(({ soFar }) => !soFar)) own.push("headline", "otherLeaders");
       await this.compare(screen, outcome, async (contest) =>
         readText(await visit(query + queryFor(contest), hash, page.getByRole("table")), contest, own),
       );

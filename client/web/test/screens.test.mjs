@@ -251,7 +251,8 @@ test("every screen agrees on a withdrawn leader, abstentions, an impossible shee
       screens.preview,
       /warning: the statement will name no leader of `Mayor`, because the figures of Millpond /,
     );
-    night.tally(`roster withdraw sheriff.yew --reason moved ${night.both("registrar")}`);
+    const preview = night.tally(`roster withdraw sheriff.yew --reason moved ${night.both("registrar")}`);
+    assert.match(preview, /headline +Sheriff: Nobody is elected\. Ed Oak and Cy Yew \(withdrawn\) are tied/);
     const tied = ["Ed Oak and Cy Yew (withdrawn) are tied"];
     const sheriff = { ...SHERIFF, headline: tied, final: ["Nobody is elected", ...tied] };
     await screens.published({ contests: [sheriff], progress, official: "corrected" });
@@ -321,12 +322,8 @@ test("every screen agrees on seats and a threshold while counting, once certifie
     await screens.certified(certified);
   });
   await step("corrected", async () => {
-    night.send(
-      "recanvass --adopt --reason exchanged",
-      "P-1",
-      [200, 150, 120, 130, 0, 67, 133, 0],
-      night.both("reviewer"),
-    );
+    const reviewers = `${night.key("reviewer", 0)} ${night.key("reviewer", 1)}`;
+    night.send("recanvass --adopt --reason exchanged", "P-1", [200, 150, 120, 130, 0, 67, 133, 0], reviewers);
     const board = {
       ...BOARD,
       lines: [BOARD.lines[0], ["yew", "Cy Yew", 130], ["elm", "Al Elm", 120]],

@@ -82,7 +82,7 @@ test("the results page shows the last seat and the threshold, and what can still
   const page = await visit("/?contest=board", { size: DESK });
   await page.getByRole("heading", { name: "Leading for 2 seats: Al Elm and Cy Yew" }).waitFor();
   await page.getByText("Last seat: Cy Yew leads Di Ash by 25 votes.").waitFor();
-  await page.getByText("This can still change.").waitFor();
+  await page.getByText(/missing precincts? can change this\./).waitFor();
   assert.match(await page.locator(".last-seat").innerText(), /Cy Yew/);
   await hold(page, "seats-board");
 
@@ -90,10 +90,11 @@ test("the results page shows the last seat and the threshold, and what can still
   await page.getByText("Di Ash and Cy Yew are tied for 1 seat.").waitFor();
   assert.equal(await page.locator(".last-seat").count(), 0);
   await page.goto(`${night.pages}/?contest=bylaw`);
-  const failed = "Not enough to pass: “Yes” has 70 of 120 votes (58.3%); at least two thirds is 80";
-  await page.getByRole("heading", { name: failed }).waitFor();
+  const failed = "70 of 120 votes are “Yes” (58.3%). It needs at least two thirds, which is 80.";
+  await page.getByRole("heading", { name: "Failing so far" }).waitFor();
+  await page.getByText(failed).waitFor();
   assert.match(await page.locator(".bars tbody tr", { has: page.locator(".needed") }).innerText(), /Yes.*58\.3/s);
-  await page.locator(".counties").getByText("+16.7").waitFor();
+  await page.locator(".counties").getByText("Yes 58.3%: below").waitFor();
   await hold(page, "seats-question");
   await page.goto(night.pages);
   await page.getByText(failed).waitFor();

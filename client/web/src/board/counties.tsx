@@ -72,7 +72,7 @@ export function CountyTable({
       {isCut && counties.length > FIRST && (
         <p class="notes on-wall">{words.largestCounties(FIRST, count(counties.length))}</p>
       )}
-      <CountyNote {...totals} />
+      {counties.length > 1 && <CountyNote {...totals} />}
       {isCut && (
         <button class="plain" type="button" onClick={() => setWhole(true)}>
           {words.showAllCounties(count(counties.length), pools.length > 0)}

@@ -98,6 +98,9 @@ function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; cho
   );
 }
 
+/** As in wall.css. A table of more seats gets smaller rows there. */
+const ROWS_ON_WALL = 5;
+
 function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area; set: DataSet; hasNational: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const { rows, sum } = rankingOf(totals.groups, area, set.at);
@@ -114,7 +117,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
     </>
   );
   return (
-    <table class={isOpen ? "bars open" : "bars"}>
+    <table class={`bars ${isOpen ? "open" : ""} ${rowsOfSeats(outcome) > ROWS_ON_WALL ? "seats" : ""}`}>
       <thead>
         <tr>
           <th scope="col">{totals.question ? contestWords.answer : words.candidate}</th>
