@@ -25,7 +25,7 @@ pub struct Announcement {
     pub elected: Vec<String>,
     /// Whether a question has passed. Null in a race and in a poll, and whenever nobody would be elected.
     pub passed: Option<bool>,
-    /// Whether the outcome is certified, nothing was corrected since, and no open precinct can change it.
+    /// Whether it is certified and unchanged, the count has decided every seat, and no open precinct can change it.
     pub is_final: bool,
     /// Whether precincts that are missing or open can change it.
     pub can_change: bool,
@@ -39,7 +39,7 @@ pub struct Announcement {
     /// The contest, if the election has several.
     #[serde(skip)]
     pub contest: Option<ContestId>,
-    /// As `is_final`, whatever open precincts can change.
+    /// Whether it is certified and unchanged.
     #[serde(skip)]
     pub is_certified: bool,
     /// The names of the elected.
@@ -113,13 +113,15 @@ impl Announcement {
             Winners::default()
         };
         let is_certified = words.stage == "certified" && !winners.is_in_doubt;
+        let is_filled = winners.elected.len() == usize::from(ranking.method().seats());
+        let is_settled = !ranking.method().is_partial() && (is_filled || !ranking.elects());
         let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
         Ok(Some(Self {
             stage: words.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
             elected_names: elected().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
-            is_final: is_certified && !can_change,
+            is_final: is_certified && is_settled && !can_change,
             is_certified,
             can_change,
             sentences: words.sentences.into_iter().map(Into::into).collect(),

@@ -982,7 +982,7 @@ pub struct Outcome {
     #[prost(bool, optional, tag = "4")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub passed: ::core::option::Option<bool>,
-    /// Whether the outcome is certified, nothing was corrected since, and no open precinct can change it.
+    /// Whether it is certified and unchanged, the count has decided every seat, and no open precinct can change it.
     #[prost(bool, tag = "5")]
     pub is_final: bool,
     /// Whether precincts that are missing or open can change it.

@@ -69,7 +69,7 @@ export class ContestRecount {
     const { elected = [], passed = null } = named ?? {};
     const names = elected.map((id) => this.nameOf(id));
     const isCertified = isUnchanged && named !== null && named.print !== "in doubt";
-    const isFinal = isCertified && stated.can_change !== true;
+    const isFinal = isCertified && named.isSettled && stated.can_change !== true;
     this.differences.members("the outcome", stated, { elected, elected_names: names, passed, is_final: isFinal });
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;

@@ -8,6 +8,8 @@ export interface Winners {
   /** Their ids, the best first. Empty for a question, and for a count that does not decide its contest. */
   elected: string[];
   passed: boolean | null;
+  /** Whether the count decides its contest, and leaves no seat open. */
+  isSettled: boolean;
   /** Equal for equal outcomes. It has the open seats too. */
   print: string;
   /** Whether a sheet may be in doubt although the recount cannot tell. The nodes would then name nobody. */
@@ -84,7 +86,7 @@ function decide(
   const [first = 0n, last = 0n, next = 0n] = [0, seats - 1, seats].map((at) => ranked[at]?.total);
   if (needed !== null && question?.answer != null) {
     const passed = first === 0n ? null : ranked.some(({ id, total }) => id === question.answer && total >= needed);
-    return { elected: [], passed, print: String(passed), seats: String(passed), hasWriteIns: false };
+    return { elected: [], passed, isSettled: true, print: String(passed), seats: String(passed), hasWriteIns: false };
   }
   const seatOf = (total: bigint): Line["seat"] =>
     total < last || total === 0n ? "out" : total < (needed ?? 0n) ? "short" : total > next ? "in" : "tied";
@@ -101,10 +103,12 @@ function decide(
       .sort()
       .join();
   const hasWriteIns = writeIns >= (needed ?? 1n) && writeIns >= last;
-  const elects = question === null && night.method(part, "partial") === null;
+  const decides = night.method(part, "partial") === null;
+  const elected = lines.filter((line) => decides && question === null && fateOf(line) === "elected");
   return {
-    elected: lines.filter((line) => elects && fateOf(line) === "elected").map(({ id }) => id),
+    elected: elected.map(({ id }) => id),
     passed: null,
+    isSettled: decides && (question !== null || elected.length === seats),
     print: `${printOf(fateOf)} ${hasWriteIns}`,
     seats: lines.length > seats || needed !== null ? printOf(({ seat }) => seat) : "",
     hasWriteIns,
@@ -140,5 +144,7 @@ export function winnersOf(precincts: Precincts, part: Part): Winners {
   const rest = sound.length < units.length ? outcomeOf(sound) : all;
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   const isUnsure = units.some(({ isDoubted }) => isDoubted === undefined);
-  return isInDoubt ? { elected: [], passed: null, print: "in doubt", isUnsure } : { ...all, isUnsure };
+  return isInDoubt
+    ? { elected: [], passed: null, isSettled: false, print: "in doubt", isUnsure }
+    : { ...all, isUnsure };
 }

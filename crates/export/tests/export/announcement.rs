@@ -209,7 +209,22 @@ fn partial_count_never_says_that_its_outcome_is_safe() {
     certify(&mut poll);
     assert!(words(&poll).starts_with("Most votes in this count: Ana Ruiz."));
     assert!(words(&poll).ends_with(caveat));
-    assert_eq!(facts(&poll), json!(["certified", [], null, true, false]));
+    assert_eq!(facts(&poll), json!(["certified", [], null, false, false]));
+}
+
+#[test]
+fn certified_race_is_final_only_with_a_winner() {
+    for (park, elected, is_final) in [(19, json!(["ruiz"]), true), (20, json!([]), false)] {
+        let mut poll = published(RACE);
+        report(&mut poll, "library", [park, 20]);
+        report(&mut poll, "depot", [5, 5]);
+        report(&mut poll, "hall", [5, 5]);
+        certify(&mut poll);
+        assert_eq!(
+            facts(&poll),
+            json!(["certified", elected, null, is_final, false])
+        );
+    }
 }
 
 #[test]
