@@ -124,7 +124,7 @@ impl<'v> Document<'v> {
             &contrary.units(),
         ));
         blocks.extend(contrary.table(source)?);
-        blocks.extend(first_page::unchecked(source, &self.canvass));
+        blocks.extend(first_page::unchecked(source, &self.canvass)?);
         blocks.extend(history.tables());
         blocks.extend(self.method(paper));
         let marks = [

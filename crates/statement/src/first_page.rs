@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Standing, counted, counted_as, with_commas};
+use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
 use export::canvass::{Canvass, PaperCounts};
 use export::{Announcement, Shown, Summary};
 use ledger::{Fault, PaperState};
@@ -164,9 +164,9 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
     caucus::with_full_stops(sentences)
 }
 
-/// The precincts that have not reported, are under review, or lack agreeing paper although others have it. Paper that
+/// The precincts that have not reported, are under review or disputed, or lack agreeing paper although others have it. Paper that
 /// differs is among the contrary records.
-pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Vec<Block> {
+pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Result<Vec<Block>, Fault> {
     let papers: BTreeMap<&str, PaperState> = canvass
         .units
         .iter()
@@ -189,16 +189,24 @@ pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Vec<Block> {
             .map(|it| source.place(it));
         names.entry(label).or_default().extend(name);
     }
+    for (unit, reason) in source.view.questioned_units()? {
+        if reason == OpenReason::Disputed {
+            names
+                .entry("With an open dispute")
+                .or_default()
+                .push(source.place(&unit));
+        }
+    }
     if names.is_empty() {
-        return Vec::new();
+        return Ok(Vec::new());
     }
     let facts = names.into_iter().map(|(label, names)| Fact {
         label: format!("{label}: {}", with_commas(&names.len())),
         text: names.join("; "),
         ..Fact::default()
     });
-    vec![
+    Ok(vec![
         Block::Heading("Precincts that are missing or not checked".to_owned()),
         Block::Facts(facts.collect()),
-    ]
+    ])
 }

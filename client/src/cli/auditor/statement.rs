@@ -97,7 +97,7 @@ impl Statement {
             extent.has_later_records || now.lead != then.lead || now.contests != then.contests
         }) {
             warn(&format!(
-                "the statement lacks what was recorded after the certification; certify again to include it. Now:\n{}",
+                "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
                 two_lines(now)
             ));
         }
