@@ -91,7 +91,7 @@ test("before the first report there is a sentence and no list of zeros", async (
 });
 
 test("the documents of an earlier release give the figures in the order of the paper, and no leader", async () => {
-  const later = ["rankings", "headline", "being_checked", "official", "question", "questions", "can_lead", "not_reported", "outline"];
+  const later = ["rankings", "headline", "being_checked", "official", "question", "questions", "can_lead", "not_reported", "outline", "announcement"];
   const page = await open(browser, "about:blank", { size: DESK });
   await page.route("**/v1/page/events", (route) => route.fulfill({ status: 429, body: "no place" }));
   await page.route(/\/v1\/(page\/(totals|counties)|outlook)$/, async (route) => {

@@ -120,7 +120,7 @@ test("a first report after the certification counts only when two reviewers sign
     const [rita, ruth, paula] = await signIn();
     await compareWithCommand(paula);
     await reportLate(phone);
-    assert.match(night.tally("results"), /Bo Best leads Ana Pena by 10 votes/);
+    assert.match(night.tally("results"), /Bo Best wins\. Bo Best has the most votes, 10 more than Ana Pena/);
     await countLateReport(rita, ruth);
     await until("the report counts", () => /Ana Pena leads Bo Best by 79 votes/.test(night.tally("results")));
     assert.match(night.tally("results"), /Corrected since certification/);

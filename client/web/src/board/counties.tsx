@@ -122,7 +122,7 @@ function County({
         {isWrittenIn ? (
           words.writeInsAhead
         ) : support != null && leader !== undefined ? (
-          `${label(answer?.name ?? "")} ${support.share}%: ${outcomeWords.side[Number(support.reaches)]}`
+          `${label(answer?.name ?? "")} ${support.share}%: ${outcomeWords.side[Number(support.reaches)]} ${published < units ? outcomeWords.soFar : ""}`
         ) : leader === undefined ? (
           <span class="soft">{nothing}</span>
         ) : leaders.length > 1 ? (

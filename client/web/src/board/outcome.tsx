@@ -28,6 +28,12 @@ const say =
         mark: (votes: string, base: string) => `The mark is at ${votes} votes. Shares are of ${base}.`,
       };
 
+/** No seat is marked while a sheet that cannot be right decides it, or in a count that does not decide its contest. */
+export function seatsToShow(area: Pick<Area, "outcome" | "being_checked" | "announcement">): Outcome | undefined {
+  const isPartial = area.announcement?.sentences.some(({ kind }) => kind === "partial");
+  return isPartial || area.being_checked?.length ? undefined : (area.outcome ?? undefined);
+}
+
 /** A tie across the last seat has no line, because the order of equal totals means nothing. */
 const hasLine = ({ seats, lines }: Outcome): boolean =>
   seats > 1 && lines[seats] === "out" && lines[seats - 1] !== "out";

@@ -15,7 +15,7 @@ import { outcomeWords } from "../shared/words/outcome.ts";
 import { NewestChanges } from "./changes.tsx";
 import { AllEdits } from "./edits.tsx";
 import { UnitList, useFoundUnits } from "./lists.tsx";
-import { Correction, lineUnder, rowsOfSeats, SeatTag, shareOf, ThresholdMark } from "./outcome.tsx";
+import { Correction, lineUnder, rowsOfSeats, SeatTag, seatsToShow, shareOf, ThresholdMark } from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
@@ -96,9 +96,9 @@ function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
 function ContestCard({ totals, contest }: { totals: Totals; contest: Contest }): JSX.Element {
   const { id, name, candidates, precincts, released_precincts: published } = contest;
   const sum = candidates.reduce((all, { votes }) => all + votes, 0);
-  const outcome = contest.being_checked?.length ? undefined : (contest.outcome ?? undefined);
+  const outcome = seatsToShow(contest);
   const full = Math.max(sum, outcome?.threshold?.base ?? 0);
-  const rows = sum === 0 ? [] : candidates.slice(0, Math.max(SHOWN, rowsOfSeats(outcome)));
+  const rows = sum === 0 ? [] : candidates.slice(0, Math.max(SHOWN, rowsOfSeats(contest.outcome ?? undefined)));
   const { sentences, correction, outlook } = toldOf(contest, candidates);
   const [title = "", ...details] = sentences;
   const more = rows.length === 0 ? 0 : candidates.length - rows.length;

@@ -8,7 +8,16 @@ import { colourOf, type DataSet, type Row, rankingOf, setsOf } from "../shared/r
 import { contestWords } from "../shared/words/contests.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
-import { lineUnder, OutcomeNote, rowsOfSeats, SeatTag, SplitNote, shareOf, ThresholdMark } from "./outcome.tsx";
+import {
+  lineUnder,
+  OutcomeNote,
+  rowsOfSeats,
+  SeatTag,
+  SplitNote,
+  seatsToShow,
+  shareOf,
+  ThresholdMark,
+} from "./outcome.tsx";
 import { CheckedAgainstPaper } from "./paper.tsx";
 
 /** The number of candidates on the first screen. */
@@ -66,8 +75,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
 }
 
 /** Seats belong to the result, and to no other data set. None are shown while a precinct that decides them is checked. */
-const outcomeIn = ({ outcome, being_checked: checked }: Area, { at }: DataSet) =>
-  at === 0 && !checked?.length ? (outcome ?? undefined) : undefined;
+const outcomeIn = (area: Area, { at }: DataSet) => (at === 0 ? seatsToShow(area) : undefined);
 
 function Tabs({ sets, choice: { set, choose } }: { sets: readonly DataSet[]; choice: Choice }) {
   const pressed = ({ key }: KeyboardEvent): void => {
@@ -105,7 +113,7 @@ function Table({ totals, area, set, hasNational }: { totals: Totals; area: Area;
   const [isOpen, setOpen] = useState(false);
   const { rows, sum } = rankingOf(totals.groups, area, set.at);
   const outcome = outcomeIn(area, set);
-  const shown = Math.max(LEADERS, rowsOfSeats(outcome));
+  const shown = Math.max(LEADERS, rowsOfSeats(area.outcome ?? undefined));
   const others = rows.length > shown + 1 ? rows.slice(shown) : [];
   const most = Math.max(1, outcome?.threshold?.votes ?? 0, ...rows.map(({ value }) => value));
   const added = (number: (row: Row) => number): number => others.reduce((all, row) => all + number(row), 0);

@@ -81,7 +81,7 @@ export function outcomesInSpanish(parts: Parts): Record<string, string> {
     cannot_be_right: `Las cifras de ${listed(further, "y")} no pueden ser correctas, y deciden el desenlace`,
     corrected: `${cause} da otro desenlace, que no está certificado`,
     outcome_stands: "Las correcciones desde la certificación no cambian este desenlace",
-    certification_revoked: "La certificación terminó, porque una de sus claves se revocó por robo",
+    certification_revoked: "La certificación quedó sin efecto, porque una de sus claves se revocó por robo",
     outcome_withheld: "El desenlace certificado está retenido",
     leaves_out: "Estas cifras omiten precintos que no están publicados",
     can_change: whatCanChange(further),
@@ -99,6 +99,7 @@ const en = {
   sides: ["Below the threshold", "Reaches the threshold"],
   againstThreshold: "Against the threshold",
   side: ["below", "enough"],
+  soFar: "so far",
   aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
 };
 
@@ -111,6 +112,7 @@ const es: typeof en = {
   sides: ["Por debajo del umbral", "Alcanza el umbral"],
   againstThreshold: "Frente al umbral",
   side: ["no alcanza", "alcanza"],
+  soFar: "hasta ahora",
   aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
 };
 
