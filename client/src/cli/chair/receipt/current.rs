@@ -70,7 +70,7 @@ impl Current {
                     receipt.leaf().kind()
                 ),
             )
-            .now("give the receipt of a report or of another act for a unit")
+            .now("give the receipt of an act for a unit; the page /check says whether a certification is current")
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
