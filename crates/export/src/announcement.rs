@@ -159,9 +159,16 @@ impl Announcement {
         joined(self.correction.iter())
     }
 
-    /// All sentences but that about open precincts.
-    pub(crate) fn without_outlook(&self) -> String {
-        joined(self.sentences.iter().chain(&self.correction))
+    /// The text without the sentence about open precincts, which it does not read.
+    pub(crate) fn without_outlook<T: Tables>(
+        view: &View<'_, T>,
+        summary: &Summary,
+        ranking: &Ranking,
+    ) -> Result<String, Fault> {
+        let words = Words::read(view, summary, ranking)?;
+        Ok(caucus::with_full_stops(
+            words.sentences.iter().chain(&words.correction),
+        ))
     }
 
     fn all(&self) -> impl Iterator<Item = &Sentence> {

@@ -109,7 +109,7 @@ words! {
         Passed "outcome_passed",
         /// Whether the outcome is final.
         Final "outcome_final",
-        /// `winner`, for a candidate who is elected for good.
+        /// `winner`, for a candidate whose election is certified.
         Winner "state after the election",
     }
 }

@@ -138,8 +138,11 @@ pub(super) fn of_areas<T: Tables>(
         };
         match &prospect.outlook.contest {
             OutlookArea::Statewide => {
-                let words = Announcement::read(view, summary)?.map(|it| it.without_outlook());
-                areas.whole = Lead::new(rules, summary.ranking().zip(words), prospect, &own);
+                let ranking = summary.ranking();
+                let words = ranking
+                    .as_ref()
+                    .map(|it| Announcement::without_outlook(view, summary, it));
+                areas.whole = Lead::new(rules, ranking.zip(words.transpose()?), prospect, &own);
                 areas.can_change = prospect.can_change;
             }
             OutlookArea::District(id) => {
