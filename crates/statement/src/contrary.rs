@@ -9,7 +9,7 @@ use pdf::statement::{Block, Column};
 use receipt::Leaf;
 use receipt::leaf::{Decision, LeafKind};
 
-use crate::source::{Part, Source, capitalised};
+use crate::source::{Part, Source, capitalised, ending_with_reason};
 
 /// How many cells of a record are printed.
 const CELLS: usize = 8;
@@ -162,10 +162,10 @@ fn outcomes(source: &Source<'_>, places: &BTreeSet<usize>) -> String {
 fn cells(rules: &Rules, record: &ContraryRecord) -> String {
     let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
-        let says = with_commas(stated.get(&cell)?);
+        let claimed = with_commas(stated.get(&cell)?);
         let counts = record.counted.as_ref().and_then(|it| it.get(&cell));
         let counts = counts.map_or_else(|| "none".to_owned(), with_commas);
-        Some(format!("{}: {says} ({counts})", cell_name(rules, &cell)))
+        Some(format!("{}: {claimed} ({counts})", cell_name(rules, &cell)))
     });
     let mut lines: Vec<String> = lines.take(CELLS).collect();
     let more = record.cells.len().saturating_sub(CELLS);
@@ -230,9 +230,7 @@ fn settlement(source: &Source<'_>, index: LeafIndex) -> Result<String, Fault> {
         .header()
         .map(|it| source.day(it.time))
         .unwrap_or_default();
-    let reason = leaf
-        .reason()
-        .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"));
+    let reason = ending_with_reason(&leaf);
     let signers = source
         .view
         .changes(index, 1)?

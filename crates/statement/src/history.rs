@@ -9,7 +9,7 @@ use pdf::statement::{Block, Column};
 use receipt::leaf::{Amendment, Earlier};
 use receipt::{Leaf, ShortCode};
 
-use crate::source::{Part, Source, capitalised};
+use crate::source::{Part, Source, capitalised, ending_with_reason};
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -126,10 +126,7 @@ impl History {
         } else {
             return Ok(Vec::new());
         };
-        let reason = leaf
-            .reason()
-            .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"));
-        Ok(vec![capitalised(&what) + &reason])
+        Ok(vec![capitalised(&what) + &ending_with_reason(leaf)])
     }
 
     /// The words for the first close, or for an earlier certification. `past` has the outcomes at that leaf.

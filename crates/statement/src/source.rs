@@ -129,3 +129,9 @@ pub(crate) fn capitalised(text: &str) -> String {
     let first = letters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(letters).collect()
 }
+
+/// The end of a sentence about an act: its signers' reason in quotes, or a full stop.
+pub(crate) fn ending_with_reason(leaf: &Leaf) -> String {
+    leaf.reason()
+        .map_or_else(|| ".".to_owned(), |it| format!(": “{it}”"))
+}
