@@ -11,6 +11,9 @@ import { columnsOf } from "./sums.js";
 /** Adds up some columns of a sheet. */
 type Sum = (columns: string[]) => bigint;
 
+/** The columns on each side of a `must` line. */
+const sidesOf = (check: string): string[][] => check.split(/ <?= /).map((side) => side.split(" + "));
+
 function sumOver(cells: readonly Cell[], rows: (string | null)[]): Sum {
   const own = cells.filter(({ group }) => rows.includes(group));
   return (columns) => own.reduce((sum, { column, count }) => (columns.includes(column) ? sum + count : sum), 0n);
@@ -31,7 +34,7 @@ export function contradictions(night: Night, unit: Unit, part: Part, cells: read
     return whole(columns) - whole(votes) + ballots;
   };
   const holds = (check: string): boolean => {
-    const [left = [], right = []] = check.split(/ <?= /).map((side) => side.split(" + "));
+    const [left = [], right = []] = sidesOf(check);
     const fits = (least: Sum, most: Sum): boolean =>
       least(left) <= most(right) && (check.includes("<=") || least(right) <= most(left));
     const isOfGroups = [...left, ...right].every((column) => ofGroups.includes(column));
@@ -52,7 +55,7 @@ export function isPlain(night: Night, unit: Unit, cells: readonly Cell[]): boole
     const [whole, groups] = [over(["-", part.id, ...rows]), rows.map((row) => over([row]))];
     // A ballot with several marks is checked as a range. If the sums fit exactly, they fit that too.
     const holds = (check: string): boolean => {
-      const [left = [], right = []] = check.split(/ <?= /).map((side) => side.split(" + "));
+      const [left = [], right = []] = sidesOf(check);
       const sums = [...left, ...right].every((column) => ofGroups.includes(column)) ? groups : [whole];
       return sums.every((sum) => sum(left) === sum(right) || (check.includes("<=") && sum(left) < sum(right)));
     };

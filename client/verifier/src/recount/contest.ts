@@ -57,7 +57,7 @@ export class ContestRecount {
   }
 
   /**
-   * `winners` are null unless they were certified. After a correction a file may name nobody. Files of earlier releases
+   * `winners` are null unless they were certified. After a correction a file may name no winner. Files of earlier releases
    * have no outcome.
    */
   compareOutcome(winners: Winners | null, isUnchanged: boolean): void {

@@ -5,7 +5,7 @@
  * recount does not know every such fault. So a precinct can have several courses, until a later record names its head.
  */
 import { field, type LogRecord, type Signer } from "./records.js";
-import { areOthers, differsFrom, printOf } from "./sheets.js";
+import { areOthers, differsFrom, findingsOf, printOf } from "./sheets.js";
 
 /** The record that counts, and the record with its figures. They differ if reviewers took another record. */
 export interface Head {
@@ -119,8 +119,7 @@ export class Course {
     if (taken !== undefined) this.decide(record, taken, [...taken.signedBy, ...record.signedBy]);
     if (decision === "ask") this.asked = record.index;
     if (decision === "hold") this.kept = record.index;
-    const accepted = decision === "accept" ? record.text.matchAll(/^finding (\S+)$/gm) : [];
-    for (const [, code = ""] of accepted) this.settled.set(code, record);
+    if (decision === "accept") for (const code of findingsOf(record)) this.settled.set(code, record);
   }
 
   private decide(record: LogRecord, source: LogRecord, signers: Signer[]): void {

@@ -12,7 +12,7 @@ export interface Winners {
   isSettled: boolean;
   /** Equal for equal outcomes. It has the open seats too. */
   print: string;
-  /** Whether a sheet may be in doubt although the recount cannot tell. The nodes would then name nobody. */
+  /** Whether a sheet may be in doubt although the recount cannot tell. The nodes would then name no winner. */
   isUnsure: boolean;
 }
 
@@ -115,7 +115,7 @@ function decide(
   };
 }
 
-/** Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, nobody is named. */
+/** Sheets that cannot be right, and that no reviewer has accepted, must not decide. If they do, there is no winner. */
 export function winnersOf(precincts: Precincts, part: Part): Winners {
   const { night } = precincts;
   const sheets = precincts.sheets();

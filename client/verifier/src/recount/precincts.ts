@@ -6,7 +6,7 @@ import { Course, type Head, type Surroundings } from "./course.js";
 import { label, Night, rowOf } from "./night.js";
 import { EXIT, Problem } from "./problem.js";
 import { field, type LogRecord, type Records } from "./records.js";
-import { hasVotes, statedIn } from "./sheets.js";
+import { findingsOf, hasVotes, statedIn } from "./sheets.js";
 import { columnsOf } from "./sums.js";
 
 /** A precinct with more courses stays undecided. */
@@ -62,7 +62,7 @@ export class Precincts {
       .history(unit)
       .filter((one) => field(one, "decision") === "accept" && field(one, "of") === of);
     const trusted = reviews.filter((review) => !this.isStolen(review));
-    return trusted.flatMap(({ text }) => [...text.matchAll(/^finding (\S+)$/gm)].map(([, code = ""]) => code));
+    return trusted.flatMap(findingsOf);
   }
 
   /** The figures that count, by the ids of their precincts. */

@@ -37,3 +37,7 @@ function isOnePerson(one: Signer, other: Signer): boolean {
   const isNamedAlike = first && second && first[2] === second[2] && [first[1], second[1]].includes("person");
   return one.key === other.key || isNamedAlike === true;
 }
+
+/** The codes of the findings that a review names. */
+export const findingsOf = ({ text }: LogRecord): string[] =>
+  [...text.matchAll(/^finding (\S+)$/gm)].map(([, code = ""]) => code);
