@@ -15,8 +15,8 @@ use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, table};
 #[derive(Debug, Args)]
 #[command(after_help = "\
 Open are precincts that have not reported, are under review or disputed, or have a signed record with
-other figures that nobody has settled. So are games of chance without a recorded result. An outcome
-is decided if all of them together cannot change who has a seat, or whether a threshold is reached.
+other figures that no reviewer has settled. So are games of chance without a recorded result. An
+outcome is decided if all of them together cannot change who has a seat, or whether a threshold is reached.
 Write-ins count as a rival.
 
 With several contests the command prints the outcome of each. --contest lists the precincts of one.

@@ -235,8 +235,8 @@ impl Send {
                 .for_each(|it| warnings::say(it, &wording));
             return Ok(None);
         }
-        let mut says = describe::says(leaf, client.election(), &wording);
-        says.extend(match &answer {
+        let mut lines = describe::says(leaf, client.election(), &wording);
+        lines.extend(match &answer {
             Some(answer) => Effect { leaf, answer }.changes(&wording),
             None => vec!["No node shows the effect of this act.".to_owned()],
         });
@@ -244,7 +244,7 @@ impl Send {
             quiet: output.quiet && self.yes,
             ..output
         };
-        aloud.say(&says.join("\n"));
+        aloud.say(&lines.join("\n"));
         let answer = answer.unwrap_or_default();
         for warning in &answer.warnings {
             warnings::say(warning, &wording);

@@ -10,7 +10,7 @@ use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PartialOptions {
-    /// The count elects nobody, because it has only a part of the votes, such as one county of a state's race.
+    /// The count elects no candidate, because it has only a part of the votes, such as one county of a state's race.
     #[arg(long)]
     partial: bool,
     /// As --partial, for the contest with this name or id; repeat it for each.
@@ -82,7 +82,7 @@ fn ask(rules: Rules) -> Outcome<Rules> {
     let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
     let chosen = MultiSelect::new()
         .with_prompt(
-            "The contests that they do NOT decide (Space marks or unmarks one, Enter goes on)",
+            "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter goes on)",
         )
         .items_checked(contests.iter().map(|it| (&it.name, true)))
         .interact()
