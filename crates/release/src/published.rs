@@ -48,12 +48,13 @@ impl Published {
 /// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
 pub(crate) fn four_decimals(text: &str) -> Result<RoundedSde, Wrong> {
     let owned = || text.to_owned();
-    RoundedSde::parse(text).ok_or_else(|| {
+    let plain = text::without_exponent(text);
+    RoundedSde::parse(plain.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
         let digits = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
         if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
             Wrong::Negative(owned())
-        } else if has_exponent(text) {
+        } else if has_exponent(text) && plain.is_none() {
             Wrong::Exponent(owned())
         } else if digits(whole) && whole.len() > 15 {
             Wrong::TooLarge(owned())
@@ -72,11 +73,13 @@ mod tests {
         let read = |text| four_decimals(text).map(|number| number.to_string());
         assert_eq!(read("0.24").as_deref(), Ok("0.2400"));
         assert_eq!(read("0").as_deref(), Ok("0.0000"));
-        for bad in ["", ".5", "1.23456", "1.2.3", "1,5", " 1", "NaN"] {
+        assert_eq!(read("4E-01").as_deref(), Ok("0.4000"));
+        assert_eq!(read("6,93E-02").as_deref(), Ok("0.0693"));
+        for bad in ["", "1e-5", ".5", "1.23456", "1.2.3", "1,5", " 1", "NaN"] {
             assert_eq!(read(bad), Err(Wrong::NotADecimal(bad.to_owned())));
         }
         assert_eq!(read("-0.5"), Err(Wrong::Negative("-0.5".to_owned())));
-        for exponent in ["1e-5", "4E-01", "6,93E-02"] {
+        for exponent in ["1.2E+05", "1E+03"] {
             assert_eq!(read(exponent), Err(Wrong::Exponent(exponent.to_owned())));
         }
         let long = "99999999999999999999";

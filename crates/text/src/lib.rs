@@ -15,6 +15,6 @@ mod words;
 
 pub use encoding::{NotText, decode, windows_1252};
 pub use lines::{Lines, lines};
-pub use number::{DecimalMark, whole_digits};
+pub use number::{DecimalMark, whole_digits, without_exponent};
 pub use typography::{name, printable, straightened};
 pub use words::{has_any, words};

@@ -33,10 +33,12 @@ impl DecimalMark {
 /// decimals that are zero: `1060` for ` 1,060 `, `60` for `60.0`.
 ///
 /// None for everything else. With a decimal point, `1.060` is refused, because some people mean 1060
-/// and others a little more than 1. `1.2E+05` is refused, because a spreadsheet writes it for 123456
-/// in a narrow column.
+/// and others a little more than 1. An exponent is read as [`without_exponent`] does.
 pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
     let text = text.trim();
+    if let Some(plain) = without_exponent(text) {
+        return is_digits(&plain).then_some(plain);
+    }
     let whole = match text.split_once(mark.sign()) {
         Some((whole, "0" | "00")) => whole,
         Some(_) => return None,
@@ -61,6 +63,28 @@ pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
         && !first.starts_with('0')
         && groups.all(|group| is_digits(group) && group.len() == 3);
     sound.then(|| whole.split(separator).collect())
+}
+
+/// A number in exponent form as plain digits, with a point if it needs one: `0.4` for `4E-01`, `1050` for `1,050E+03`.
+///
+/// None for other text, and for a number that may have lost digits: a spreadsheet writes `1.2E+05` for 123456 in a
+/// narrow column. Below 1000 that form is no shorter than the digits.
+pub fn without_exponent(text: &str) -> Option<String> {
+    let (number, exponent) = text.trim().split_once(['e', 'E'])?;
+    let (first, decimals) = number.split_once(['.', ',']).unwrap_or((number, ""));
+    let (exponent, digits) = (exponent.parse::<i8>().ok()?, [first, decimals].concat());
+    let places = usize::from(exponent.unsigned_abs());
+    if first.len() != 1 || !is_digits(&digits) || exponent > 2 && decimals.len() < places {
+        return None;
+    }
+    let plain = if exponent < 0 {
+        format!("0.{}{digits}", "0".repeat(places - 1))
+    } else {
+        let digits = format!("{digits:0<width$}", width = places + 1);
+        let (whole, rest) = digits.split_at_checked(places + 1)?;
+        format!("{whole}.{rest}")
+    };
+    Some(plain.trim_end_matches('0').trim_end_matches('.').to_owned())
 }
 
 fn is_digits(text: &str) -> bool {
@@ -90,6 +114,29 @@ mod tests {
         let comma = |text| whole_digits(text, DecimalMark::Comma);
         assert_eq!(comma("1.060").as_deref(), Some("1060"));
         assert_eq!(comma("60,0").as_deref(), Some("60"));
+    }
+
+    #[test]
+    fn without_exponent_reads_only_exact_numbers() {
+        for (text, plain) in [
+            ("4E-01", Some("0.4")),
+            ("6,93E-02", Some("0.0693")),
+            ("0E+00", Some("0")),
+            ("4E+01", Some("40")),
+            ("1.050E+03", Some("1050")),
+            ("1.2345e3", Some("1234.5")),
+            ("1.05E+03", None),
+            ("5.15555E+09", None),
+            ("12E3", None),
+            ("Eve", None),
+        ] {
+            assert_eq!(without_exponent(text).as_deref(), plain, "{text}");
+        }
+        assert_eq!(whole_digits("1.234E+00", DecimalMark::Comma), None);
+        assert_eq!(
+            whole_digits("1,67E+02", DecimalMark::Comma).as_deref(),
+            Some("167")
+        );
     }
 
     #[test]

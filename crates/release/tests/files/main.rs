@@ -230,7 +230,7 @@ const WRONG_SNAPSHOTS: &str = "\
 Biden,20     | Biden,-20    | line 2, field `first_alignment`: `-20` is negative
 20,22        | 20,22.5      | line 2, field `final_alignment`: `22.5` is not a count
 Biden,20     | Biden,       | line 2, field `first_alignment`: `` is not a count
-Biden,20     | Biden,2.0E+01 | line 2, field `first_alignment`: `2.0E+01` may have lost digits
+Biden,20     | Biden,2.0E+04 | line 2, field `first_alignment`: `2.0E+04` may have lost digits
 Biden,20     | Biden,1.060  | line 2, field `first_alignment`: `1.060` is not a count
 7,Adair      | ,Adair       | line 2, field `precinct_id`: the row names no unit
 Biden,20     | Biden,9007199254740992 | line 2, field `first_alignment`: `9007199254740992` is too large
