@@ -49,6 +49,39 @@ fn counts_leave_out_a_figure_that_lacks_a_usual_part() {
 }
 
 #[test]
+fn counts_leave_out_a_figure_with_a_hidden_part() {
+    for (column, rows) in [
+        ("mode", "Best,Election day,30;Best,Mail,*"),
+        ("mode", "Best,Election day,30;Best,Mail,"),
+        ("party", "Best,Blue,30;Best,Labor,N/A"),
+        ("party", "Best,,30;Best,,<10"),
+    ] {
+        let found = lines(
+            &vote(GROUPS),
+            &format!(
+                "id,candidate,{column},votes\na1,{}\n",
+                rows.replace(';', "\na1,")
+            ),
+            None,
+        );
+        assert!(found.iter().all(|it| !it.starts_with("a1 ")), "{found:#?}");
+        assert!(
+            found
+                .iter()
+                .any(|it| it.starts_with("{2, 3} a part of this figure is hidden")),
+            "{found:#?}"
+        );
+    }
+    let header = "candidate,mode,votes";
+    check(
+        header,
+        "Best,Total,3.2E+01;Best,Mail,*",
+        &["a1 best votes 32", "{3} under `votes`"],
+    );
+    check(header, "Best,Mail,30;Best,Mail,", &["a1 best votes 30"]);
+}
+
+#[test]
 fn counts_keep_repeats_and_contradictions() {
     let repeat = "{2, 3} `a1` is listed more than once; equal figures";
     let contradiction = "{2, 3} `a1` is listed more than once; figures that contradict";

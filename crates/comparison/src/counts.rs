@@ -8,7 +8,6 @@ use serde::Serialize;
 use spreadsheet::Row;
 
 use super::cells::{COMPUTED, CellFinder, Miss};
-use super::headings::Heading;
 use super::layout::Layout;
 use super::no_figure::is_no_figure;
 use super::splits::part;
@@ -42,6 +41,8 @@ struct Reader<'a> {
     units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Statement<'a>>>>,
     /// The write-ins that may lack votes, because the unit has votes for an unknown name.
     incomplete: BTreeSet<(UnitId, GroupId)>,
+    /// The places that name a cell, and have no figure that can be read.
+    gaps: BTreeMap<(UnitId, Cell), Vec<(Row<'a>, usize)>>,
     notes: Notes,
 }
 
@@ -61,23 +62,23 @@ impl Counts {
             cells: CellFinder::new(layout),
             units: BTreeMap::new(),
             incomplete: BTreeSet::new(),
+            gaps: BTreeMap::new(),
             notes: Notes::default(),
         };
-        for row in layout
-            .table
-            .rows()
-            .filter(|row| filled(layout, *row).next().is_some())
-        {
+        for row in layout.table.rows() {
             let subject = if layout.is_derived(row) {
                 RowSubject::Sum
             } else {
                 finder.find(row)
             };
+            let is_empty = layout
+                .figures
+                .iter()
+                .all(|(index, _)| is_no_figure(row.cell(*index)));
             match subject {
-                RowSubject::Unit(unit) if unit.is_canary() => {
-                    reader.leave_out(row, "the test line is no precinct");
-                }
-                RowSubject::Unit(unit) => reader.read_row(&unit, row),
+                RowSubject::Unit(unit) if !unit.is_canary() => reader.read_row(&unit, row),
+                _ if is_empty => {}
+                RowSubject::Unit(_) => reader.leave_out(row, "the test line is no precinct"),
                 RowSubject::Sum => reader.leave_out(row, COMPUTED),
                 RowSubject::Unknown(why) => reader.leave_out(row, why),
             }
@@ -116,21 +117,20 @@ impl Counts {
     }
 }
 
-/// The columns in which a row has a figure.
-fn filled<'a>(layout: &Layout<'a>, row: Row<'_>) -> impl Iterator<Item = (usize, &'a Heading)> {
-    layout
-        .figures
-        .iter()
-        .copied()
-        .filter(move |(index, _)| !is_no_figure(row.cell(*index)))
-}
-
 impl<'a> Reader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
-        for (index, heading) in filled(self.layout, row) {
+        for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
             let cell = cell.and_then(|cell| self.on_sheet(unit, cell));
-            match (cell, row.count_at(index)) {
+            let (figure, is_empty) = (row.count_at(index), is_no_figure(row.cell(index)));
+            if let (Ok(cell), Err(_)) = (&cell, &figure) {
+                self.gaps
+                    .entry((unit.clone(), cell.clone()))
+                    .or_default()
+                    .push((row, index));
+            }
+            match (cell, figure) {
+                _ if is_empty => {}
                 (Ok(cell), Ok(figure)) => {
                     let cells = self.units.entry(unit.clone()).or_default();
                     // Nearly every cell is stated once.
@@ -138,7 +138,7 @@ impl<'a> Reader<'a> {
                     statements.push(Statement { row, index, figure });
                 }
                 (Err(Miss { why, write_ins }), figure) => {
-                    if let (Some(group), Ok(1..)) = (write_ins, figure) {
+                    if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
                         self.incomplete.insert((unit.clone(), group));
                     }
                     self.leave_out(row, why);
@@ -257,6 +257,49 @@ impl<'a> Reader<'a> {
         self.units = units;
     }
 
+    /// Whether a place without a figure may be a part of the sum of these statements. A stated total has all parts, and
+    /// an empty copy of a row is none.
+    fn is_missing_part(
+        &self,
+        (row, index): (Row<'_>, usize),
+        statements: &[Statement<'_>],
+        is_shared: bool,
+    ) -> bool {
+        let splits = &self.layout.splits;
+        let columns = if is_shared {
+            splits.ways.clone()
+        } else {
+            splits.columns()
+        };
+        let parts = |row: Row<'_>| {
+            columns
+                .iter()
+                .map(|it| part(row.cell(*it)))
+                .collect::<Vec<_>>()
+        };
+        let (own, text) = (parts(row), row.cell(index));
+        let covers = |it: &Statement<'_>| {
+            let other = parts(it.row);
+            if other != own {
+                return other
+                    .iter()
+                    .zip(&own)
+                    .all(|(other, own)| other.is_none() || other == own);
+            }
+            let mut labels = splits
+                .unclear
+                .iter()
+                .chain(&self.layout.group_names)
+                .filter(|_| !is_shared);
+            is_no_figure(text)
+                && (text.is_empty() || it.index == index)
+                && labels.all(|at| it.row.cell(*at) == row.cell(*at))
+        };
+        let is_total =
+            own.iter().all(Option::is_none) && statements.iter().all(|it| parts(it.row) != own);
+        !is_total && !statements.iter().any(covers)
+    }
+
     /// The one figure of each of a unit's cells.
     fn settle(
         &mut self,
@@ -275,6 +318,20 @@ impl<'a> Reader<'a> {
                 continue;
             }
             let is_shared = self.is_shared(&cell);
+            let gaps = self
+                .gaps
+                .remove(&(unit.clone(), cell.clone()))
+                .unwrap_or_default();
+            if let Some((row, _)) = gaps
+                .into_iter()
+                .find(|gap| self.is_missing_part(*gap, &statements, is_shared))
+            {
+                let why = "a part of this figure is hidden or cannot be read, so the figure is not compared; write every \
+                           part as a number, also 0";
+                self.notes
+                    .leave_out(lines(&statements).chain([row.line()]), why.to_owned());
+                continue;
+            }
             // A party beside a shared number is that of the row's candidate, or has its own primary.
             let columns: &[usize] = match (is_shared, split_numbers.contains(&cell.column)) {
                 (false, _) => &splitting,
