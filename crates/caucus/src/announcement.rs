@@ -5,6 +5,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
+use crate::count::Delegates;
 use crate::headline::{Sentence, rounded};
 use crate::id::GroupId;
 use crate::phrases::{counted, listed, with_commas};
@@ -112,12 +113,26 @@ impl Ranking {
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
         }
+        sentences.extend(self.words_of_delegates(false));
         sentences
     }
 
-    /// Whether the candidates with a seat are elected. A partial count and a poll only say who has the most votes.
+    /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
+    /// the most votes.
     pub fn elects(&self) -> bool {
-        !self.method().is_partial() && self.measure != Measure::Answers
+        !self.method().is_partial() && self.measure != Measure::Answers && self.division.is_none()
+    }
+
+    /// Whether these figures leave the party nothing to settle.
+    pub fn is_settled(&self) -> bool {
+        let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
+        let has_all_delegates = self.delegates().is_some_and(|it| {
+            let mut holders = it.allocations().flat_map(|part| part.by.keys());
+            it.open() == Delegates::ZERO && !holders.any(GroupId::has_several_people)
+        });
+        !self.method().is_partial()
+            && (is_filled || !self.elects())
+            && (has_all_delegates || self.division.is_none())
     }
 
     /// The words for certified figures: who is elected or what has passed, and what the party must still settle.
@@ -137,6 +152,15 @@ impl Ranking {
             return [title]
                 .into_iter()
                 .chain(self.needs(answer, true))
+                .collect();
+        }
+        if self.division.is_some() {
+            let has_votes = !self.first().0.is_empty();
+            let lead = has_votes.then(|| self.margin().unwrap_or_else(|| self.lead()));
+            return self
+                .words_of_delegates(true)
+                .into_iter()
+                .chain(lead)
                 .collect();
         }
         if !self.elects() {
@@ -398,7 +422,7 @@ impl Sentence {
         ]
     }
 
-    fn plain(kind: &'static str, text: &str) -> Self {
+    pub(crate) fn plain(kind: &'static str, text: &str) -> Self {
         Self::new(kind, [], String::new(), text.into())
     }
 }

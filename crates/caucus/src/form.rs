@@ -115,6 +115,21 @@ impl Form {
         all.find(|column| column.id == id)
     }
 
+    /// The form of one contest, whose `each` numbers are in the room. Without one of them, a sum that had it may be too
+    /// small.
+    pub(crate) fn of_contest(&self, omitted: Option<ColumnId>) -> Self {
+        let mut form = self.clone();
+        form.room.append(&mut form.each);
+        form.room.retain(|it| Some(it.id) != omitted);
+        for check in &mut form.checks {
+            if let Some(place) = check.left.0.iter().position(|id| Some(*id) == omitted) {
+                check.left.0.remove(place);
+                check.relation = Relation::AtMost;
+            }
+        }
+        form
+    }
+
     /// Whether the rule file states the form. The form of Iowa 2020 is implied.
     pub(crate) fn is_written(&self) -> bool {
         self.column(ColumnId::ATTENDEES).is_none()

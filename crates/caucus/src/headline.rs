@@ -28,9 +28,11 @@ pub struct Sentence {
 
 impl Ranking {
     /// Who leads and by how much. Further sentences follow about the last seat, the threshold, and write-ins that have
-    /// more votes than a candidate with a seat.
+    /// more votes than a candidate with a seat, and about national delegates.
     pub fn headline(&self) -> Vec<Sentence> {
-        self.standings(|line| Vec::from_iter(self.against_threshold(line)))
+        let mut sentences = self.standings(|line| Vec::from_iter(self.against_threshold(line)));
+        sentences.extend(self.words_of_delegates(false));
+        sentences
     }
 
     /// The headline, with these sentences about the line that the threshold tests.
@@ -98,18 +100,11 @@ impl Ranking {
         let is_tested = self
             .in_favour()
             .map_or_else(|| line.group.can_lead(), |it| it == line);
-        let is_clear = |places: &u8| {
-            let share = percent(votes, needed.base, *places);
-            if votes < needed.votes {
-                let threshold = needs.share;
-                return share != percent(threshold.numerator(), threshold.denominator(), *places);
-            }
-            let all = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
-            let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
-            digits.is_some_and(|it| it >= needs.of(all))
+        let share = if is_tested {
+            needs.percent(votes, needed.base)
+        } else {
+            percent(votes, needed.base, 1)
         };
-        let places = (1..=6).find(is_clear).filter(|_| is_tested);
-        let share = percent(votes, needed.base, places.unwrap_or(1));
         Some(share.unwrap_or_else(|| "0.0".to_string()))
     }
 

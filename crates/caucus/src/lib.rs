@@ -102,7 +102,7 @@ pub use local_time::LocalTime;
 pub use national::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
-    UnitState, can_change, outlook, prospects,
+    UnitState, can_change, delegates_can_change, outlook, prospects,
 };
 pub use phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 pub use published::{
@@ -118,9 +118,9 @@ pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, Roster, Unit};
 pub use rounded_sde::RoundedSde;
 pub use rules::{
-    AwardRules, Base, ContestHeading, Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS,
-    MAX_SHEETS, Method, National, Needs, Pool, Reads, Rounding, Rules, SatelliteStep, Share,
-    Variant, ViabilityRule, ViabilityStep,
+    AwardRules, Base, ContestHeading, DelegateRounding, Delegation, Group, Half, MAX_ALL_GROUPS,
+    MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Needs, Pool, Reads, Rounding, Rules,
+    SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
 };
 pub use scale::{Ratio, Scale, Scaled};
 pub use sde::{Sde, percent};

@@ -1,20 +1,29 @@
-//! National delegates (R11): a projection from state delegate equivalents, by district, at large and
-//! for the leaders.
+//! National delegates: by district, at large and for the leaders. A caucus divides them by state delegate equivalents
+//! (R11), and a count by its votes.
 //!
-//! Each allocation includes the groups with at least the rules' share of all equivalents, and divides the seats among
-//! them by largest remainder. If the remainders for the last seat are equal, that seat stays open.
+//! A group with the winner's share of the whole takes all. Otherwise each part is divided separately, among the groups
+//! that have the threshold's share there. Abstentions are no votes. A seat for which groups are tied stays open.
 
-use alloc::collections::BTreeMap;
+mod words;
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
-
-use num_bigint::BigInt;
-use num_rational::BigRational;
 
 use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
+use crate::phrases::listed;
 use crate::results::{ResultRow, Results};
-use crate::rules::{Rules, Share};
-use crate::sde::{Sde, product};
+use crate::roster::{Roster, Unit};
+use crate::rules::{Base, DelegateRounding, Delegation, Needs, Rules};
+use crate::sde::Sde;
+
+/// The votes or equivalents of each group in one area.
+pub(crate) type Votes = BTreeMap<GroupId, Sde>;
+
+/// The seats of each group in each part.
+pub(crate) type SeatsByPart = Vec<BTreeMap<GroupId, Delegates>>;
 
 /// All national delegates of a contest.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -45,9 +54,9 @@ pub struct Allocation {
 pub enum OpenSeats {
     /// There are none.
     None,
-    /// Groups with equal remainders, more of them than seats are left.
+    /// Groups with equal claims, for which too few seats are left.
     Tied {
-        /// The groups, ascending; each may have one more seat.
+        /// The groups, ascending.
         groups: Vec<GroupId>,
         /// The seats left for them.
         seats: Delegates,
@@ -67,6 +76,15 @@ impl NationalDelegates {
         let districts = self.districts.iter().map(|(_, allocation)| allocation);
         districts.chain([&self.at_large, &self.leaders])
     }
+
+    /// The seats that no group has.
+    pub fn open(&self) -> Delegates {
+        Delegates::sum(self.allocations().map(Allocation::open_seats))
+    }
+
+    pub(crate) fn seats_by_part(&self) -> SeatsByPart {
+        self.allocations().map(|it| it.by.clone()).collect()
+    }
 }
 
 impl Allocation {
@@ -74,63 +92,206 @@ impl Allocation {
     pub fn of(&self, group: &GroupId) -> Delegates {
         self.by.get(group).copied().unwrap_or_default()
     }
+
+    /// The seats that no group has.
+    pub const fn open_seats(&self) -> Delegates {
+        match self.open {
+            OpenSeats::None => Delegates::ZERO,
+            OpenSeats::Tied { seats, .. } => seats,
+            OpenSeats::NobodyQualifies => self.seats,
+        }
+    }
 }
 
 /// The national delegates that these results give. `None` if the rules allocate none.
 pub fn national(rules: &Rules, results: &Results) -> Option<NationalDelegates> {
-    let national = rules.national()?;
-    let divide = |rows: &[ResultRow], seats| allocate(rows, seats, national.share);
-    Some(NationalDelegates {
-        districts: national
-            .districts
-            .iter()
-            .map(|(district, seats)| {
-                let rows = results.districts.get(district).map(Vec::as_slice);
-                (district.clone(), divide(rows.unwrap_or_default(), *seats))
-            })
-            .collect(),
-        at_large: divide(&results.statewide, national.at_large),
-        leaders: divide(&results.statewide, national.leaders),
-    })
+    Some(Division::of(rules, results)?.delegates())
 }
 
-fn allocate(rows: &[ResultRow], seats: Delegates, share: Share) -> Allocation {
-    let all: Sde = rows.iter().map(|row| row.sde.clone()).sum();
-    let needed = BigRational::new(
-        BigInt::from(share.numerator()),
-        BigInt::from(share.denominator()),
-    );
-    let needed = product(all.ratio(), &needed);
-    let qualified: Vec<&ResultRow> = rows
-        .iter()
-        .filter(|row| row.sde > Sde::zero() && *row.sde.ratio() >= needed)
-        .collect();
-    let qualified_for: Sde = qualified.iter().map(|row| row.sde.clone()).sum();
-    if qualified.is_empty() && seats > Delegates::ZERO {
-        return Allocation {
-            seats,
-            by: BTreeMap::new(),
-            open: OpenSeats::NobodyQualifies,
+/// A rule for delegates with the votes that it divides.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct Division {
+    pub(crate) rule: Delegation,
+    pub(crate) statewide: Votes,
+    /// Each district of the rule that has its own votes.
+    pub(crate) districts: BTreeMap<DistrictId, Votes>,
+}
+
+impl Division {
+    pub(crate) fn of(rules: &Rules, results: &Results) -> Option<Self> {
+        let of_award = rules.national().map(|it| Delegation {
+            districts: it.districts.clone(),
+            at_large: it.at_large,
+            leaders: it.leaders,
+            threshold: Needs::new(true, it.share, Base::Votes),
+            ..Delegation::default()
+        });
+        let rule = of_award.or_else(|| rules.delegation().cloned())?;
+        let is_award = rules.award().is_some();
+        let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
+            let total = |id| {
+                rows?
+                    .iter()
+                    .find(|it| it.group.as_ref() == Some(id))
+                    .map(|it| it.sde.clone())
+            };
+            let groups = rules
+                .groups()
+                .iter()
+                .filter(|it| is_award || !it.id.is_abstention());
+            groups
+                .map(|it| (it.id.clone(), total(&it.id).unwrap_or_default()))
+                .collect()
         };
-    }
-    let mut shares: Vec<(&GroupId, Delegates, Sde)> = qualified
-        .iter()
-        .filter_map(|row| {
-            let (whole, rest) = row.sde.share_of(&qualified_for, seats);
-            Some((row.group.as_ref()?, whole, rest))
+        let districts = rule
+            .districts
+            .iter()
+            .filter(|(id, _)| is_award || !id.is_state());
+        Some(Self {
+            statewide: votes(Some(&results.statewide)),
+            districts: districts
+                .map(|(id, _)| (id.clone(), votes(results.districts.get(id))))
+                .collect(),
+            rule,
         })
-        .collect();
-    let given = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
-    let left = seats.checked_sub(given).unwrap_or_default();
-    let open = give_remaining(&mut shares, left);
-    let by = shares.into_iter();
-    Allocation {
-        seats,
-        by: by
-            .filter(|(_, seats, _)| *seats > Delegates::ZERO)
-            .map(|(group, seats, _)| (group.clone(), seats))
-            .collect(),
-        open,
+    }
+
+    /// Takes one precinct's votes out of the sums.
+    pub(crate) fn remove(&mut self, district: Option<&DistrictId>, votes: &Votes) {
+        let district = district.and_then(|id| self.districts.get_mut(id));
+        for (group, total) in district.into_iter().flatten().chain(&mut self.statewide) {
+            *total = votes
+                .get(group)
+                .map_or_else(|| total.clone(), |it| total.minus(it).unwrap_or_default());
+        }
+    }
+
+    pub(crate) fn delegates(&self) -> NationalDelegates {
+        let winner = self.rule.winner(&self.statewide);
+        let divide = |votes: &Votes, seats: Delegates| match winner {
+            Some(group) => self
+                .rule
+                .allocate(&[(group.clone(), Sde::of_number(1))].into(), seats),
+            None => self.rule.allocate(votes, seats),
+        };
+        let districts = self.rule.districts.iter();
+        let of_district = |id| self.districts.get(id).unwrap_or(&self.statewide);
+        NationalDelegates {
+            districts: districts
+                .map(|(id, seats)| (id.clone(), divide(of_district(id), *seats)))
+                .collect(),
+            at_large: divide(&self.statewide, self.rule.at_large),
+            leaders: divide(&self.statewide, self.rule.leaders),
+        }
+    }
+}
+
+impl Delegation {
+    /// The group that takes all delegates with these votes of the whole state.
+    pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
+        let (needs, all) = (self.takes_all?, votes.values().cloned().sum());
+        votes
+            .iter()
+            .find_map(|(group, own)| needs.is_reached(own, &all).then_some(group))
+    }
+
+    /// The groups that share a part, the most votes first.
+    pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Sde)> {
+        let all = votes.values().cloned().sum();
+        let has_enough = |own: &Sde| {
+            *own > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(own, &all))
+        };
+        let mut qualified: Vec<_> = votes.iter().filter(|(_, own)| has_enough(own)).collect();
+        qualified.sort_by(|one, other| other.1.cmp(one.1));
+        qualified
+    }
+
+    pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
+        let qualified = self.qualified(votes);
+        let all: Sde = qualified.iter().map(|(_, own)| (*own).clone()).sum();
+        let shares = qualified.iter().map(|(group, own)| {
+            let (whole, rest) = own.share_of(&all, seats);
+            (*group, whole, rest)
+        });
+        let mut shares: Vec<(&GroupId, Delegates, Sde)> = shares.collect();
+        let open = match self.rounding {
+            _ if seats == Delegates::ZERO => OpenSeats::None,
+            _ if qualified.is_empty() => OpenSeats::NobodyQualifies,
+            DelegateRounding::UpFromTop => round_up(&mut shares, seats),
+            DelegateRounding::LargestFraction => {
+                shares.sort();
+                let given = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
+                give_remaining(&mut shares, seats.checked_sub(given).unwrap_or_default())
+            }
+        };
+        let by = shares
+            .into_iter()
+            .filter(|(_, seats, _)| *seats > Delegates::ZERO);
+        let by = by.map(|(group, seats, _)| (group.clone(), seats)).collect();
+        Allocation { seats, by, open }
+    }
+}
+
+/// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
+fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
+    let (mut left, mut open) = (seats.get(), OpenSeats::None);
+    for equal in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
+        let count = u64::try_from(equal.len()).unwrap_or(u64::MAX);
+        let mut undivided = left;
+        let mut claimed = 0;
+        for (_, own, rest) in equal.iter_mut() {
+            let owed = own.get().saturating_add((*rest > Sde::zero()).into());
+            claimed = owed.saturating_mul(count);
+            *own = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(left)));
+            undivided = undivided.saturating_sub(own.get());
+        }
+        if claimed > left && undivided > 0 {
+            let groups = equal.iter().map(|(group, ..)| (*group).clone()).collect();
+            open = OpenSeats::Tied {
+                groups,
+                seats: Delegates::of_sum(undivided),
+            };
+        }
+        left = left.saturating_sub(claimed);
+    }
+    open
+}
+
+impl Roster {
+    /// The districts of the precincts that have the contest `part` of these rules.
+    pub fn districts_of<'r>(&'r self, rules: &'r Rules, part: &Rules) -> BTreeSet<&'r DistrictId> {
+        let has_part = |unit: &&Unit| {
+            part.contest()
+                .is_none_or(|it| rules.of_unit(unit).part(it.id).is_some())
+        };
+        self.precincts()
+            .filter(has_part)
+            .filter_map(|unit| self.district_of(rules, unit))
+            .collect()
+    }
+
+    /// Checks that a contest's delegates have the districts of its precincts, or none.
+    pub fn check_delegation(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
+        let ruled = part.delegation().into_iter().flat_map(|it| &it.districts);
+        let ruled: BTreeSet<&DistrictId> = ruled
+            .map(|(id, _)| id)
+            .filter(|id| !id.is_state())
+            .collect();
+        if ruled.is_empty() {
+            return Ok(());
+        }
+        let own = self.districts_of(rules, part);
+        let different: Vec<String> = own
+            .symmetric_difference(&ruled)
+            .map(ToString::to_string)
+            .collect();
+        if different.is_empty() {
+            return Ok(());
+        }
+        Err(format!(
+            "the delegates and the precincts must have the same districts, but only one of them has district {}",
+            listed(&different, "and")
+        ))
     }
 }
 
@@ -175,19 +336,15 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], left: Delegates) ->
 mod tests {
     use super::*;
 
-    fn rows(worth: &[(&str, u64)]) -> Vec<ResultRow> {
-        let one = Delegates::of_sum(1);
-        let row = |(id, worth): &(&str, u64)| ResultRow {
-            group: GroupId::parse(id).ok(),
-            numbers: Vec::new(),
-            sde: Sde::precinct(one, Delegates::of_sum(*worth), one),
-        };
-        worth.iter().map(row).collect()
-    }
-
     fn shown(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
-        let share = Share::new(15, 100).unwrap();
-        let allocation = allocate(&rows(worth), Delegates::of_sum(seats), share);
+        let rule = Delegation {
+            threshold: Needs::read("15%"),
+            ..Delegation::default()
+        };
+        let votes = worth
+            .iter()
+            .map(|(id, worth)| (GroupId::parse(id).unwrap(), Sde::of_number(*worth)));
+        let allocation = rule.allocate(&votes.collect(), Delegates::of_sum(seats));
         let seats = worth.iter().map(|(id, _)| {
             let group = GroupId::parse(id).unwrap();
             allocation.of(&group).get()

@@ -19,6 +19,7 @@
 //! The cost grows with units times groups: whole numbers for each unit, fractions for each county.
 
 mod bounds;
+mod delegates;
 mod open;
 mod outcome;
 
@@ -40,7 +41,7 @@ use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 use open::{OpenPool, OpenUnit, most_of};
-pub use outcome::{Prospect, can_change};
+pub use outcome::{Prospect, can_change, delegates_can_change};
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]

@@ -6,8 +6,9 @@ use alloc::vec::Vec;
 
 use crate::ballots::BaseTerms;
 use crate::id::GroupId;
-use crate::results::ResultRow;
-use crate::roster::Unit;
+use crate::national::{Division, NationalDelegates, SeatsByPart};
+use crate::results::{ResultRow, Results};
+use crate::roster::{Roster, Unit};
 use crate::rules::{Method, Rules};
 use crate::sde::Sde;
 use crate::worksheet::Worksheet;
@@ -25,6 +26,10 @@ pub struct Ranking {
     pub(crate) base_name: String,
     /// The place of the answer that the threshold tests.
     in_favour: Option<usize>,
+    /// In a whole count with national delegates.
+    pub(crate) division: Option<Division>,
+    /// The number of impossible sheets, if the delegates differ without them.
+    pub(crate) delegates_being_checked: usize,
 }
 
 /// A threshold in votes.
@@ -102,6 +107,8 @@ pub struct Winners {
     pub passed: Option<bool>,
     /// Whether sheets that cannot be right decide. Everything else is then empty.
     pub is_in_doubt: bool,
+    /// The national delegates of a count. `None` without any, and if sheets that cannot be right decide them.
+    delegates: Option<SeatsByPart>,
 }
 
 /// What the totals count.
@@ -128,6 +135,40 @@ impl Ranking {
             ranking.seat();
         }
         Some(ranking)
+    }
+
+    /// The ranking of a whole contest with its national delegates. The `doubted` sheets are as in
+    /// [`Self::doubting_sheets`].
+    pub fn of_contest<'s>(
+        (part, roster): (&Rules, &Roster),
+        results: &Results,
+        withdrawn: &[GroupId],
+        doubted: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)> + Clone,
+    ) -> Option<Self> {
+        let mut ranking =
+            Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
+        if let Some(division) = part.delegation().and_then(|_| Division::of(part, results)) {
+            let mut rest = division.clone();
+            for (unit, votes, _) in doubted.clone() {
+                rest.remove(roster.district_of(part, unit), votes);
+            }
+            if rest != division
+                && rest.delegates().seats_by_part() != division.delegates().seats_by_part()
+            {
+                ranking.delegates_being_checked = doubted.count();
+            }
+            ranking.division = Some(division);
+        }
+        Some(ranking)
+    }
+
+    /// The national delegates of a count. `None` without any, and while sheets that cannot be right decide them.
+    pub fn delegates(&self) -> Option<NationalDelegates> {
+        let division = self
+            .division
+            .as_ref()
+            .filter(|_| self.delegates_being_checked == 0);
+        division.map(Division::delegates)
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
@@ -178,6 +219,8 @@ impl Ranking {
             base: BaseTerms::default(),
             base_name: String::new(),
             in_favour: None,
+            division: None,
+            delegates_being_checked: 0,
         };
         ranking.seat();
         Some(ranking)
@@ -312,6 +355,7 @@ impl Ranking {
         if winners.is_in_doubt {
             return winners;
         }
+        winners.delegates = self.delegates().map(|it| it.seats_by_part());
         if let Some(answer) = self.in_favour() {
             winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
             return winners;
@@ -328,7 +372,7 @@ impl Ranking {
             let list = match line.seat {
                 Seat::Tied => &mut winners.tied,
                 Seat::In if level.saturating_add(written_in) > seats => &mut winners.challenged,
-                Seat::In if line.withdrawn => &mut winners.withdrawn,
+                Seat::In if line.withdrawn && self.division.is_none() => &mut winners.withdrawn,
                 Seat::In => &mut winners.elected,
                 Seat::Short | Seat::Out | Seat::Never => continue,
             };

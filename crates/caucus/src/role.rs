@@ -23,6 +23,11 @@ impl GroupId {
         ABSTENTIONS.contains(&self.without_number())
     }
 
+    /// Whether this group has the votes for several people: write-ins, or `Other`.
+    pub fn has_several_people(&self) -> bool {
+        self.is_write_ins() || ["other", "others"].contains(&self.without_number())
+    }
+
     /// Write-ins are not one person, and an abstention is no choice, so neither ever leads.
     pub fn can_lead(&self) -> bool {
         !self.is_write_ins() && !self.is_abstention()

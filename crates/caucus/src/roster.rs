@@ -302,7 +302,10 @@ impl Roster {
                 return Err(alloc::format!("county `{}` needs {what}", county.id));
             }
         }
-        self.units().try_for_each(|unit| unit.check(rules))
+        self.units().try_for_each(|unit| unit.check(rules))?;
+        rules
+            .parts()
+            .try_for_each(|part| self.check_delegation(rules, part))
     }
 
     /// The first satellite whose pool the rules do not have, if there is one.

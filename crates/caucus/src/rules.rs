@@ -23,10 +23,16 @@
 //! pool      = %s"pool " token SP number SP (token / "-") SP name LF     ; id, state delegates, district
 //! group     = %s"group " token SP name LF
 //! method    = [%s"seats " number LF] [%s"marks " number LF]             ; 2 to 64; marks only if fewer than seats
-//!             [%s"needs " (%s"more-than" / %s"at-least") SP share %s" of " base LF]
+//!             [%s"needs " bound %s" of " base LF]
 //!             [%s"partial" LF]                                          ; this count does not decide the contest
+//!             [*(%s"delegates district " token SP number LF)            ; only without those four lines; see below
+//!              %s"delegates at-large " number LF [%s"delegates leaders " number LF]
+//!              [%s"delegates qualify " bound LF] [%s"delegates all " bound LF]
+//!              %s"delegates rounding " (%s"largest-fraction" / %s"up-from-top") LF]
+//! bound     = (%s"more-than" / %s"at-least") SP share
 //! base      = %s"votes" / column-id [%s" - " column-id]                 ; `room` or `each` numbers
-//! contests  = 2*128(%s"contest " column LF method 1*group)              ; in the order of the paper
+//! contests  = 2*128(%s"contest " column LF                              ; in the order of the paper
+//!                   [%s"without " column-id LF] method 1*group)         ; an `each` number that it does not have
 //!             *(%s"sheet " token 1*(SP (column-id / split)) LF)         ; ascending by id; its contests in their order
 //! split     = "(" column-id *(SP column-id) ")"
 //! national  = 1*(%s"national district " token SP number LF)
@@ -55,15 +61,21 @@
 //!
 //! A contest in brackets is *split*: only some voters of that sheet have it, and none has two contests of one pair of
 //! brackets. Its threshold must be a share of the votes, and a threshold with several marks must not be. Releases up to
-//! 2055c55a cannot read a method or brackets, and those up to 53a3c86d cannot read `partial`.
+//! 2055c55a cannot read a method or brackets, and those up to 53a3c86d cannot read `partial`, `without` or
+//! `delegates`.
+//!
+//! In a contest `without` a number, a check that adds it on the left has `<=`. A count with `delegates` divides 1 to 10000
+//! of them, and is no question. Its districts are those of the roster, or only `state`. The share that takes `all` must
+//! be out of reach of two candidates. See `national.rs`.
 
 mod award;
 mod contests;
+mod delegation;
 mod edit;
 mod method;
 mod parse;
 
-use alloc::string::String;
+use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
@@ -77,8 +89,9 @@ pub use award::{
     AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,
     ViabilityStep,
 };
-use contests::Extent;
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
+use contests::{Extent, Terms};
+pub use delegation::{DelegateRounding, Delegation};
 pub use method::{Base, Method, Needs};
 pub(crate) use parse::parse_district;
 
@@ -102,6 +115,7 @@ pub struct Rules {
     form: Form,
     award: Option<AwardRules>,
     method: Method,
+    delegation: Option<Delegation>,
     groups: Vec<Group>,
     national: Option<National>,
     extent: Extent,
@@ -223,16 +237,43 @@ impl Rules {
     /// The same rules, in which these counts are [partial](Method::is_partial) and no others.
     #[must_use]
     pub fn with_partial(self, is_partial: impl Fn(&Self) -> bool) -> Self {
-        let method_of = |part: &Self| part.method.with_partial(is_partial(part));
+        self.with_terms(|part, terms| terms.method = terms.method.with_partial(is_partial(part)))
+    }
+
+    /// How this count divides national delegates. With contests, ask each part. An award has [`Self::national`].
+    pub const fn delegation(&self) -> Option<&Delegation> {
+        self.delegation.as_ref()
+    }
+
+    /// The same rules, in which each count divides these delegates. The error says why one of them cannot.
+    pub fn with_delegations(
+        self,
+        of: impl Fn(&Self) -> Option<Delegation>,
+    ) -> Result<Self, String> {
+        let rules = self.with_terms(|part, terms| terms.delegation = of(part));
+        Self::parse(&rules.to_string()).map_err(|error| error.what)
+    }
+
+    fn with_terms(mut self, change: impl Fn(&Self, &mut Terms)) -> Self {
         if !self.has_contests() {
-            let method = method_of(&self);
-            return Self { method, ..self };
+            let mut terms = self.terms();
+            change(&self, &mut terms);
+            (self.method, self.delegation) = (terms.method, terms.delegation);
+            return self;
         }
         let mut outline = self.outline();
-        let parts = self.parts();
-        let methods = parts.filter_map(|part| Some((part.contest()?.id, method_of(part))));
-        outline.methods = methods.collect();
+        for (part, (heading, _)) in self.parts().zip(&outline.contests) {
+            change(part, outline.terms.entry(heading.id).or_default());
+        }
         self.with_outline(outline)
+    }
+
+    fn terms(&self) -> Terms {
+        Terms {
+            omitted: self.omitted(),
+            method: self.method,
+            delegation: self.delegation.clone(),
+        }
     }
 
     /// The groups, ascending by id. With contests their ids and names begin with those of their contest.
@@ -254,10 +295,9 @@ impl Rules {
     /// Whether a sheet has this cell.
     pub fn has(&self, cell: &Cell) -> bool {
         let columns = match &cell.group {
-            None => &self.form.room,
+            None => self.form.room.as_slice(),
             Some(group) if self.group(group).is_some() => &self.form.columns,
-            Some(contest) if self.row_name(contest).is_some() => &self.form.each,
-            Some(_) => return false,
+            Some(contest) => self.numbers_in_row(contest),
         };
         columns.iter().any(|column| column.id == cell.column)
     }

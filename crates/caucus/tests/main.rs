@@ -6,6 +6,8 @@ mod codes;
 #[cfg(test)]
 mod contests;
 #[cfg(test)]
+mod delegates;
+#[cfg(test)]
 mod method;
 #[cfg(test)]
 mod outcome;

@@ -223,7 +223,7 @@ fn figures(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidates(part, paper));
         let row = contest.map(|contest| contest.id.row());
-        blocks.extend(form.each().iter().map(|it| line(it, row.as_ref())));
+        blocks.extend(part.own_numbers().iter().map(|it| line(it, row.as_ref())));
     }
     blocks
 }

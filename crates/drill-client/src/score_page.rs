@@ -279,6 +279,14 @@ impl ScorePage<'_> {
             ),
             self.leaders(),
         ];
+        sentences.extend(self.score.delegates.iter().map(|it| {
+            let (name, current, on_paper) = (&it.name, &it.current_delegates, &it.true_delegates);
+            if current == on_paper {
+                format!("{name}, as on the true sheets: {current}")
+            } else {
+                format!("{name}, by the reports: {current} By the true sheets: {on_paper}")
+            }
+        }));
         let remarks = [
             (
                 "Flagged without a planted mistake",

@@ -25,7 +25,7 @@ pub struct Announcement {
     pub elected: Vec<String>,
     /// Whether a question has passed. Null in a race and in a poll, and whenever nobody would be elected.
     pub passed: Option<bool>,
-    /// Whether it is certified and unchanged, the count has decided every seat, and no open precinct can change it.
+    /// Whether it is certified and unchanged, the count has decided every seat and delegate, and no open precinct can change it.
     pub is_final: bool,
     /// Whether precincts that are missing or open can change it.
     pub can_change: bool,
@@ -95,10 +95,15 @@ impl Announcement {
         };
         let words = Words::read(view, summary, &ranking)?;
         let open = OpenPrecincts::read(view, summary)?;
-        let (can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
+        let (lead_can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
+        let delegates_can_change = open.can_change_delegates(summary);
+        let can_change = lead_can_change || delegates_can_change;
         let outlook = match (can_change, words.are_final) {
             _ if words.is_withheld || summary.progress().included() == 0 && !words.are_final => {
                 None
+            }
+            _ if delegates_can_change => {
+                Some(caucus::Sentence::delegates_can_change(lead_can_change))
             }
             (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
             // Precincts elsewhere can change the outcome of a partial count.
@@ -113,15 +118,13 @@ impl Announcement {
             Winners::default()
         };
         let is_certified = words.stage == "certified" && !winners.is_in_doubt;
-        let is_filled = winners.elected.len() == usize::from(ranking.method().seats());
-        let is_settled = !ranking.method().is_partial() && (is_filled || !ranking.elects());
         let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
         Ok(Some(Self {
             stage: words.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
             elected_names: elected().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
-            is_final: is_certified && is_settled && !can_change,
+            is_final: is_certified && ranking.is_settled() && !can_change,
             is_certified,
             can_change,
             sentences: words.sentences.into_iter().map(Into::into).collect(),

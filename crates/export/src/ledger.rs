@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{NationalDelegates, Roster, Rules, Unit};
+use caucus::{Basis, NationalDelegates, Roster, Rules, Unit};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -37,7 +37,12 @@ impl Publication {
             return Ok(None);
         };
         let rules = Arc::unwrap_or_clone(night.rules);
-        let national = night.results.iter().filter_map(|results| {
+        // A count has nothing to recompute.
+        let bases = night
+            .results
+            .iter()
+            .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
+        let national = bases.filter_map(|results| {
             let delegates = caucus::national(&rules, results)?;
             Some((results.basis, national_rows(&rules, &delegates)))
         });
@@ -69,6 +74,16 @@ impl Publication {
             roster: Arc::unwrap_or_clone(night.roster),
             rules,
         }))
+    }
+
+    /// The delegates of a count that no group has.
+    pub(crate) fn national_open(&self) -> Option<u64> {
+        self.rules.delegation()?;
+        Some(
+            caucus::national(&self.rules, self.results.get(&Basis::Reported)?)?
+                .open()
+                .get(),
+        )
     }
 }
 

@@ -97,6 +97,14 @@ impl OpenPrecincts {
         counts
     }
 
+    pub(crate) fn can_change_delegates(&self, summary: &Summary) -> bool {
+        let states: Vec<UnitState<'_>> = self.states().collect();
+        let contest = (summary.rules(), &*summary.roster);
+        summary
+            .results()
+            .is_some_and(|it| caucus::delegates_can_change(contest, it, &states))
+    }
+
     pub(crate) fn can_change<T: Tables>(
         &self,
         view: &View<'_, T>,

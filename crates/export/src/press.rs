@@ -7,7 +7,8 @@
 //!
 //! The first row is the total, then come the counties and pools, then the precincts. Cells of unpublished figures are
 //! empty. The test line has no row. The file is CSV in UTF-8 with a byte order mark, without which Excel misreads accents.
-//! Only an election with several contests has the column `Contest`. Only the total has the outcome.
+//! Only an election with several contests has the column `Contest`. Only the total has the outcome. An area with a
+//! split precinct has no sum of the ballots cast, because some of them lack the contest.
 
 use std::collections::BTreeMap;
 
@@ -195,6 +196,8 @@ fn area_row(
         .filter(|(unit, it)| is_impossible(unit, it));
     let sums = rows(publication, Basis::Reported, place);
     let sums = sums.filter(|_| published.clone().next().is_some());
+    let is_split = units.iter().any(|(unit, _)| rules.is_split_in(unit));
+    let is_of_contest = |column| !is_split || rules.has_total_of(column);
     let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
         let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
         match (row, group) {
@@ -207,7 +210,7 @@ fn area_row(
                 cell.map(|(.., figure)| figure).unwrap_or_default()
             }
             // The ledger does not add up the room's numbers of every form.
-            (_, None) if sums.is_some() => {
+            (_, None) if sums.is_some() && is_of_contest(*column) => {
                 let sheets = units.iter().filter_map(|(_, row)| row.report.figures());
                 let numbers = sheets.map(|it| it.worksheet.number(*column, None));
                 numbers.fold(0, u64::saturating_add).to_string()

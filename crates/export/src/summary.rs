@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{
-    Basis, CountyId, DistrictId, GroupId, OpenReason, PoolId, Ranking, ResultRow, Results, Roster,
-    Rules, Sde, Standing, Unit, UnitId, Worksheet,
+    Basis, CountyId, DistrictId, GroupId, NationalDelegates, OpenReason, PoolId, Ranking,
+    ResultRow, Results, Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet,
 };
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 
@@ -129,8 +129,21 @@ impl Summary {
 
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
-        let ranking = Ranking::of(&self.rules, &self.results()?.statewide, &self.withdrawn)?;
-        Some(self.qualified(ranking, |_| true))
+        let ranking = Ranking::of_contest(
+            (&self.rules, &self.roster),
+            self.results()?,
+            &self.withdrawn,
+            self.doubted(),
+        )?;
+        Some(ranking.omitting_reports(self.progress.unpublished > 0))
+    }
+
+    /// The national delegates of a caucus or a count. A count has none while sheets that cannot be right decide them.
+    pub fn national(&self) -> Option<NationalDelegates> {
+        match self.rules.delegation() {
+            Some(_) => self.ranking()?.delegates(),
+            None => caucus::national(&self.rules, self.results()?),
+        }
     }
 
     /// The ranking in a congressional district.
@@ -158,14 +171,19 @@ impl Summary {
     ) -> Option<Ranking> {
         let rows = rows.map_or(&[][..], Vec::as_slice);
         let ranking = Ranking::of_area(&self.rules, rows, &self.withdrawn)?;
-        Some(self.qualified(ranking, is_inside))
+        let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
+        Some(ranking.doubting_sheets(
+            &self.rules,
+            self.doubted().filter(|(unit, ..)| is_inside(unit)),
+        ))
     }
 
-    fn qualified(&self, ranking: Ranking, is_inside: impl Fn(&Unit) -> bool) -> Ranking {
-        let sheets = self.impossible.iter().filter(|(unit, _)| is_inside(unit));
-        let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        let sheets = sheets.map(|(unit, (worth, sheet))| (unit, worth, sheet));
-        ranking.doubting_sheets(&self.rules, sheets)
+    fn doubted(
+        &self,
+    ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Sde>, &Worksheet)> + Clone {
+        self.impossible
+            .iter()
+            .map(|(unit, (worth, sheet))| (unit, worth, sheet))
     }
 }
 

@@ -31,12 +31,17 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
             || !winners.withdrawn.is_empty();
         let blank = if is_left && words.is_certified && part.ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
+        } else if words.is_certified && part.ranking.delegates().is_some() && !part.ranking.is_settled() {
+            "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
         };
         Fact {
             label: part.name.clone(),
-            note: part.summary.rules().method_in_words().join("; "),
+            note: match part.summary.rules().delegation() {
+                Some(it) => counted(it.total(), "national delegate"),
+                None => part.summary.rules().method_in_words().join("; "),
+            },
             title: format!("{mark}{}", words.title()),
             text: (words.details() + &correction.unwrap_or_default())
                 .trim()

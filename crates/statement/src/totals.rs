@@ -3,7 +3,10 @@
 use std::collections::BTreeSet;
 use std::iter::once;
 
-use caucus::{Line, Ranking, ResultRow, Roster, Rules, Sde, Seat, Unit, UnitId};
+use caucus::{
+    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, Rules, Sde, Seat,
+    Unit, UnitId,
+};
 use export::{Figures, Summary, with_commas};
 use pdf::statement::{Block, Column};
 
@@ -30,6 +33,7 @@ enum Figure<'r> {
     Share(&'r Sde),
     /// The part that a line has of the base of the threshold.
     ShareOfBase(&'r Ranking),
+    Delegates(&'r NationalDelegates),
 }
 
 impl<'r> Figure<'r> {
@@ -56,6 +60,7 @@ impl<'r> Figure<'r> {
             Self::Result => "result",
             Self::Equivalents => "state delegate equivalents",
             Self::Share(_) | Self::ShareOfBase(_) => "share",
+            Self::Delegates(_) => "delegates",
         })
     }
 
@@ -68,6 +73,7 @@ impl<'r> Figure<'r> {
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
+            Self::Delegates(all) => Some(all.of(&line.group).to_string()),
             Self::ShareOfBase(_) if line.group.is_abstention() => None,
             Self::ShareOfBase(ranking) => ranking.share_of_base(line).map(|it| format!("{it}%")),
         });
@@ -83,12 +89,14 @@ pub(crate) fn overall(source: &Source<'_>, part: &Part<'_>) -> Vec<Block> {
     let (rules, lines) = (summary.rules(), ranking.lines());
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let all: Sde = lines.iter().map(|line| line.total.clone()).sum();
+    let national = ranking.delegates();
     let mut figures = Figure::all(rules);
     figures.push(
         ranking
             .threshold()
             .map_or(Figure::Share(&all), |_| Figure::ShareOfBase(ranking)),
     );
+    figures.extend(national.as_ref().map(Figure::Delegates));
     let first = if rules.is_question() {
         "Answer"
     } else {
@@ -111,7 +119,63 @@ pub(crate) fn overall(source: &Source<'_>, part: &Part<'_>) -> Vec<Block> {
     blocks.push(Block::Note(caucus::with_full_stops(notes(
         source, part, totals,
     ))));
+    blocks.extend(delegates(part));
     blocks
+}
+
+/// The table of the parts if there are several, and the rule. Empty in a count without delegates.
+fn delegates(part: &Part<'_>) -> Vec<Block> {
+    let Some(rule) = part.summary.rules().delegation() else {
+        return Vec::new();
+    };
+    let delegates = part
+        .ranking
+        .delegates()
+        .filter(|_| rule.total() != rule.at_large);
+    let mut blocks = delegates
+        .map(|it| delegates_by_part(part, &it))
+        .unwrap_or_default();
+    blocks.push(Block::Note(format!(
+        "{} The party's own rules decide who gets its delegates.",
+        rule.in_words()
+    )));
+    blocks
+}
+
+fn delegates_by_part(part: &Part<'_>, delegates: &NationalDelegates) -> Vec<Block> {
+    let lines = part.ranking.lines().iter();
+    let holders = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
+    let districts = delegates.districts.iter().map(|(id, it)| {
+        let name = if id.is_state() {
+            "The state as one district".to_owned()
+        } else {
+            format!("District {id}")
+        };
+        (name, it)
+    });
+    let others = [
+        ("At large", &delegates.at_large),
+        ("Party leaders", &delegates.leaders),
+    ];
+    let parts = districts.chain(others.map(|(name, it)| (name.to_owned(), it)));
+    let parts: Vec<(String, &Allocation)> =
+        parts.filter(|(_, it)| it.seats > Delegates::ZERO).collect();
+    let rows = parts.iter().map(|(name, it)| {
+        let seats = holders
+            .clone()
+            .map(|line| it.of(&line.group))
+            .chain([it.open_seats(), it.seats]);
+        (false, name, seats.map(|it| it.to_string()).collect())
+    });
+    let headings = holders
+        .clone()
+        .map(name)
+        .chain(["Open", "All"].map(str::to_owned));
+    side_by_side(
+        "Delegates",
+        &headings.collect::<Vec<_>>(),
+        &rows.collect::<Vec<_>>(),
+    )
 }
 
 fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<String> {
@@ -128,10 +192,11 @@ fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<Stri
         .room()
         .iter()
         .zip(room.flat_map(|it| &it.numbers));
+    let room = room.filter(|(it, _)| rules.has_total_of(it.id));
     notes.extend(room.map(|(it, number)| format!("{}: {}", it.name, with_commas(number))));
     if rules.is_split() {
         notes.push(
-            "The ballots include those of voters in split precincts who did not have this contest"
+            "In some precincts only some voters had this contest, so its number of ballots is not known"
                 .to_owned(),
         );
     }
@@ -227,10 +292,14 @@ fn tables(noun: &str, part: &Part<'_>, places: &[PlaceRow]) -> Vec<Block> {
         Some(_) => (Figure::all(rules), &[][..]),
         None => (vec![Figure::Result], rules.form().room()),
     };
+    let room = room
+        .iter()
+        .enumerate()
+        .filter(|(_, it)| rules.has_total_of(it.id));
     let headings: Vec<String> = lines
         .iter()
         .map(name)
-        .chain(room.iter().map(|it| it.name.clone()))
+        .chain(room.clone().map(|(_, it)| it.name.clone()))
         .collect();
     let mut blocks = Vec::new();
     for figure in figures {
@@ -249,7 +318,7 @@ fn tables(noun: &str, part: &Part<'_>, places: &[PlaceRow]) -> Vec<Block> {
         )));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
             let of_room = rows.iter().find(|it| it.group.is_none());
-            let of_room = (0..room.len()).map(|at| {
+            let of_room = room.clone().map(|(at, _)| {
                 of_room
                     .and_then(|it| it.numbers.get(at))
                     .map_or_else(|| "-".to_owned(), with_commas)

@@ -1,7 +1,7 @@
-//! Reads a night with several contests on one sheet.
+//! Reads a night with one or several contests on a sheet.
 //!
 //! ```text
-//! contests.csv    contest, name, candidate, [seats], [needs]   in the order of the paper
+//! contests.csv    contest, name, candidate, [seats], [needs], [delegates]   in the order of the paper
 //! precincts.csv   county, precinct_id, precinct, [voters], [contests]
 //! votes.csv       precinct_id, contest, candidate, votes
 //! turnout.csv     precinct_id, contest, ballots, rejected      optional; `ballots` is the same in a precinct's rows
@@ -15,8 +15,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, GroupId, Kind, Method, Needs, Roster,
-    Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
+    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, Delegation, GroupId, Kind, Method,
+    Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
 use release::{NightCount, ReleaseError, Row, State, Table, Wrong, table_in};
 
@@ -44,6 +44,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, ReleaseError> {
     let mut figures = Figures {
         rules: &rules,
         roster: &roster,
+        first: contests.first().map(|it| it.id),
         units: BTreeMap::new(),
     };
     let votes = read("votes", &["precinct_id", "contest", "candidate", "votes"])?;
@@ -68,6 +69,7 @@ struct ListedContest {
     id: ContestId,
     name: String,
     method: Method,
+    delegation: Option<Delegation>,
     /// The candidates' names by their ids.
     groups: BTreeMap<String, String>,
 }
@@ -83,6 +85,7 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
                 id,
                 name,
                 method,
+                delegation: delegation(row)?,
                 groups,
             });
         }
@@ -112,6 +115,17 @@ fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
         ),
     };
     Method::new(seats, seats, needs).map_err(wrong)
+}
+
+fn delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
+    let text = Some(row.text("delegates")).filter(|it| !it.is_empty());
+    let plain = text.and_then(text::without_exponent);
+    let read = plain
+        .as_deref()
+        .or(text)
+        .map(|it| Delegation::default().with_parts(it, &[]));
+    read.transpose()
+        .map_err(|what| made(format!("line {} of the contests: {what}", row.line())))
 }
 
 /// An id of at most `room` bytes for a name. It ends in a number if the name alone gives none that is free.
@@ -194,22 +208,24 @@ fn rules(
     sheets: &Sheets,
     has_turnout: bool,
 ) -> Result<Rules, ReleaseError> {
+    let has_several = contests.len() > 1;
     let (room, check) = if has_turnout {
+        let each = if has_several { "each" } else { "room" };
         (
-            "room ballots Ballots cast\neach rejected Blank or rejected\n",
+            format!("room ballots Ballots cast\n{each} rejected Blank or rejected\n"),
             "must votes + rejected = ballots\n",
         )
     } else {
-        ("", "")
+        (String::new(), "")
     };
     let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let mut text = format!("{head}{room}column votes Votes\nresult votes\n{check}");
     for contest in contests {
-        let _ = write!(
-            text,
-            "contest {} {}\n{}",
-            contest.id, contest.name, contest.method
-        );
+        if has_several {
+            let _ = writeln!(text, "contest {} {}", contest.id, contest.name);
+        }
+        text.push_str(&contest.method.to_string());
+        text.extend(contest.delegation.iter().map(ToString::to_string));
         for (id, name) in &contest.groups {
             let _ = writeln!(text, "group {id} {name}");
         }
@@ -227,6 +243,8 @@ fn rules(
 struct Figures<'a> {
     rules: &'a Rules,
     roster: &'a Roster,
+    /// Rules with only this contest do not have its id.
+    first: Option<ContestId>,
     units: BTreeMap<&'a UnitId, BTreeMap<Cell, u64>>,
 }
 
@@ -262,9 +280,12 @@ impl<'a> Figures<'a> {
     fn subject(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), ReleaseError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
         let unit = row.parse("precinct_id", unit, Wrong::UnknownUnit)?;
-        let part = |id| self.rules.of_unit(unit).part(ContestId::parse(id)?);
-        let part = row.parse("contest", part, Wrong::NotOnSheet)?;
-        Ok((&unit.id, part.as_ref()))
+        let sheet = self.rules.of_unit(unit);
+        let part = |id| match ContestId::parse(id)? {
+            id if sheet.has_contests() => sheet.part(id).map(AsRef::as_ref),
+            id => (Some(id) == self.first).then_some(sheet),
+        };
+        Ok((&unit.id, row.parse("contest", part, Wrong::NotOnSheet)?))
     }
 
     /// Stores the figure of a field in the column of the same name. Returns the cell's earlier figure.

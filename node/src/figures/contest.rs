@@ -24,7 +24,7 @@ pub(crate) enum NotChosen {
 /// The longest id that a refusal repeats. No valid id is as long.
 const LONGEST_REPEATED: usize = 40;
 
-/// The contest with the id `asked`, or the first if `asked` is empty. `None` in an election without contests.
+/// The contest with the id or name `asked`, or the first if `asked` is empty. `None` in an election without contests.
 pub(crate) fn choose(core: &Core, asked: &str) -> Result<Option<ContestId>, NotChosen> {
     let rules = core.read_here(|_, tables| View::new(tables).shared_rules());
     among(rules.map_err(ReadError::from)?.as_deref(), asked)
@@ -41,9 +41,14 @@ pub(crate) fn choose_if_named(core: &Core, asked: &str) -> Result<Option<Contest
 fn among(rules: Option<&Rules>, asked: &str) -> Result<Option<ContestId>, NotChosen> {
     let parts = rules.into_iter().flat_map(Rules::parts);
     let ids = parts.filter_map(Rules::contest).map(|contest| contest.id);
-    let found = ids
-        .clone()
-        .find(|id| asked.is_empty() || id.as_str() == asked);
+    let named = rules
+        .and_then(|it| it.part_named(asked)?.contest())
+        .map(|it| it.id);
+    let found = if asked.is_empty() {
+        ids.clone().next()
+    } else {
+        named
+    };
     if found.is_some() || asked.is_empty() {
         return Ok(found);
     }

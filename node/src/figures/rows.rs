@@ -26,7 +26,7 @@ fn of_row(rules: &Rules, row: &ResultRow) -> GroupResult {
     let is_of_contest = rules.has_contests() && group.is_some_and(|id| rules.group(id).is_none());
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
-            Some(_) if is_of_contest => form.each(),
+            Some(row) if is_of_contest => rules.numbers_in_row(row),
             Some(_) => form.columns(),
             None => form.room(),
         }
@@ -73,8 +73,9 @@ pub(crate) fn of_sheet(
             let whole = is_whole.then(|| part.whole_group(&group.id));
             rows.push(row(whole.as_ref().or(Some(&group.id)), form.columns()));
         }
-        let each = part.contest().filter(|_| !form.each().is_empty());
-        rows.extend(each.map(|contest| row(Some(&contest.id.row()), form.each())));
+        let own = part.own_numbers();
+        let each = part.contest().filter(|_| is_whole && !own.is_empty());
+        rows.extend(each.map(|contest| row(Some(&contest.id.row()), own)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
     let room = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();

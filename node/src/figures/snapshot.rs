@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use caucus::{Basis, ColumnId, DistrictId, Kind, Ranking, ResultRow, Results, Standing};
+use caucus::{
+    Basis, ColumnId, DistrictId, Kind, NationalDelegates, Ranking, ResultRow, Results, Standing,
+};
 use export::{Night, Shown, Summary};
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
@@ -108,6 +110,12 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
     let whole = area(night, ("", ""), Coverage::default(), None, |results| {
         Some(&results.statewide)
     });
+    let national = match summary.filter(|_| night.rules.delegation().is_some()) {
+        Some(summary) => summary.national(),
+        None => night
+            .on(Basis::Reported)
+            .and_then(|it| caucus::national(&night.rules, it)),
+    };
     let mut snapshot = ResultsSnapshot {
         units_total: u64::try_from(night.roster.unit_count()).unwrap_or(u64::MAX),
         units_reported: night.counts.reported,
@@ -119,7 +127,16 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         statewide: whole.groups,
         recomputed: whole.recomputed,
         verified: whole.verified,
-        national: national(night),
+        national: national
+            .as_ref()
+            .map(|it| of_groups(&night.rules, it))
+            .unwrap_or_default(),
+        national_open: night.rules.delegation().map(|rule| {
+            national
+                .as_ref()
+                .map_or_else(|| rule.total(), NationalDelegates::open)
+                .get()
+        }),
         first_results: night
             .rules
             .first_results()
@@ -223,13 +240,8 @@ fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     }
 }
 
-/// The national delegates of every group, including groups without any; empty if the rules allocate none.
-fn national(night: &Night) -> Vec<NationalResult> {
-    let reported = night.on(Basis::Reported);
-    let Some(national) = reported.and_then(|results| caucus::national(&night.rules, results))
-    else {
-        return Vec::new();
-    };
+/// The national delegates of every group, including groups without any.
+fn of_groups(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<NationalResult> {
     let of_group = |group: &caucus::Group| {
         let id = &group.id;
         let districts = national.districts.iter();
@@ -243,7 +255,7 @@ fn national(night: &Night) -> Vec<NationalResult> {
             leaders: national.leaders.of(id).get(),
         }
     };
-    night.rules.groups().iter().map(of_group).collect()
+    rules.groups().iter().map(of_group).collect()
 }
 
 /// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.

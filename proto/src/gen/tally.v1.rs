@@ -894,7 +894,7 @@ pub struct ResultsSnapshot {
     #[prost(message, repeated, tag = "21")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub districts: ::prost::alloc::vec::Vec<AreaResult>,
-    /// National delegates, from the figures as reported. Absent if none are allocated, or if people must break a tie.
+    /// National delegates, from the figures as reported. Absent if none are allocated, or if impossible sheets decide them.
     #[prost(message, repeated, tag = "22")]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub national: ::prost::alloc::vec::Vec<NationalResult>,
@@ -943,6 +943,9 @@ pub struct ResultsSnapshot {
     #[prost(message, optional, tag = "33")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub summary: ::core::option::Option<Summary>,
+    /// In a count with national delegates: those that no group has, as in a tie.
+    #[prost(uint64, optional, tag = "34")]
+    pub national_open: ::core::option::Option<u64>,
 }
 /// Who leads in one contest, and how official and complete that is.
 #[derive(serde::Serialize)]

@@ -44,6 +44,9 @@ pub struct Summary {
     results: Vec<GroupRow>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     contests: Vec<ContestTotals>,
+    /// The headline of one count that divides national delegates.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    delegates: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     feed: Option<Fed>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -74,16 +77,20 @@ struct ContestTotals {
     results: Vec<GroupRow>,
 }
 
+fn headline(part: &PartResults) -> String {
+    let ranking = part
+        .shown
+        .summary
+        .as_ref()
+        .and_then(|it| it.ranking.as_ref());
+    ranking.map(|it| it.headline.clone()).unwrap_or_default()
+}
+
 impl ContestTotals {
     fn of(part: &PartResults) -> Option<Self> {
         let contest = part.rules.contest()?;
-        let ranking = part
-            .shown
-            .summary
-            .as_ref()
-            .and_then(|it| it.ranking.as_ref());
         Some(Self {
-            headline: ranking.map(|it| it.headline.clone()).unwrap_or_default(),
+            headline: headline(part),
             contest: contest.id.to_string(),
             contest_name: contest.name.clone(),
             units: part.shown.units_total,
@@ -174,6 +181,11 @@ impl Summary {
             units_held: checked.units_held,
             results: checked.parts.first().map(results).unwrap_or_default(),
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
+            delegates: (checked
+                .parts
+                .first()
+                .filter(|it| it.rules.delegation().is_some() && it.rules.contest().is_none()))
+            .map(headline),
             feed,
             recount: None,
             observed: None,
@@ -366,7 +378,11 @@ impl Summary {
 
     fn write_results(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if self.contests.is_empty() {
-            return Self::write_rows(f, "", &self.results);
+            Self::write_rows(f, "", &self.results)?;
+            return self
+                .delegates
+                .iter()
+                .try_for_each(|it| writeln!(f, "  {it}"));
         }
         let mut contests = self.contests.iter();
         contests.try_for_each(|it| {

@@ -10,7 +10,7 @@ use crate::cli::shared::{Exit, Failure, trust};
 /// The choice of a contest.
 #[derive(Debug, Args)]
 pub(crate) struct ContestFlag {
-    /// The id of a contest, if the election has several. By default the first.
+    /// The id or name of a contest, if the election has several. By default the first.
     #[arg(long, value_name = "ID")]
     contest: Option<String>,
 }
@@ -60,7 +60,7 @@ pub(crate) fn no_answer(doing: &str, error: &Error) -> Failure {
         {
             return Failure::new(Exit::Usage, format!("cannot {doing}"))
                 .why(why)
-                .now("give another id with --contest, or leave the option out");
+                .now("give another id or name with --contest, or leave the option out");
         }
     }
     trust::no_answer(doing, error)

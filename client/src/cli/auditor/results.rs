@@ -192,9 +192,11 @@ impl Snapshot {
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
         parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
         parts.extend(self.wire.units_impossible.and_then(impossible_words));
-        if let Some(national) = self.national_words(wording) {
-            parts.push(national);
-        }
+        // The headline of a count has its delegates.
+        parts.extend(
+            self.national_words(wording)
+                .filter(|_| wire.national_open.is_none()),
+        );
         if areas {
             let all = self.wire.districts.iter().chain(&self.wire.counties);
             let all = all.chain(&self.wire.pools).filter(|it| !it.test_line);

@@ -174,13 +174,13 @@ impl Compare {
                     .now("leave out --contest"),
             );
         }
-        let part = ContestId::parse(written).and_then(|id| rules.part(id));
+        let part = rules.part_named(written);
         let known: Vec<String> = rules
             .parts()
             .filter_map(id_of)
             .map(|id| id.to_string())
             .collect();
-        part.map(|part| Some(part.as_ref()))
+        part.map(Some)
             .ok_or_else(|| Failure::unknown("contest", written, known.iter()))
     }
 

@@ -22,9 +22,9 @@ pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
 pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
     const NAMED: usize = 8;
-    let parts = rules
-        .parts()
-        .filter(|part| rules.has_contests() || part.method() != Method::default());
+    let parts = rules.parts().filter(|part| {
+        rules.has_contests() || part.method() != Method::default() || part.delegation().is_some()
+    });
     let lines = parts.map(|part| {
         let name = part.contest().map_or_else(|| rules.title(), |it| &it.name);
         let method = match part.method_in_words() {
@@ -46,10 +46,14 @@ pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
         } else {
             ""
         };
-        format!(
-            "{name}: {method}, in {precincts}{}{partial}",
-            split.unwrap_or_default()
-        )
+        let split = split.unwrap_or_default();
+        match part.delegation() {
+            Some(it) => format!(
+                "{name}: {} The votes are those of {precincts}{split}.",
+                it.in_words()
+            ),
+            None => format!("{name}: {method}, in {precincts}{split}{partial}"),
+        }
     });
     lines.collect()
 }

@@ -191,7 +191,12 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
             let between = wording.pick(", ", "  ");
             row(&column.name, cells.collect::<Vec<_>>().join(between))
         }));
-        lines.extend(form.each().iter().map(|column| single(&sheet, column)));
+        lines.extend(
+            part.own_numbers()
+                .iter()
+                .filter(|_| rules.has_contests())
+                .map(|column| single(&sheet, column)),
+        );
     }
     lines.extend(
         whole

@@ -106,7 +106,7 @@ fn contests(
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let own_row = caucus::Group { id, name };
-        for column in rules.form().each() {
+        for column in part.own_numbers() {
             ask(asked, &mut raw, &own_row, column)?;
             keep(&raw)?;
         }
@@ -272,7 +272,7 @@ pub(crate) fn attested(
         let groups = groups.map(|it| (part.whole_group(&it.id), &it.name, form.columns()));
         let own_row = part
             .contest()
-            .map(|it| (it.id.row(), &it.name, form.each()));
+            .map(|it| (it.id.row(), &it.name, part.own_numbers()));
         for (id, name, columns) in groups.chain(own_row) {
             for column in columns {
                 let cell = asked.cell(&format!("{}, {name}", column.name))?;

@@ -3,7 +3,9 @@
 use alloc::vec::Vec;
 
 use super::open::OpenUnit;
-use super::{Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, bounds};
+use super::{
+    Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, bounds, delegates,
+};
 use crate::basis::Basis;
 use crate::group_total::TotalsError;
 use crate::ranking::{Line, Ranking};
@@ -21,7 +23,7 @@ pub struct Prospect {
     /// The outlook of first place. If that is not the whole outcome, its questions are sized against the last seat or
     /// the threshold.
     pub outlook: Outlook,
-    /// Whether the seats and the threshold are decided. `None` if first place is the whole outcome, as in a district.
+    /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in a district.
     pub outcome: Option<Decision>,
     /// Whether an answer to the open questions can change the outcome. A tie that none can break is undecided, but
     /// cannot change.
@@ -35,7 +37,7 @@ impl Prospect {
     }
 }
 
-/// Whether these units can change the outcome of a whole contest with these results. Unlike
+/// Whether these units can change the seats or the leader of a whole contest with these results. Unlike
 /// [`prospects`](super::prospects) it adds up no sheets, so a count needs only its open units.
 pub fn can_change(
     (rules, roster): (&Rules, &Roster),
@@ -55,6 +57,17 @@ pub fn can_change(
     let scale = Scale::of(roster.counties());
     let night = OutlookInput::new(rules, roster, &scale, &totals, results, units);
     Ok(!ranking.being_checked().is_empty() || night.can_overtake(&OutlookArea::Statewide, ranking))
+}
+
+/// Whether these units can change the national delegates of a count with these results.
+pub fn delegates_can_change(
+    (rules, roster): (&Rules, &Roster),
+    results: &Results,
+    units: &[UnitState<'_>],
+) -> bool {
+    let units = units.iter().filter(|_| rules.delegation().is_some());
+    let open: Vec<_> = units.filter_map(|it| OpenUnit::of(rules, it)).collect();
+    delegates::can_change((rules, roster), results, &Vec::from_iter(&open))
 }
 
 impl OutlookInput<'_> {
@@ -86,20 +99,33 @@ impl OutlookInput<'_> {
         }
         // The questions are sized against one rival. Write-ins and a threshold are none.
         let has_other_rival = is_plain && can_change && outlook.decision == Decision::Decided;
-        if has_other_rival || ranking.threshold().is_some() || outlook.questions.is_empty() {
+        let national =
+            crate::national(self.rules, &counted).filter(|_| area == OutlookArea::Statewide);
+        if has_other_rival
+            || national.is_some()
+            || ranking.threshold().is_some()
+            || outlook.questions.is_empty()
+        {
             outlook.questions = limits(&open);
         }
         if has_other_rival {
             outlook.decision = Decision::NotDecidableYet;
         }
-        let outcome = if can_change || !ranking.winners().tied.is_empty() {
+        let (can_change, is_tied) = match &national {
+            Some(it) => (
+                can_change || delegates::can_change((self.rules, self.roster), &counted, &open),
+                it.open().get() > 0,
+            ),
+            None => (can_change, !ranking.winners().tied.is_empty()),
+        };
+        let outcome = if can_change || is_tied {
             Decision::NotDecidableYet
         } else {
             Decision::Decided
         };
         Prospect {
             outlook,
-            outcome: (!is_plain).then_some(outcome),
+            outcome: (!is_plain || national.is_some()).then_some(outcome),
             can_change,
         }
     }

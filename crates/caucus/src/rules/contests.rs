@@ -15,8 +15,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::{Group, Method, Rules};
-use crate::column::Cell;
+use super::{Delegation, Group, Method, Rules};
+use crate::column::{Cell, Column, ColumnId};
 use crate::id::{ContestId, GroupId, SheetId};
 
 /// The most contests of an election.
@@ -52,6 +52,8 @@ pub(super) enum Extent {
         row: GroupId,
         /// How many of the room's numbers are shared with the other contests. The `each` numbers follow them.
         shared_room: usize,
+        /// The `each` number that it does not have.
+        omitted: Option<ColumnId>,
         /// The sheets on which only some voters have it.
         split_on: Splits,
     },
@@ -70,9 +72,17 @@ pub(super) enum Extent {
 pub(super) struct Outline {
     pub(super) contests: Vec<(ContestHeading, Vec<Group>)>,
     pub(super) sheets: Vec<(SheetId, Vec<ContestId>)>,
-    pub(super) methods: BTreeMap<ContestId, Method>,
+    pub(super) terms: BTreeMap<ContestId, Terms>,
     /// The sheets on which a contest is in brackets.
     pub(super) splits: BTreeMap<ContestId, Splits>,
+}
+
+/// The lines between a `contest` line and its groups.
+#[derive(Debug, Default)]
+pub(super) struct Terms {
+    pub(super) omitted: Option<ColumnId>,
+    pub(super) method: Method,
+    pub(super) delegation: Option<Delegation>,
 }
 
 impl Rules {
@@ -110,6 +120,47 @@ impl Rules {
         parts.find(|part| part.contest().is_some_and(|contest| contest.id == id))
     }
 
+    /// The count of the contest with this id, or else with this name in any case and with any punctuation.
+    pub fn part_named(&self, written: &str) -> Option<&Self> {
+        let plain = |text: &str| {
+            let words = text
+                .split(|it: char| !it.is_alphanumeric())
+                .filter(|it| !it.is_empty());
+            words.map(str::to_lowercase).collect::<Vec<_>>()
+        };
+        let only = |is_meant: &dyn Fn(&ContestHeading) -> bool| {
+            let mut parts = self.parts().filter(|it| it.contest().is_some_and(is_meant));
+            parts.next().filter(|_| parts.next().is_none())
+        };
+        only(&|it| it.id.as_str() == written)
+            .or_else(|| only(&|it| it.name == written))
+            .or_else(|| only(&|it| plain(&it.name) == plain(written)))
+    }
+
+    /// The `each` numbers that this contest has. Empty unless these rules are a part.
+    pub fn own_numbers(&self) -> &[Column] {
+        match self.extent {
+            Extent::Part { shared_room, .. } => {
+                self.form.room.get(shared_room..).unwrap_or_default()
+            }
+            Extent::Single | Extent::Several { .. } => &[],
+        }
+    }
+
+    /// The `each` numbers in the row of this contest.
+    pub fn numbers_in_row(&self, row: &GroupId) -> &[Column] {
+        let part = ContestId::parse(row.as_str()).and_then(|id| self.part(id));
+        part.map_or(&[], |it| it.own_numbers())
+    }
+
+    /// The `each` number that this contest does not have.
+    pub const fn omitted(&self) -> Option<ColumnId> {
+        match self.extent {
+            Extent::Part { omitted, .. } => omitted,
+            Extent::Single | Extent::Several { .. } => None,
+        }
+    }
+
     fn shared_parts(&self) -> &[Arc<Self>] {
         match &self.extent {
             Extent::Several { parts, .. } => parts,
@@ -142,6 +193,12 @@ impl Rules {
     /// Whether this contest is split on any sheet.
     pub fn is_split(&self) -> bool {
         self.split_on().is_some_and(|sheets| !sheets.is_empty())
+    }
+
+    /// Whether the sum of this number of the room is about this contest. In a split precinct, the numbers that all
+    /// contests share also count voters who do not have it.
+    pub fn has_total_of(&self, column: ColumnId) -> bool {
+        !self.is_split() || !self.is_shared(&Cell::total(column))
     }
 
     /// The contests in each pair of brackets of this sheet.
@@ -235,8 +292,9 @@ impl Rules {
                 let groups = part.groups.iter();
                 groups.map(move |group| Cell::of(column.id, &group.id))
             });
-            let each = self.form.each.iter().map(|column| Cell::total(column.id));
             let is_whole = self.has_contests();
+            let each = part.own_numbers().iter().filter(move |_| is_whole);
+            let each = each.map(|column| Cell::total(column.id));
             columns.chain(each).map(move |cell| {
                 if is_whole {
                     part.whole_cell(&cell)
@@ -265,7 +323,7 @@ impl Rules {
         Outline {
             contests: contests.collect(),
             sheets: sheets.collect(),
-            methods: parts().map(|(id, part)| (id, part.method)).collect(),
+            terms: parts().map(|(id, part)| (id, part.terms())).collect(),
             splits: splits.collect(),
         }
     }
@@ -279,10 +337,9 @@ impl Rules {
         };
         let contests = outline.contests.into_iter();
         let parts = contests.map(|(heading, groups)| {
-            let method = outline.methods.remove(&heading.id).unwrap_or_default();
+            let terms = outline.terms.remove(&heading.id).unwrap_or_default();
             let split_on = outline.splits.remove(&heading.id).unwrap_or_default();
-            let part = bare.new_part(heading, groups, split_on);
-            Arc::new(Self { method, ..part })
+            Arc::new(bare.new_part(heading, groups, terms, split_on))
         });
         let whole = bare.joined(parts.collect(), BTreeMap::new(), None);
         let sheets = outline.sheets.into_iter().map(|(id, contests)| {
@@ -303,18 +360,27 @@ impl Rules {
         }
     }
 
-    fn new_part(&self, heading: ContestHeading, groups: Vec<Group>, split_on: Splits) -> Self {
-        let mut part = self.clone();
-        let shared_room = part.form.room.len();
-        part.form.room.append(&mut part.form.each);
-        part.groups = groups;
-        part.extent = Extent::Part {
-            row: heading.id.row(),
-            heading,
-            shared_room,
-            split_on,
-        };
-        part
+    fn new_part(
+        &self,
+        heading: ContestHeading,
+        groups: Vec<Group>,
+        terms: Terms,
+        split_on: Splits,
+    ) -> Self {
+        Self {
+            form: self.form.of_contest(terms.omitted),
+            method: terms.method,
+            delegation: terms.delegation,
+            groups,
+            extent: Extent::Part {
+                row: heading.id.row(),
+                heading,
+                shared_room: self.form.room.len(),
+                omitted: terms.omitted,
+                split_on,
+            },
+            ..self.clone()
+        }
     }
 
     fn joined(
@@ -345,8 +411,14 @@ impl Rules {
         for part in self.parts() {
             if let Some(contest) = part.contest().filter(|_| self.has_contests()) {
                 writeln!(f, "contest {} {}", contest.id, contest.name)?;
+                part.omitted()
+                    .iter()
+                    .try_for_each(|id| writeln!(f, "without {id}"))?;
             }
             write!(f, "{}", part.method)?;
+            part.delegation
+                .iter()
+                .try_for_each(|it| write!(f, "{it}"))?;
             for group in &part.groups {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }

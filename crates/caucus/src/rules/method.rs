@@ -8,6 +8,7 @@ use core::fmt;
 
 use super::{MAX_GROUPS, Share};
 use crate::column::ColumnId;
+use crate::sde::{Sde, percent, product};
 
 /// How a count is won. The default is one seat, one mark and no threshold.
 ///
@@ -120,12 +121,7 @@ impl fmt::Display for Method {
             writeln!(f, "marks {}", self.marks)?;
         }
         if let Some(needs) = self.needs {
-            let bound = if needs.is_inclusive {
-                "at-least"
-            } else {
-                "more-than"
-            };
-            write!(f, "needs {bound} {} of ", needs.share)?;
+            write!(f, "needs {} {} of ", needs.bound(), needs.share)?;
             match needs.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),
@@ -162,6 +158,39 @@ impl Needs {
             exact.checked_div(divisor).unwrap_or(0).saturating_add(1)
         };
         u64::try_from(votes).unwrap_or(u64::MAX).max(1)
+    }
+
+    /// Whether `part` of `all` is enough. Zero never is.
+    pub(crate) fn is_reached(self, part: &Sde, all: &Sde) -> bool {
+        let times = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
+        let (own, needed) = (
+            times(part, self.share.denominator()),
+            times(all, self.share.numerator()),
+        );
+        *part > Sde::zero() && (own > needed || self.is_inclusive && own == needed)
+    }
+
+    /// Votes as a percentage of the base. It has more than one decimal if rounding would carry it across the threshold.
+    pub(crate) fn percent(self, votes: u64, base: u64) -> Option<String> {
+        let is_clear = |places: &u8| {
+            let share = percent(votes, base, *places);
+            if votes < self.of(base) {
+                return share != percent(self.share.numerator(), self.share.denominator(), *places);
+            }
+            let all = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
+            let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
+            digits.is_some_and(|it| it >= self.of(all))
+        };
+        percent(votes, base, (1..=6).find(is_clear).unwrap_or(1))
+    }
+
+    /// The word of the rule file.
+    pub(super) const fn bound(self) -> &'static str {
+        if self.is_inclusive {
+            "at-least"
+        } else {
+            "more-than"
+        }
     }
 
     /// `more than half`, `at least two thirds` or `at least 60%`.

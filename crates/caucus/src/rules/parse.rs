@@ -5,6 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 mod contests;
+mod delegation;
 mod form;
 mod method;
 
@@ -36,31 +37,12 @@ impl Rules {
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
         let has_embargo = embargo(&mut lines, first_results.as_ref())?;
         let has_safeguards = safeguards(&mut lines)?;
-        let first_pool;
-        let (form, award) = if form::is_next(&lines) {
-            let form = form::read(&mut lines)?;
-            let award = match lines.after("award") {
-                Some(_) => Some(form::award(&mut lines, &form)?),
-                None => None,
-            };
-            first_pool = 0;
-            (form, award)
-        } else {
-            let (viability, rounding, half) = thresholds(&mut lines)?;
-            let satellites = satellites(&mut lines)?;
-            first_pool = lines.number();
-            let award = AwardRules {
-                variant: Variant::Iowa2020,
-                reads: Reads::iowa_2020(),
-                viability,
-                rounding,
-                half,
-                satellites,
-                pools: pools(&mut lines)?,
-            };
-            (Form::iowa_2020(), Some(award))
-        };
+        let (form, award, first_pool) = form_and_award(&mut lines)?;
         let method = method::of_only_count(&mut lines, &form, award.is_some())?;
+        let delegation = delegation::read(&mut lines)?;
+        if delegation.is_some() && lines.after("contest").is_some() {
+            return Err(lines.error("write the `delegates` lines below their `contest` line"));
+        }
         let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
             Some(_) => national(&mut lines)?,
@@ -79,15 +61,50 @@ impl Rules {
             form,
             award,
             method,
+            delegation,
             groups,
             national,
             extent: Extent::Single,
         };
-        Ok(match outline {
+        let rules = match outline {
             Some(outline) => rules.with_outline(outline),
             None => rules,
-        })
+        };
+        // Each count with delegates has one such line.
+        let at_large = (1..)
+            .zip(text.lines())
+            .filter(|(_, it)| it.starts_with("delegates at-large "));
+        let parts = rules.parts().filter(|it| it.delegation.is_some());
+        let fault = at_large
+            .zip(parts)
+            .find_map(|((line, _), part)| Some(LineError::new(line, delegation::fault(part)?)));
+        fault.map_or(Ok(rules), Err)
     }
+}
+
+/// Reads the form with its award, and returns the line of the first pool.
+fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u32), LineError> {
+    if form::is_next(lines) {
+        let form = form::read(lines)?;
+        let award = lines
+            .after("award")
+            .map(|_| form::award(lines, &form))
+            .transpose()?;
+        return Ok((form, award, 0));
+    }
+    let (viability, rounding, half) = thresholds(lines)?;
+    let satellites = satellites(lines)?;
+    let first_pool = lines.number();
+    let award = AwardRules {
+        variant: Variant::Iowa2020,
+        reads: Reads::iowa_2020(),
+        viability,
+        rounding,
+        half,
+        satellites,
+        pools: pools(lines)?,
+    };
+    Ok((Form::iowa_2020(), Some(award), first_pool))
 }
 
 /// Reads one list of groups, or the contests with theirs.
@@ -337,10 +354,11 @@ fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     Ok(groups)
 }
 
-fn national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
-    let districts = many(
+/// Reads the lines `word DISTRICT DELEGATES`.
+fn districts(lines: &mut Lines<'_>, word: &str) -> Result<Vec<(DistrictId, Delegates)>, LineError> {
+    many(
         lines,
-        "national district",
+        word,
         |row: &(DistrictId, Delegates)| row.0.clone(),
         |rest| {
             let mut words = rest.splitn(2, ' ');
@@ -348,7 +366,11 @@ fn national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
             let delegates = field(words.next(), "a number of delegates", Delegates::parse)?;
             Ok((district, delegates))
         },
-    )?;
+    )
+}
+
+fn national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
+    let districts = districts(lines, "national district")?;
     if districts.is_empty() {
         return Ok(None);
     }

@@ -31,7 +31,7 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::marker::PhantomData;
 
-use caucus::{Chance, Column, Group, RawTie, RawWorksheet, Rules, TieKind, UnitId, Worksheet};
+use caucus::{Chance, Group, RawTie, RawWorksheet, Rules, TieKind, UnitId, Worksheet};
 use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
@@ -217,7 +217,7 @@ impl Sheet {
             let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
         }
         for part in rules.parts() {
-            text.push_str(&blank_table(part, form.each()));
+            text.push_str(&blank_table(part));
         }
         if let Some(award) = rules.award() {
             let chances = award.chances().iter().map(|chance| format!("\"{chance}\""));
@@ -234,7 +234,8 @@ impl Sheet {
 }
 
 /// The empty table of one contest, with its `each` numbers.
-fn blank_table(part: &Rules, each: &[Column]) -> String {
+fn blank_table(part: &Rules) -> String {
+    let each = part.own_numbers();
     let columns = part.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
     let zeros: Vec<String> = columns.map(|it| format!("{} = 0", it.id)).collect();

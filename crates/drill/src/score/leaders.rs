@@ -1,6 +1,8 @@
 //! Who leads on some sheets. No verdict depends on this.
 
-use caucus::{Basis, Line, Ranking, Results, Rules, Seat, Standing, Unit, Worksheet};
+use caucus::{
+    Basis, Line, Ranking, Results, Rules, Seat, Standing, Unit, Worksheet, with_full_stops,
+};
 use serde::Serialize;
 
 use super::records::Records;
@@ -44,14 +46,7 @@ pub(super) fn leaders(
     rules: &Rules,
     sheets: &[(&Unit, &Worksheet)],
 ) -> Vec<String> {
-    let parts = sheets.iter();
-    let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
-    let parts: Vec<(&Unit, Worksheet)> = parts.collect();
-    let counted = parts
-        .iter()
-        .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
-    let results = Results::of(Basis::Reported, rules, &records.roster, counted).ok();
-    let ranking = results.and_then(|it| Ranking::of(rules, &it.statewide, &[]));
+    let ranking = ranking(records, rules, sheets);
     let seated = ranking.iter().flat_map(Ranking::seated);
     let name = |line: &Line| {
         let remark = if line.seat == Seat::Short {
@@ -62,4 +57,52 @@ pub(super) fn leaders(
         format!("{}{remark}", line.name)
     };
     seated.map(name).collect()
+}
+
+/// The national delegates of one count, in sentences.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ContestDelegates {
+    /// The name of the contest, or the election's title.
+    pub name: String,
+    /// On the true sheets of the played units.
+    pub true_delegates: String,
+    /// On their current reports.
+    pub current_delegates: String,
+}
+
+impl ContestDelegates {
+    pub(super) fn all(
+        records: &Records,
+        papers: &[(&Unit, &Worksheet)],
+        reports: &[(&Unit, &Worksheet)],
+    ) -> Vec<Self> {
+        let parts = records.rules.parts().filter(|it| it.delegation().is_some());
+        let words = |part, sheets| {
+            with_full_stops(
+                ranking(records, part, sheets)
+                    .iter()
+                    .flat_map(|it| it.words_of_delegates(true)),
+            )
+        };
+        let contests = parts.map(|part| Self {
+            name: part
+                .contest()
+                .map_or_else(|| part.title(), |it| &it.name)
+                .to_owned(),
+            true_delegates: words(part, papers),
+            current_delegates: words(part, reports),
+        });
+        contests.collect()
+    }
+}
+
+fn ranking(records: &Records, rules: &Rules, sheets: &[(&Unit, &Worksheet)]) -> Option<Ranking> {
+    let parts = sheets.iter();
+    let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
+    let parts: Vec<(&Unit, Worksheet)> = parts.collect();
+    let counted = parts
+        .iter()
+        .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
+    let results = Results::of(Basis::Reported, rules, &records.roster, counted).ok()?;
+    Ranking::of_contest((rules, &records.roster), &results, &[], std::iter::empty())
 }

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 
 use serde::Serialize;
 
-pub use self::leaders::ContestLeaders;
 use self::leaders::leaders;
+pub use self::leaders::{ContestDelegates, ContestLeaders};
 pub use self::records::{Records, UnitRecord, UnitVersion};
 pub use self::totals::TotalsCheck;
 use self::unit::PlayedUnit;
@@ -60,6 +60,9 @@ pub struct Score {
     /// The leaders of each contest, if the election has contests.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub contests: Vec<ContestLeaders>,
+    /// The national delegates of each count that has any.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub delegates: Vec<ContestDelegates>,
 }
 
 /// One of the two verdicts.
@@ -157,6 +160,7 @@ impl Score {
             true_leaders: leaders(records, first, &papers),
             current_leaders: leaders(records, first, &reports),
             contests: ContestLeaders::all(records, &papers, &reports),
+            delegates: ContestDelegates::all(records, &papers, &reports),
         };
         score.misses.sort_by_key(|miss| miss.state);
         score.judge();

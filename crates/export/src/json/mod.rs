@@ -19,6 +19,7 @@
 //!                  test_line: true (only for the test line), fips_code (only if it is known),
 //!                  results: { reported | recomputed | verified: [row] } }]
 //! national      { reported | recomputed | verified: [{ part, group, delegates }] }
+//! national_open only in a count with delegates: those that no group has, on the reported basis
 //! units         [{ unit, level, name, within, published, standing, marks, findings,
 //!                  head: { seq, leaf, leaf_hash } | null,
 //!                  figures: { <column of the room>…, undecided, groups: [row and recomputed] } | null }]
@@ -27,7 +28,7 @@
 //! recomputed    { <delegates>, sde, sde_exact }
 //! ```
 //!
-//! Only an award has `undecided`, `sde`, `recomputed` and `national`. In a count an area has one more row,
+//! Only an award has `undecided`, `sde` and `recomputed`. In a count an area has one more row,
 //! whose group is null: the sums of the room's numbers. `sde` and the percentages are numbers with exactly
 //! four and two decimals. `sde_exact` is the fraction, for readers that add equivalents up. Percentages are
 //! rounded down, so that only all units give 100.00. `figures` is null for a unit that is silent or withheld.

@@ -59,6 +59,8 @@ pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), Exp
                     meet.fact(Place::WHOLE, &format!("log_{name}"), value)?;
                 }
             }
+            // It follows from the rows of `national`, which are compared.
+            "national_open" => {}
             "outcome" => meet.outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {

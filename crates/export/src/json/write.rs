@@ -38,6 +38,8 @@ struct SnapshotFile<'a> {
     groups: Vec<Group<'a>>,
     areas: Vec<AreaRow<'a>>,
     national: BTreeMap<&'static str, Vec<National<'a>>>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    national_open: Option<u64>,
     units: Vec<Unit<'a>>,
 }
 
@@ -248,6 +250,7 @@ pub(crate) fn write(
             .map(|area| area_row(publication, supplement, area))
             .collect(),
         national: national.collect(),
+        national_open: publication.national_open(),
         units: units.collect(),
     };
     serde_json::to_vec(&document)

@@ -322,7 +322,7 @@ fn of_contests(publication: &Publication, areas: &[Area<'_>]) -> Vec<(String, Ve
     let rules = &publication.rules;
     let mut all = Vec::new();
     for contest in rules.parts().filter_map(Rules::contest) {
-        for column in rules.form().each() {
+        for column in rules.numbers_in_row(&contest.id.row()) {
             let numbers = of_cell(publication, areas, &Cell::of(column.id, &contest.id.row()));
             all.push((format!("{}.{}", contest.id, column.id), numbers));
         }

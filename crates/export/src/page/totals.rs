@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ColumnId, Delegates, Ranking, ResultRow, Results, Rules, Standing};
+use caucus::{ColumnId, Delegates, Delegation, Ranking, ResultRow, Results, Rules, Standing};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use merkle::LeafIndex;
 use receipt::ElectionKind;
@@ -63,7 +63,7 @@ pub struct Totals {
     official: &'static str,
     /// Whether the groups are the answers to a question.
     question: bool,
-    /// True if some precincts have voters without this contest, whose ballots `room` counts too; absent otherwise.
+    /// True if some precincts have voters without this contest, so that `room` has no ballots cast; absent otherwise.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     split: bool,
     /// How many units of the whole election were checked against paper; null while no unit has a paper record.
@@ -77,6 +77,9 @@ pub struct Totals {
     room: Vec<RoomTotal>,
     /// The number of national delegates; 0 if the rules allocate none.
     national: u64,
+    /// In a count with national delegates: the rule that divides them, in English.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    national_rule: Option<String>,
     /// The whole election.
     whole: Area,
     /// The holds in force.
@@ -193,6 +196,7 @@ impl Totals {
             let districts = national.districts.iter().map(|(_, seats)| *seats);
             districts.chain([national.at_large, national.leaders])
         });
+        let seats = seats.chain(rules.delegation().map(Delegation::total));
         Ok(Some(Self {
             election: manifest.header.election.to_string(),
             title: rules.title().to_owned(),
@@ -218,9 +222,10 @@ impl Totals {
             split: rules.is_split(),
             sets: DataSet::all(&rules),
             columns: columns(&rules),
-            groups: groups(view, &rules, results, colours)?,
+            groups: groups(view, &summary, colours)?,
             room: room(view, &rules, results, &units)?,
             national: seats.map(Delegates::get).fold(0, u64::saturating_add),
+            national_rule: rules.delegation().map(Delegation::in_words),
             whole,
             withheld: holds(view, &units)?,
         }))
@@ -342,15 +347,15 @@ fn columns(rules: &Rules) -> BTreeMap<String, String> {
 
 fn groups<T: Tables>(
     view: &View<'_, T>,
-    rules: &Rules,
-    results: Option<&Results>,
+    summary: &Summary,
     colours: Option<&Colours>,
 ) -> Result<Vec<Group>, Fault> {
+    let rules = summary.rules();
     if rules.has_contests() {
         return Ok(Vec::new());
     }
     let withdrawn = view.withdrawn_groups()?;
-    let national = results.and_then(|it| caucus::national(rules, it));
+    let national = summary.national();
     let groups = rules.groups().iter().map(|group| Group {
         id: group.id.to_string(),
         name: group.name.clone(),
@@ -383,6 +388,7 @@ fn room<T: Tables>(
         }
     }
     let columns = rules.form().room().iter().enumerate();
+    let columns = columns.filter(|(_, column)| rules.has_total_of(column.id));
     let totals = columns.map(|(at, column)| {
         let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
         RoomTotal {

@@ -38,7 +38,7 @@ impl Scenario {
             ..
         } = self;
         let results = totals.results(Basis::Reported, roster.counties(), rules, &self.scale);
-        let rows = results.ok()?.counted(roster).statewide;
+        let results = results.ok()?.counted(roster);
         let withdrawn = self.withdrawn.iter();
         let withdrawn: Vec<GroupId> = withdrawn
             .filter_map(|(id, _)| rules.part_group(id))
@@ -49,7 +49,7 @@ impl Scenario {
         let worth: Vec<_> = self.doubted.values().map(worth).collect();
         let sheets = self.doubted.values().zip(&worth);
         let sheets = sheets.map(|((unit, sheet), worth)| (unit, worth, sheet));
-        Some(Ranking::of(rules, &rows, &withdrawn)?.doubting_sheets(rules, sheets))
+        Ranking::of_contest((rules, roster), &results, &withdrawn, sheets)
     }
 
     /// Its outcome.

@@ -20,16 +20,34 @@ pub(super) fn lines(sheet: &Rules, part: &Rules) -> Option<[String; 2]> {
 
 /// Whether the votes of this contest need not add up to the ballots.
 pub(super) fn is_exception(sheet: &Rules, part: &Rules) -> bool {
-    part.method().marks() > 1 || sheet.splits(part)
+    part.method().marks() > 1 || sheet.splits(part) || part.omitted().is_some()
 }
 
 /// The exceptions from the check of the totals.
 pub(super) fn exceptions(sheet: &Rules) -> Vec<&'static str> {
     let mut notes = Vec::new();
-    if sheet.parts().any(|part| part.method().marks() > 1) {
+    let with_marks = || sheet.parts().filter(|part| part.method().marks() > 1);
+    let has_blanks = |part: &Rules| {
+        part.form()
+            .room()
+            .iter()
+            .any(|it| it.id.as_str() == "rejected")
+    };
+    if with_marks().any(has_blanks) {
         notes.extend([
             "Where a voter has several marks, the votes may exceed the ballots. Count only wholly blank or rejected ballots.",
             "Donde se marcan varios nombres, los votos pueden superar las boletas. Cuente solo boletas del todo en blanco o nulas.",
+        ]);
+    } else if with_marks().next().is_some() {
+        notes.extend([
+            "Where a voter has several marks, the votes may exceed the ballots.",
+            "Donde se marcan varios nombres, los votos pueden superar las boletas.",
+        ]);
+    }
+    if sheet.parts().any(|part| part.omitted().is_some()) {
+        notes.extend([
+            "In a contest without a line for blank ballots, the votes may be fewer than the ballots cast.",
+            "En una contienda sin línea para boletas en blanco, puede haber menos votos que boletas.",
         ]);
     }
     if sheet.parts().any(|part| sheet.splits(part)) {

@@ -29,7 +29,7 @@ pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
         rows.push(Row::Heading(part, contest));
         rows.extend(part.groups().iter().map(|it| Row::Candidate(part, it)));
         rows.extend((!form.checks().is_empty()).then_some(Row::Totals(part)));
-        rows.extend(form.each().iter().map(|it| Row::Each(contest, it)));
+        rows.extend(part.own_numbers().iter().map(|it| Row::Each(contest, it)));
     }
     rows
 }

@@ -4,7 +4,9 @@
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
 
-use caucus::{Basis, Line, Ranking, Results, Rules, Sde, Seat, Severity, UnitId};
+use std::collections::BTreeMap;
+
+use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Sde, Seat, Severity, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
@@ -35,8 +37,9 @@ pub(super) fn compare<B: Tables, A: Tables>(
         let errors = found.filter(|finding| finding.severity() == Severity::Error);
         effect.broken_rules = errors.map(|it| it.for_headquarters()).collect();
     }
-    effect.totals = totals(&rules, &old, &new);
-    let [old, new] = summaries(Shown::Everything, before, after)?;
+    let all = summaries(Shown::Everything, before, after)?;
+    effect.totals = totals(&rules, [&old, &new], &all);
+    let [old, new] = all;
     let county = roster
         .counties()
         .find(|it| it.id.as_str() == unit.kind.area());
@@ -153,9 +156,13 @@ fn whole_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
 }
 
 /// The groups whose total or whose national delegates change.
-fn totals(rules: &Rules, old: &Results, new: &Results) -> Vec<TotalEffect> {
+fn totals(
+    rules: &Rules,
+    [old, new]: [&Results; 2],
+    [before, after]: &[Vec<Summary>; 2],
+) -> Vec<TotalEffect> {
     let places = rules.award().map_or(0, |_| PLACES);
-    let [old, new] = [old, new].map(|results| (results, caucus::national(rules, results)));
+    let [old, new] = [(old, national(before)), (new, national(after))];
     let changed = rules.groups().iter().filter_map(|group| {
         let [(before, national_before), (after, national_after)] =
             [&old, &new].map(|(results, national)| {
@@ -164,7 +171,7 @@ fn totals(rules: &Rules, old: &Results, new: &Results) -> Vec<TotalEffect> {
                 let total = row.map_or_else(Sde::zero, |row| row.sde.clone());
                 (
                     total.decimal(places),
-                    national.as_ref().map_or(0, |it| it.of(&group.id).get()),
+                    national.get(&group.id).copied().unwrap_or(0),
                 )
             });
         (before != after || national_before != national_after).then(|| TotalEffect {
@@ -176,4 +183,20 @@ fn totals(rules: &Rules, old: &Results, new: &Results) -> Vec<TotalEffect> {
         })
     });
     changed.collect()
+}
+
+/// The national delegates by the ids that groups have in reports.
+fn national(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
+    let mut all = BTreeMap::new();
+    for summary in contests {
+        let part = summary.rules();
+        if let Some(national) = summary.results().and_then(|it| caucus::national(part, it)) {
+            all.extend(
+                part.groups()
+                    .iter()
+                    .map(|it| (part.whole_group(&it.id), national.of(&it.id).get())),
+            );
+        }
+    }
+    all
 }

@@ -4,12 +4,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, form, groups, method};
+use super::{Group, delegation, form, groups, method, optional};
+use crate::column::ColumnId;
 use crate::form::{Form, MAX_CELLS};
 use crate::id::{ContestId, SheetId, TOKEN_MAX};
 use crate::lines::{LineError, Lines, field, parse_name};
 use crate::rules::Base;
-use crate::rules::contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS, Outline};
+use crate::rules::contests::{
+    ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS, Outline, Terms,
+};
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
 pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineError> {
@@ -21,9 +24,14 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         let heading = heading(rest, &outline);
         let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
         lines.advance();
-        outline
-            .methods
-            .insert(heading.id, method::read(lines, form)?);
+        let omitted = omitted(lines, form)?;
+        let method = method::read(lines, &form.of_contest(omitted))?;
+        let terms = Terms {
+            omitted,
+            method,
+            delegation: delegation::read(lines)?,
+        };
+        outline.terms.insert(heading.id, terms);
         let groups = groups_of(lines, form, heading.id, &outline)?;
         outline.contests.push((heading, groups));
     }
@@ -50,6 +58,18 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         }
     }
     Ok(outline)
+}
+
+/// Reads the `each` number that a contest does not have. The other terms of a check must then bound its right side.
+fn omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
+    let what = "an `each` number that checks only add to their left side";
+    optional(lines, "without", what, |text| {
+        let id = form.each.iter().find(|it| it.id.as_str() == text)?.id;
+        let mut checks = form.checks.iter();
+        checks
+            .all(|it| it.left.0 != [id] && !it.right.0.contains(&id))
+            .then_some(id)
+    })
 }
 
 fn heading(text: &str, before: &Outline) -> Result<ContestHeading, String> {
@@ -125,7 +145,7 @@ fn sheet(
         })?;
         let contest = found.0.id;
         if let Some(first) = bracket.or_else(|| opened.map(|_| contest)) {
-            let needs = before.methods.get(&contest).and_then(|it| it.needs());
+            let needs = before.terms.get(&contest).and_then(|it| it.method.needs());
             if needs.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"

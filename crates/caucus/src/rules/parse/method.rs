@@ -50,13 +50,7 @@ fn is_partial(lines: &mut Lines<'_>) -> bool {
 }
 
 fn needs(text: &str, form: &Form) -> Option<Needs> {
-    let (bound, rest) = text.split_once(' ')?;
-    let (share, base) = rest.split_once(" of ")?;
-    let is_inclusive = match bound {
-        "at-least" => true,
-        "more-than" => false,
-        _ => return None,
-    };
+    let (share, base) = text.split_once(" of ")?;
     let column = |text| {
         let mut room = form.room.iter().chain(&form.each);
         ColumnId::parse(text).filter(|id| room.any(|it| it.id == *id))
@@ -66,6 +60,17 @@ fn needs(text: &str, form: &Form) -> Option<Needs> {
         None => Base::Room(column(base)?, None),
         Some((whole, less)) if whole != less => Base::Room(column(whole)?, Some(column(less)?)),
         Some(_) => return None,
+    };
+    threshold(share, base)
+}
+
+/// Reads `at-least 2/3` or `more-than 1/2`.
+pub(super) fn threshold(text: &str, base: Base) -> Option<Needs> {
+    let (bound, share) = text.split_once(' ')?;
+    let is_inclusive = match bound {
+        "at-least" => true,
+        "more-than" => false,
+        _ => return None,
     };
     Needs::new(is_inclusive, Share::parse(share)?, base)
 }

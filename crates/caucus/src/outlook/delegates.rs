@@ -1,0 +1,87 @@
+//! Whether open precincts can change the national delegates of a count.
+//!
+//! Their figures are removed. Each part is then divided with no further votes, and with all of them for each line in
+//! turn. The conditions for one allocation are linear in the votes, so if these extremes agree, so does every case
+//! between them.
+
+use alloc::collections::BTreeSet;
+use alloc::vec::Vec;
+
+use super::open::OpenUnit;
+use crate::count::Delegates;
+use crate::id::{DistrictId, GroupId};
+use crate::national::{Division, OpenSeats, Votes};
+use crate::results::Results;
+use crate::roster::Roster;
+use crate::rules::{DelegateRounding, Delegation, Rules};
+use crate::sde::Sde;
+
+pub(super) fn can_change(
+    (rules, roster): (&Rules, &Roster),
+    results: &Results,
+    open: &[&OpenUnit<'_>],
+) -> bool {
+    let Some(mut fixed) = rules
+        .delegation()
+        .and_then(|_| Division::of(rules, results))
+        .filter(|_| !open.is_empty())
+    else {
+        return false;
+    };
+    if open.iter().any(|unit| unit.is_unbounded()) {
+        return true;
+    }
+    for unit in open {
+        let groups = rules.groups().iter().enumerate();
+        let votes = groups.map(|(place, it)| (it.id.clone(), Sde::of_number(unit.given(place))));
+        fixed.remove(roster.district_of(rules, unit.unit), &votes.collect());
+    }
+    let limit = |district: Option<&DistrictId>| {
+        let inside = open
+            .iter()
+            .filter(|it| district.is_none() || roster.district_of(rules, it.unit) == district);
+        inside
+            .filter_map(|it| it.limit())
+            .fold(0, u64::saturating_add)
+    };
+    let (rule, statewide) = (&fixed.rule, extremes(&fixed.statewide, limit(None)));
+    let winners: BTreeSet<Option<&GroupId>> =
+        statewide.iter().map(|votes| rule.winner(votes)).collect();
+    if winners.iter().any(Option::is_some) {
+        return winners.len() > 1;
+    }
+    let mut districts = rule.districts.iter();
+    districts.any(|(id, seats)| match fixed.districts.get(id) {
+        Some(votes) => {
+            limit(Some(id)) > 0 && differ(rule, &extremes(votes, limit(Some(id))), *seats)
+        }
+        None => differ(rule, &statewide, *seats),
+    }) || [rule.at_large, rule.leaders]
+        .into_iter()
+        .any(|seats| differ(rule, &statewide, seats))
+}
+
+fn extremes(fixed: &Votes, limit: u64) -> Vec<Votes> {
+    let raised = fixed.iter().map(|(group, own)| {
+        let mut votes = fixed.clone();
+        votes.insert(group.clone(), own.plus(&Sde::of_number(limit)));
+        votes
+    });
+    raised.chain([fixed.clone()]).collect()
+}
+
+/// The allocations must have the same base, and if the order decides the rounding, the same order.
+fn differ(rule: &Delegation, extremes: &[Votes], seats: Delegates) -> bool {
+    let outcomes = extremes.iter().map(|votes| {
+        let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
+        let groups = || qualified.iter().map(|(group, _)| *group);
+        let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
+        let is_ordered = rule.rounding == DelegateRounding::UpFromTop;
+        let order: Vec<&GroupId> = groups()
+            .filter(|it| is_ordered && allocation.by.contains_key(it))
+            .collect();
+        (allocation.open == OpenSeats::None).then_some((allocation.by, base, order))
+    });
+    let outcomes: BTreeSet<_> = outcomes.collect();
+    seats > Delegates::ZERO && (outcomes.len() > 1 || outcomes.contains(&None))
+}

@@ -1,0 +1,73 @@
+//! Reads the parts of a delegation as people write them.
+
+use alloc::collections::BTreeMap;
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use super::Delegation;
+use crate::count::Delegates;
+use crate::id::DistrictId;
+
+/// Words that change nothing.
+const IDLE: [&str; 7] = [
+    "congressional",
+    "delegate",
+    "delegates",
+    "for",
+    "in",
+    "national",
+    "party",
+];
+
+impl Delegation {
+    /// The same rule for other delegates: `40`, or parts such as `25 at large, 3 in each district`. `districts` are
+    /// those of the precincts. The error has the cause and the remedy.
+    pub fn with_parts(self, text: &str, districts: &[&DistrictId]) -> Result<Self, String> {
+        let (mut at_large, mut leaders, mut by_district) = (None, None, BTreeMap::new());
+        for part in text.split([',', ';', '+']).map(str::trim) {
+            let unknown = || {
+                format!(
+                    "`{part}` is not a number of delegates; write `40`, or parts with commas between them, such as `25 \
+                     at large`, `2 party leaders`, `3 in each district` or `7 in district 1`"
+                )
+            };
+            let plain = part.to_lowercase().replace("at-large", "at large");
+            let mut words = plain.split_whitespace().filter(|word| !IDLE.contains(word));
+            let seats = words.next().map(|word| word.trim_end_matches(".0"));
+            let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;
+            let mut give = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();
+            let is_repeated = match words.collect::<Vec<_>>()[..] {
+                [] | ["at", "large"] | ["statewide"] => at_large.replace(seats).is_some(),
+                ["leader" | "leaders" | "pleo" | "pleos"] => leaders.replace(seats).is_some(),
+                ["district"] => give(&DistrictId::parse("state").map_err(|_| unknown())?),
+                ["each" | "per", "district"] | ["district", _] if districts.is_empty() => {
+                    return Err(format!(
+                        "`{part}` needs districts, and the precincts have none; give their list a column `district`"
+                    ));
+                }
+                ["each" | "per", "district"] => districts.iter().any(|id| give(id)),
+                ["district", name] => {
+                    let id = districts
+                        .iter()
+                        .find(|id| id.as_str().eq_ignore_ascii_case(name));
+                    give(id.ok_or_else(|| {
+                        format!("no precinct is in district `{name}`; correct `{part}` or the list")
+                    })?)
+                }
+                _ => return Err(unknown()),
+            };
+            if is_repeated {
+                return Err(format!(
+                    "`{part}` repeats an earlier part; write each part once"
+                ));
+            }
+        }
+        Ok(Self {
+            districts: by_district.into_iter().collect(),
+            at_large: at_large.unwrap_or_default(),
+            leaders: leaders.unwrap_or_default(),
+            ..self
+        })
+    }
+}

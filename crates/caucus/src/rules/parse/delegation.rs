@@ -1,0 +1,61 @@
+//! Reading the lines that say how a count divides national delegates.
+
+use super::{districts, elected, method, one, optional};
+use crate::count::{Delegates, MAX_DELEGATES};
+use crate::lines::{LineError, Lines};
+use crate::rules::{Base, DelegateRounding, Delegation, Method, Rules};
+use crate::sde::Sde;
+
+/// Reads the `delegates` lines, if they come next.
+pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineError> {
+    if lines.after("delegates").is_none() {
+        return Ok(None);
+    }
+    let (count, share) = (
+        "a number of delegates",
+        "`more-than` or `at-least`, and a share",
+    );
+    let of_votes = |text: &str| method::threshold(text, Base::Votes);
+    let rounding = "`largest-fraction` or `up-from-top`";
+    Ok(Some(Delegation {
+        districts: districts(lines, "delegates district")?,
+        at_large: one(lines, "delegates at-large", count, Delegates::parse)?,
+        leaders: optional(lines, "delegates leaders", count, |text| {
+            elected(Some(text)).ok()
+        })?
+        .unwrap_or_default(),
+        threshold: optional(lines, "delegates qualify", share, of_votes)?,
+        takes_all: optional(lines, "delegates all", share, of_votes)?,
+        rounding: one(
+            lines,
+            "delegates rounding",
+            rounding,
+            DelegateRounding::parse,
+        )?,
+    }))
+}
+
+/// Why a count cannot have its delegates.
+pub(super) fn fault(part: &Rules) -> Option<&'static str> {
+    let delegation = part.delegation()?;
+    let has_state = delegation.districts.iter().any(|(id, _)| id.is_state());
+    Some(if part.award().is_some() {
+        "a caucus with alignments divides its national delegates by its own rules"
+    } else if part.method().is_partial() {
+        "a count with only a part of the votes cannot divide delegates"
+    } else if part.method() != Method::default() || part.is_question() {
+        "a vote that divides delegates has no `seats` and no `needs`, and is no question; for the share that a \
+         candidate needs, give a `delegate threshold`"
+    } else if !(1..=MAX_DELEGATES).contains(&delegation.total().get()) {
+        "a vote divides 1 to 10000 delegates"
+    } else if has_state && delegation.districts.len() > 1 {
+        "the state is one district or has several, but not both"
+    } else if delegation
+        .takes_all
+        .is_some_and(|it| it.is_reached(&Sde::of_number(1), &Sde::of_number(2)))
+    {
+        "two candidates could reach the share that takes all delegates; it must be more than half"
+    } else {
+        return None;
+    })
+}

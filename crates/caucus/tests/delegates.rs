@@ -1,0 +1,363 @@
+//! National delegates from a plain vote: real nights, the rule file, the words and the outlook.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use caucus::{
+    Basis, Cell, ColumnId, Delegation, Dispute, DistrictId, GroupId, Ranking, Results, Roster,
+    Rules, Standing, Totals, UnitState, Worksheet, delegates_can_change, national, unit_sdes,
+    with_full_stops,
+};
+use proptest::prelude::*;
+use proptest::test_runner::{Config, RngSeed};
+
+const FORM: &str = "precinct-tally/rules/v1\ntitle Vote\ncolumn votes Votes\nresult votes\n";
+
+/// `lines` are separated by `|`.
+fn parse(lines: &str, groups: &str) -> Result<Rules, String> {
+    let groups: BTreeSet<&str> = groups.split(' ').collect();
+    let groups: Vec<String> = groups
+        .iter()
+        .map(|id| format!("group {id} {id}\n"))
+        .collect();
+    let text = format!("{FORM}{}\n{}", lines.replace('|', "\n"), groups.concat());
+    let rules = Rules::parse(&text).map_err(|it| it.to_string())?;
+    assert_eq!(rules.to_string(), text);
+    Ok(rules)
+}
+
+/// One precinct for each district and number of voters.
+fn roster(precincts: &[(&str, u64)]) -> Roster {
+    let all = || (1..).zip(precincts);
+    let counties = all().map(|(at, (district, _))| format!("county c{at} - - {district} C\n"));
+    let units = all().map(|(at, (_, size))| format!("unit u{at} precinct c{at} {size} U{at}\n"));
+    let lines: String = counties.chain(units).collect();
+    Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap()
+}
+
+fn pairs(text: &str) -> BTreeMap<GroupId, u64> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    words
+        .chunks(2)
+        .map(|it| (GroupId::parse(it[0]).unwrap(), it[1].parse().unwrap()))
+        .collect()
+}
+
+fn sheet(votes: impl IntoIterator<Item = (GroupId, u64)>) -> Worksheet {
+    let column = ColumnId::parse("votes").unwrap();
+    Worksheet::new(
+        votes
+            .into_iter()
+            .map(|(id, number)| (Cell::of(column, &id), number)),
+        Vec::new(),
+    )
+}
+
+fn results(rules: &Rules, roster: &Roster, sheets: &[Worksheet]) -> Results {
+    let sheets = roster
+        .units()
+        .zip(sheets)
+        .map(|(unit, it)| (unit, it, Standing::Received));
+    Results::of(Basis::Reported, rules, roster, sheets).unwrap()
+}
+
+#[test]
+fn national_gives_the_published_delegates_and_breaks_no_tie() {
+    let cases: Vec<&str> = include_str!("delegates.txt")
+        .split("\n\n")
+        .skip(1)
+        .collect();
+    assert_eq!(cases.len(), 14);
+    for case in cases {
+        let after = |word: &'static str| case.lines().filter_map(move |it| it.strip_prefix(word));
+        let areas: Vec<(&str, &str)> = after("votes ")
+            .map(|it| it.split_once(' ').unwrap())
+            .collect();
+        let groups: Vec<&str> = areas[0].1.split(' ').step_by(2).collect();
+        let lines: Vec<&str> = case
+            .lines()
+            .filter(|it| it.starts_with("delegates "))
+            .collect();
+        let rules = parse(&lines.join("|"), &groups.join(" ")).unwrap();
+        let roster = roster(
+            &areas
+                .iter()
+                .map(|(id, _)| (if *id == "state" { "-" } else { *id }, 1))
+                .collect::<Vec<_>>(),
+        );
+        assert_eq!(roster.check(&rules), Ok(()), "{case}");
+        let sheets: Vec<Worksheet> = areas.iter().map(|(_, votes)| sheet(pairs(votes))).collect();
+        let delegates = national(&rules, &results(&rules, &roster, &sheets)).unwrap();
+        let given = rules
+            .groups()
+            .iter()
+            .map(|it| (it.id.clone(), delegates.of(&it.id).get()));
+        let given: BTreeMap<_, _> = given.filter(|(_, seats)| *seats > 0).collect();
+        assert_eq!(given, pairs(after("gives").next().unwrap()), "{case}");
+        assert_eq!(
+            Some(delegates.open().to_string().as_str()),
+            after("open ").next(),
+            "{case}"
+        );
+    }
+}
+
+const TEN: &str = "delegates at-large 10|delegates rounding largest-fraction";
+
+#[test]
+fn parse_refuses_delegates_that_cannot_be_divided() {
+    let with = |line: &str| TEN.replace('|', &format!("|{line}|"));
+    for (lines, groups, why) in [
+        (
+            format!("seats 2|{TEN}"),
+            "ash elm",
+            "line 6: a vote that divides delegates has no `seats`",
+        ),
+        (
+            format!("partial|{TEN}"),
+            "ash elm",
+            "only a part of the votes",
+        ),
+        (TEN.to_owned(), "no yes", "is no question"),
+        (
+            with("delegates all at-least 1/2"),
+            "ash elm",
+            "two candidates could reach",
+        ),
+        (
+            with("delegates all more-than 49/100"),
+            "ash elm",
+            "two candidates could reach",
+        ),
+        (TEN.replace("10", "0"), "ash elm", "1 to 10000"),
+        (
+            format!("delegates district 1 2|delegates district state 2|{TEN}"),
+            "ash elm",
+            "not both",
+        ),
+        (
+            "delegates at-large 10".to_owned(),
+            "ash elm",
+            "expected `delegates rounding",
+        ),
+    ] {
+        let error = parse(&lines, groups).unwrap_err();
+        assert!(error.contains(why), "{lines}: {error}");
+    }
+    let rules = parse(&format!("delegates district 1 2|{TEN}"), "ash elm").unwrap();
+    let error = roster(&[("1", 5), ("2", 5)]).check(&rules).unwrap_err();
+    assert!(error.ends_with("has district 2"), "{error}");
+}
+
+#[test]
+fn with_parts_reads_parts_as_parties_write_them() {
+    let ids = ["1", "2"].map(|it| DistrictId::parse(it).unwrap());
+    let read = |text| {
+        Delegation::default()
+            .with_parts(text, &ids.each_ref())
+            .map(|it| it.in_words())
+    };
+    for (text, start) in [
+        ("40.0", "40 national delegates. The candidates share them"),
+        (
+            "25 At-Large, 3 in each district",
+            "31 national delegates: 3 in district 1, 3 in district 2 and 25 at large.",
+        ),
+        (
+            "9 district; 2 party leaders",
+            "11 national delegates: 9 for the state as one district and 2 for party leaders.",
+        ),
+    ] {
+        assert!(read(text).unwrap().starts_with(start), "{:?}", read(text));
+    }
+    for text in [
+        "forty",
+        "1,200",
+        "3 in district 7",
+        "3 per district, 4 in district 1",
+        "3 officers",
+        "",
+    ] {
+        assert!(read(text).is_err(), "{text}");
+    }
+}
+
+/// The ranking of these precincts, of which all but the first cannot be right.
+fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
+    let groups: Vec<&str> = votes[0].split(' ').step_by(2).collect();
+    let (rules, roster) = (
+        parse(lines, &groups.join(" ")).unwrap(),
+        roster(&[("1", 1), ("2", 1)]),
+    );
+    let sheets: Vec<Worksheet> = votes.iter().map(|it| sheet(pairs(it))).collect();
+    let doubted = roster.units().zip(&sheets).skip(1);
+    let doubted: Vec<_> = doubted
+        .map(|(unit, it)| {
+            (
+                unit,
+                unit_sdes(unit, it, &Totals::default(), &roster, &rules),
+                it,
+            )
+        })
+        .collect();
+    let doubted = doubted.iter().map(|(unit, worth, it)| (*unit, worth, *it));
+    Ranking::of_contest(
+        (&rules, &roster),
+        &results(&rules, &roster, &sheets),
+        withdrawn,
+        doubted,
+    )
+    .unwrap()
+}
+
+#[test]
+fn final_words_name_the_delegates_and_what_is_left_to_settle() {
+    let takes_all = TEN.replace('|', "|delegates all more-than 1/2|");
+    let districts = format!("delegates district 1 2|delegates district 2 2|{TEN}");
+    for (lines, votes, is_settled, start) in [
+        (
+            TEN,
+            &["ash 30 elm 70 abstain 900"][..],
+            true,
+            "Delegates: elm 7, ash 3. elm has the most votes, 40 more than ash.",
+        ),
+        (
+            TEN,
+            &["ash 50 elm 50"],
+            true,
+            "Delegates: ash 5, elm 5. ash and elm are tied.",
+        ),
+        (
+            &takes_all,
+            &["ash 5001 elm 4999"],
+            true,
+            "Delegates: ash takes all 10, with 50.01% of the votes.",
+        ),
+        (
+            TEN,
+            &["ash 55 elm 45"],
+            false,
+            "Delegates: ash 5, elm 4. 1 delegate is open: ash and elm are tied for it.",
+        ),
+        (
+            TEN,
+            &["ash 90 write-ins 10"],
+            false,
+            "Delegates: ash 9, write-ins 1. “write-ins” has the votes of several",
+        ),
+        (
+            &districts,
+            &["ash 9 elm 1"],
+            false,
+            "Delegates: ash 11, elm 1. 2 delegates are open in district 2: no votes",
+        ),
+        (
+            TEN,
+            &["ash 70 elm 30", "ash 0 elm 20"],
+            false,
+            "No delegates yet: 1 precinct is being checked. ash has the most",
+        ),
+        (
+            TEN,
+            &["ash 70 elm 30", "ash 0 elm 1"],
+            true,
+            "Delegates: ash 7, elm 3.",
+        ),
+    ] {
+        let ranking = ranking(lines, votes, &[]);
+        let words = with_full_stops(ranking.final_words());
+        assert!(words.starts_with(start), "{words}");
+        assert_eq!(ranking.is_settled(), is_settled, "{words}");
+    }
+    assert_eq!(
+        ranking(TEN, &["ash 0 elm 0"], &[]).headline_text(),
+        "No votes have been reported yet."
+    );
+}
+
+#[test]
+fn winners_change_with_a_delegate_and_not_with_a_withdrawal() {
+    let (before, gone) = (
+        ranking(TEN, &["ash 70 elm 30"], &[]),
+        [GroupId::parse("ash").unwrap()],
+    );
+    assert_ne!(
+        before.winners(),
+        ranking(TEN, &["ash 60 elm 40"], &[]).winners()
+    );
+    let after = ranking(TEN, &["ash 71 elm 29"], &gone);
+    assert_eq!(before.winners(), after.winners());
+    assert!(
+        after
+            .headline_text()
+            .ends_with("Delegates if these results stand: ash (withdrawn) 7, elm 3.")
+    );
+}
+
+/// Every sheet of three lines with at most so many votes.
+fn all_sheets(rules: &Rules, limit: u64) -> Vec<Worksheet> {
+    let numbers = (0..=limit).flat_map(|a| {
+        (0..=limit - a).flat_map(move |b| (0..=limit - a - b).map(move |c| [a, b, c]))
+    });
+    numbers
+        .map(|it| Worksheet::new(rules.cells().zip(it), Vec::new()))
+        .collect()
+}
+
+#[test]
+fn delegates_can_change_is_never_too_sure() {
+    let settings = (
+        any::<[bool; 4]>(),
+        1..9_u64,
+        1..5_u64,
+        prop::array::uniform6(0..40_u64),
+    );
+    let config = Config {
+        cases: 600,
+        rng_seed: RngSeed::Fixed(94),
+        failure_persistence: None,
+        ..Config::default()
+    };
+    let decided = std::cell::Cell::new(0);
+    proptest!(config, |(([has_districts, has_threshold, has_winner, is_up], seats, limit, votes) in settings)| {
+        let lines = [
+            has_districts.then(|| "delegates district 1 2|delegates district 2 3".to_owned()),
+            Some(format!("delegates at-large {seats}")),
+            has_threshold.then(|| "delegates qualify at-least 15/100".to_owned()),
+            has_winner.then(|| "delegates all more-than 1/2".to_owned()),
+            Some(format!("delegates rounding {}", if is_up { "up-from-top" } else { "largest-fraction" })),
+        ];
+        let rules = parse(&lines.into_iter().flatten().collect::<Vec<_>>().join("|"), "ash elm fir").unwrap();
+        let roster = roster(&[("1", 999), ("2", 999), ("2", limit)]);
+        let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
+        let now = results(&rules, &roster, &fixed);
+        let open = UnitState { unit: roster.units().last().unwrap(), worksheet: None, standing: Standing::Silent, dispute: Dispute::Settled };
+        if !delegates_can_change((&rules, &roster), &now, &[open]) {
+            decided.set(decided.get() + 1);
+            for late in all_sheets(&rules, limit) {
+                let later = results(&rules, &roster, &[fixed.clone(), vec![late]].concat());
+                prop_assert_eq!(national(&rules, &later), national(&rules, &now));
+            }
+        }
+    });
+    assert!(
+        (150..550).contains(&decided.get()),
+        "{} of 600 are decided",
+        decided.get()
+    );
+}
+
+#[test]
+fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
+    let (rules, roster) = (
+        parse(TEN, "ash elm write-ins").unwrap(),
+        roster(&[("-", 9999), ("-", 20)]),
+    );
+    let now = results(&rules, &roster, &[sheet(pairs("ash 700 elm 300"))]);
+    let open = UnitState {
+        unit: roster.units().last().unwrap(),
+        worksheet: None,
+        standing: Standing::Silent,
+        dispute: Dispute::Settled,
+    };
+    assert!(!delegates_can_change((&rules, &roster), &now, &[open]));
+}
