@@ -25,7 +25,15 @@ impl Folder {
 
     /// Returns the command's messages, as an error if it refuses its input.
     fn tally(&self, arguments: &str) -> Result<String, String> {
-        let answer = tally().folder(&self.0).line(arguments).run();
+        let mut command = tally().folder(&self.0);
+        for (at, piece) in arguments.split('\'').enumerate() {
+            command = if at % 2 == 0 {
+                command.line(piece)
+            } else {
+                command.word(piece)
+            };
+        }
+        let answer = command.run();
         match answer.code {
             0 => Ok(answer.stderr),
             _ => Err(answer.exits(2).stderr),
@@ -261,12 +269,16 @@ group write-ins Write-in
 #[test]
 #[cfg(target_os = "linux")]
 fn import_dialogue_waits_for_enter_and_recommends_a_whole_sheet() {
-    check_dialogue("y");
-    check_dialogue("");
+    assert!(!check_dialogue("y", "\r").contains("delegates"));
+    let rules = check_dialogue("", "40\rn\r\r15%\rmajority\r\ry\r");
+    let lines =
+        "delegates at-large 40\ndelegates qualify at-least 15/100\ndelegates all more-than 1/2\n";
+    assert!(rules.contains(lines), "{rules}");
 }
 
+/// Returns the rule file.
 #[cfg(target_os = "linux")]
-fn check_dialogue(confirmation: &str) {
+fn check_dialogue(confirmation: &str, delegates: &str) -> String {
     let folder = Folder::new();
     fs::write(folder.0.path().join("list"), "Precinct\nNorth\n").unwrap();
     let command = "\"$PROGRAM\" election import list --night vote --telephone 555-0100";
@@ -281,12 +293,17 @@ fn check_dialogue(confirmation: &str) {
     let mut keys = terminal.stdin.take().unwrap();
     let mut screen = BufReader::new(terminal.stdout.take().unwrap());
     screen.skip_until(b'?').unwrap();
-    write!(keys, "{confirmation}\rYoung\rAsh\r\rOur poll\r\r").unwrap();
+    write!(
+        keys,
+        "{confirmation}\rYoung\rAsh\r\rOur poll\r\r{delegates}"
+    )
+    .unwrap();
     let shown = std::io::read_to_string(screen).unwrap();
     assert!(terminal.wait().unwrap().success(), "{shown}");
     let sheet = "`Our poll` has: Ballots cast; Blank or rejected ballots; Young; Ash; Write-ins";
     assert!(shown.contains(sheet), "{shown}");
     assert!(folder.units("caucus").contains("canary"));
+    folder.text("caucus/rules.txt")
 }
 
 #[test]
@@ -306,4 +323,42 @@ fn headquarters_chairs_refuses_a_list_without_people() {
         let said = folder.tally(command).unwrap_err();
         assert!(said.contains("has no people"), "{said}");
     }
+}
+
+#[test]
+fn import_reads_each_ballot_or_raises_its_doubt() {
+    let mut wrong = Vec::new();
+    for case in include_str!("ballots.txt").split("\n\n").skip(1) {
+        let folder = Folder::new();
+        let (title, options) = case.lines().next().unwrap().split_once(": ").unwrap();
+        let after =
+            |sign: &'static str| case.lines().filter_map(move |line| line.strip_prefix(sign));
+        fs::write(
+            folder.0.path().join("table"),
+            after("  ").collect::<Vec<_>>().join("\n"),
+        )
+        .unwrap();
+        let list = after("precincts ")
+            .next()
+            .unwrap_or("Precinct,District|Hill,1|Dale,2")
+            .replace('|', "\n");
+        let answer = folder.import(list, "out", &format!("--night vote {options}"));
+        let rules = answer.as_ref().map_or_else(
+            |_| String::new(),
+            |_| folder.text("out/rules.txt").replace('\n', "|"),
+        );
+        let (Ok(messages) | Err(messages)) = &answer;
+        let warnings: Vec<&str> = messages
+            .lines()
+            .filter(|line| line.starts_with("warning"))
+            .collect();
+        let is_right = after("= ").all(|it| rules.contains(it))
+            && after("? ").all(|it| warnings.iter().any(|line| line.contains(it)))
+            && (after("? ").next().is_some() || warnings.is_empty())
+            && answer.is_err() == after("! ").any(|it| messages.contains(it));
+        if !is_right {
+            wrong.push(format!("{title}\n{messages}{rules}"));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));
 }

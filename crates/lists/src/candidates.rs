@@ -10,8 +10,8 @@ use text::NotText;
 
 use crate::error::{ListError, Result};
 use crate::import::{
-    Ballot, Contest, ContestColumns, Night, Sheets, Winning, heading, is_no_candidate, is_question,
-    other_method,
+    Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets, Winning,
+    heading, is_no_candidate, is_question, other_lines,
 };
 use crate::{Warn, names};
 
@@ -44,7 +44,8 @@ pub fn rules_of_contests(
     ballot: &Ballot,
     warn: Warn,
 ) -> Result<Rules> {
-    warn_of_other_lines(contests.iter().flat_map(|it| &it.candidates), warn);
+    let lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
+    warn_of_other_lines(&lists, warn);
     let rules = night.rules_of_contests(contests, sheets, ballot);
     rules.map_err(|why| {
         let is_about_threshold = why.contains("threshold");
@@ -67,16 +68,22 @@ pub fn rules_of_count(
     winning: Winning,
     warn: Warn,
 ) -> Result<Rules> {
-    warn_of_other_lines(names.iter(), warn);
+    warn_of_other_lines(&[names], warn);
     let wrong = |why| ListError::new("cannot make a rule file").why([why]);
     let rules = night.rules_won_by(names, ballot, winning).map_err(wrong)?;
     names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
     Ok(rules)
 }
 
-/// Names the lines that do not become candidates.
-fn warn_of_other_lines<'n>(names: impl Iterator<Item = &'n String>, warn: Warn) {
-    let others: BTreeSet<&str> = names
+/// Names the lines that do not become candidates, and those that perhaps should not.
+fn warn_of_other_lines(contests: &[&[String]], warn: Warn) {
+    for doubt in other_lines(contests) {
+        warn(&doubt);
+    }
+    let others: BTreeSet<&str> = contests
+        .iter()
+        .copied()
+        .flatten()
         .map(String::as_str)
         .filter(|name| is_no_candidate(name))
         .collect();
@@ -88,33 +95,55 @@ fn warn_of_other_lines<'n>(names: impl Iterator<Item = &'n String>, warn: Warn) 
     }
 }
 
-/// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate. Also returns
-/// what the file says about seats and threshold.
-pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<(Vec<String>, Winning)> {
-    let is_heading = |cell: &str| heading(cell.trim_matches('"')).is_some();
+/// The candidates of one contest, and what their file says about how it is won.
+#[derive(Debug, Default)]
+pub struct CandidateList {
+    /// In the order of the file.
+    pub names: Vec<String>,
+    /// Seats, marks and threshold.
+    pub winning: Winning,
+    /// National delegates.
+    pub delegates: DelegateSettings,
+}
+
+impl CandidateList {
+    /// A list that has only names.
+    pub fn of(names: Vec<String>) -> Self {
+        Self {
+            names,
+            ..Self::default()
+        }
+    }
+}
+
+/// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
+pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
+    let likeness = |cell: &str| match heading(cell.trim_matches('"')) {
+        Some(_) => Some(Likeness::Exact),
+        None => CandidateColumns::is_heading(cell).then_some(Likeness::Partial),
+    };
+    // A line with only `Family` or `First` is a choice, and no heading.
+    let is_header = |line: &str| {
+        let may_be_partial =
+            line.contains([',', ';', '\t']) || line.to_lowercase().contains("name");
+        let mut cells = line.split([',', ';', '\t']).filter_map(likeness);
+        cells.any(|it| it == Likeness::Exact || may_be_partial)
+    };
     let text = text::decode(bytes);
     if text != Err(NotText::Workbook) {
         let text = text.map_err(|error| {
             ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
         })?;
         let mut head = text.lines().take(LOOKED_THROUGH);
-        if !head.any(|line| line.split([',', ';', '\t']).any(is_heading)) {
-            return Ok((
-                text.lines().map(str::to_owned).collect(),
-                Winning::default(),
-            ));
+        if !head.any(is_header) {
+            return Ok(CandidateList::of(text.lines().map(str::to_owned).collect()));
         }
     }
     let unreadable = ListError::new("the list of candidates cannot be read");
-    let table = Table::read_any(file, None, |cell| {
-        is_heading(cell).then_some(Likeness::Exact)
-    })
-    .map_err(|error| unreadable.clone().why(causes(&error)))?;
+    let table = Table::read_any(file, None, likeness)
+        .map_err(|error| unreadable.clone().why(causes(&error)))?;
     if !table.has_header() && table.header().len() > 1 {
-        return Err(
-            ListError::new("no column looks like the names of the candidates")
-                .now("write `Candidate` above them"),
-        );
+        return Err(no_names());
     }
     if let Some(column) = ContestColumns::dividing(&table) {
         let what = format!("the column `{column}` puts the candidates into several contests");
@@ -123,19 +152,30 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<(Vec<String>, Winni
         ));
     }
     let columns = table.header().iter().enumerate();
-    let column = columns
-        .filter_map(|(place, name)| Some((heading(name)?, place)))
+    let best = columns
+        .filter_map(|(place, name)| Some((heading(name)?, place, name)))
         .min();
-    let column = column.map_or(0, |(_, place)| place);
-    let others = (0..table.header().len()).filter(|place| *place != column);
-    let mut doubts =
-        others.filter_map(|place| table.rows().find_map(|row| other_method(row.cell(place))));
-    if let Some(doubt) = doubts.next() {
+    let exact = best.filter(|(.., name)| name.to_lowercase().contains("candidat"));
+    let lone = (table.header().len() == 1).then_some(0);
+    let candidate =
+        CandidateColumns::find(&table, exact.map(|it| it.1), best.map(|it| it.1).or(lone))
+            .ok_or_else(no_names)?;
+    let names = table.rows().map(|row| candidate.name(row)).collect();
+    let terms = ContestColumns::of_one_contest(&table, candidate).terms(&table);
+    let (winning, delegates, doubts) = terms.map_err(|why| unreadable.why([why]))?;
+    for doubt in doubts {
         warn(&doubt);
     }
-    let winning = ContestColumns::winning(&table).map_err(|why| unreadable.why([why]))?;
-    let names = table.rows().map(|row| row.unwrapped(row.cell(column)));
-    Ok((names.collect(), winning))
+    Ok(CandidateList {
+        names,
+        winning,
+        delegates,
+    })
+}
+
+fn no_names() -> ListError {
+    ListError::new("no column looks like the names of the candidates")
+        .now("write `Candidate` above them")
 }
 
 #[cfg(test)]
@@ -153,7 +193,7 @@ mod tests {
             "Ballot of 2028\n\"Candidates\"\nAna Ruiz\n\"O’Malley, Jo\"\n",
         ] {
             std::fs::write(&file, text).unwrap();
-            let (names, _) = read(&file, text.as_bytes(), |_| ()).unwrap();
+            let names = read(&file, text.as_bytes(), |_| ()).unwrap().names;
             let names = tidied(&names).unwrap();
             assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");
         }

@@ -25,8 +25,8 @@ pub struct ContestFile<'f> {
 
 impl<'f> ContestFile<'f> {
     /// Reads a table with a row for each candidate.
-    pub fn read(file: &'f Path, warn: Warn) -> Result<Self> {
-        let read = Table::read_any(file, None, ContestColumns::likeness);
+    pub fn read(file: &'f Path, sheet: Option<&str>, warn: Warn) -> Result<Self> {
+        let read = Table::read_any(file, sheet, ContestColumns::likeness);
         let has_several = read.as_ref().is_err_and(has_several_sheets);
         let table = checked_list(read, file, "contests", warn).map_err(|failure| {
             if has_several {
@@ -38,7 +38,7 @@ impl<'f> ContestFile<'f> {
         })?;
         let columns = ContestColumns::find(&table).map_err(|what| {
             ListError::new(format!("in `{}`, {what}", file.display())).now(
-                "write `Contest` and `Candidate` above the columns, and give each candidate a row",
+                "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
             )
         })?;
         let contests = import::contests(&table, &columns, names::fault)
@@ -99,6 +99,19 @@ impl<'f> ContestFile<'f> {
                 SheetProblems::OfContests(problems) => wrong_lines(self.file, &problems),
             })
     }
+}
+
+/// The names of the sheets with the precincts and with the contests, if a workbook has both.
+pub fn both_sheets(workbook: &Path) -> Option<[String; 2]> {
+    let of_precincts = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
+    let precincts = Table::read_any(workbook, None, of_precincts)
+        .ok()?
+        .sheet()?
+        .to_owned();
+    let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
+    ContestColumns::find(&contests).ok()?;
+    let contests = contests.sheet().filter(|it| *it != precincts)?.to_owned();
+    Some([precincts, contests])
 }
 
 /// Warns if every voter gets the contests of two districts.

@@ -52,6 +52,11 @@ impl<'a> PrecinctFile<'a> {
                 Columns::label(&table, *place)
             ));
         }
+        if chosen.iter().all(|it| it.kind() != ColumnKind::Voters) {
+            columns
+                .doubt_about_voters(&table)
+                .inspect(|doubt| warn(doubt));
+        }
         Ok(Self {
             file,
             table,

@@ -196,6 +196,14 @@ impl Table {
             .chain(self.skipped.as_ref().map(ToString::to_string))
     }
 
+    /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
+    pub fn sheet(&self) -> Option<&str> {
+        match &self.source {
+            Source::Workbook { sheet, .. } => sheet.as_deref(),
+            Source::Csv { .. } => None,
+        }
+    }
+
     /// Whether a row with the names of the columns was found.
     pub fn has_header(&self) -> bool {
         self.header.iter().any(|name| !name.is_empty())
@@ -410,7 +418,7 @@ fn count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
         return Err(Wrong::Negative(text.to_owned()));
     }
     let digits = whole_digits(text, mark).ok_or_else(|| {
-        if has_exponent(text) {
+        if has_exponent(text) && text::without_exponent(text).is_none() {
             Wrong::Exponent(text.to_owned())
         } else {
             Wrong::NotACount(text.to_owned())

@@ -3,6 +3,7 @@
 
 mod ballot;
 mod changed;
+mod delegates;
 mod partial;
 mod precincts;
 mod questions;
@@ -15,12 +16,13 @@ use caucus::{Rules, Telephone};
 use ceremony::size;
 use clap::Args;
 use jiff::tz::TimeZone;
-use lists::candidates;
+use lists::candidates::{self, CandidateList};
 use lists::contest_file::{self, ContestFile};
-use lists::import::{self, Night, Winning};
+use lists::import::{self, DelegateSettings, Night, Winning};
 
 use self::ballot::BallotOptions;
 pub(crate) use self::ballot::Defaults;
+use self::delegates::DelegateOptions;
 use self::partial::PartialOptions;
 use self::precincts::PrecinctOptions;
 use self::winning::WinningOptions;
@@ -59,7 +61,9 @@ of the paper. Its columns are `contest` (an id or a name), `name` (optional) and
 blank cell repeats the contest above it. For a question write `Yes/No` as the candidate. In place
 of `contests`, LIST may have a column with a contest's name, and `x` or `yes` where it is asked,
 or a column such as `House District`. The table's further columns are `district`, `county`,
-`seats`, `vote for`, and `needs` with `majority`, `two thirds` or `60% of ballots`.
+`seats`, `vote for`, `needs` with `majority`, `two thirds` or `60% of ballots`, and `blank ballots`
+with `yes` or `no`. The four options about national delegates are columns of the same names. If
+only some voters of a precinct have a contest, write `part` in its column or `(part)` after its name.
 
 Without --yes the command also chooses --safeguards, --canary, --order given and, where ballots are
 cast, --blank-ballots and --write-ins. With --yes it adds only what the options say.
@@ -110,6 +114,8 @@ pub(crate) struct ListOptions {
     ballot: BallotOptions,
     #[command(flatten)]
     winning: WinningOptions,
+    #[command(flatten)]
+    delegates: DelegateOptions,
     #[command(flatten)]
     partial: PartialOptions,
     #[command(flatten)]
@@ -186,10 +192,40 @@ impl ListOptions {
         defaults: Defaults,
         output: Output,
     ) -> Outcome<ImportResult> {
-        let night = self.night(output)?;
+        let mut options = self.clone();
+        let has_one_contest = !self.candidates.is_empty()
+            || self.candidates_file.is_some()
+            || self.winning.given() != Winning::default();
+        let may_have_both =
+            !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
+        let mut of_contests = None;
+        if let Some([precincts, contests]) = may_have_both
+            .then(|| contest_file::both_sheets(file))
+            .flatten()
+            && (self.contests.is_some()
+                || questions::uses_sheet(output, file, &contests, self.yes)?)
+        {
+            let precincts = options.precincts.sheet.get_or_insert(precincts);
+            output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
+            (options.contests, of_contests) = (Some(file.to_owned()), Some(contests));
+        }
+        options.read_with(file, of_contests.as_deref(), defaults, output)
+    }
+
+    /// `sheet` is that of the contests.
+    fn read_with(
+        &self,
+        file: &Path,
+        sheet: Option<&str>,
+        defaults: Defaults,
+        output: Output,
+    ) -> Outcome<ImportResult> {
+        let (night, dialogue) = (self.night(output)?, (!self.yes).then_some(output));
         self.ballot.check(night)?;
         let contests = self.contests.as_deref();
-        let contests = contests.map(|it| ContestFile::read(it, warn)).transpose()?;
+        let contests = contests
+            .map(|it| ContestFile::read(it, sheet, warn))
+            .transpose()?;
         let contests = contests.as_ref();
         let (reading, mut roster, (mut assigned, sheets)) = self
             .precincts
@@ -203,20 +239,22 @@ impl ListOptions {
         }
         size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
-        let rules = match contests {
+        let (rules, mut settings) = match contests {
             Some(_) => {
                 contest_file::warn_of_unassigned(&assigned, &sheets, warn);
                 self.complete_questions(&mut assigned, output)?;
-                let ballot =
-                    self.ballot
-                        .ballot(night, &[], defaults, (!self.yes).then_some(output))?;
-                candidates::rules_of_contests(night, &assigned, &sheets, &ballot, warn)?
+                let ballot = self.ballot.ballot(night, &[], defaults, dialogue)?;
+                let rules =
+                    candidates::rules_of_contests(night, &assigned, &sheets, &ballot, warn)?;
+                (rules, self.delegates_of(&assigned)?)
             }
             None => self.rules(night, defaults, output)?,
         };
-        let rules = self
-            .partial
-            .apply(rules, night, (!self.yes).then_some(output))?;
+        let rules = self.partial.apply(rules, night, &settings, dialogue)?;
+        if settings == [DelegateSettings::default()] && dialogue.is_some_and(Output::can_ask) {
+            settings = vec![delegates::ask(&rules, &roster, output)?];
+        }
+        let rules = delegates::apply(rules, &roster, &settings, None)?;
         let rules = self.with_telephone(rules, output)?;
         let rules = safeguards::set(rules, defaults == Defaults::Recommended);
         if rules.has_contests() {
@@ -255,8 +293,23 @@ impl ListOptions {
         }
     }
 
-    fn rules(&self, night: Night, defaults: Defaults, output: Output) -> Outcome<Rules> {
-        let (names, listed) = self.candidates(output)?;
+    fn rules(
+        &self,
+        night: Night,
+        defaults: Defaults,
+        output: Output,
+    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
+        let CandidateList {
+            names,
+            winning: listed,
+            delegates,
+        } = self.candidates(output)?;
+        // A caucus has its own rule, and its list may have any column `delegates`.
+        let delegates = self.delegates.given().or(if night.awards() {
+            DelegateSettings::default()
+        } else {
+            delegates
+        });
         let dialogue = (!self.yes).then_some(output);
         let ballot = self.ballot.ballot(night, &names, defaults, dialogue)?;
         let is_question = import::is_question(&names) && !night.awards();
@@ -273,21 +326,20 @@ impl ListOptions {
                 "give --needs majority or --needs 2/3, or --needs none if it is only a poll";
             winning::complete(&mut winning, name, dialogue, remedy)?;
         }
-        Ok(candidates::rules_of_count(
-            night, &names, &ballot, winning, warn,
-        )?)
+        Ok((
+            candidates::rules_of_count(night, &names, &ballot, winning, warn)?,
+            vec![delegates],
+        ))
     }
 
-    /// The candidates' names, and what their file says about seats and threshold.
-    fn candidates(&self, output: Output) -> Outcome<(Vec<String>, Winning)> {
-        let (names, winning) = match &self.candidates_file {
+    fn candidates(&self, output: Output) -> Outcome<CandidateList> {
+        let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &files::read(file)?, warn)?,
-            None if self.candidates.is_empty() => {
-                (questions::candidates(output)?, Winning::default())
-            }
-            None => (self.candidates.clone(), Winning::default()),
+            None if self.candidates.is_empty() => CandidateList::of(questions::candidates(output)?),
+            None => CandidateList::of(self.candidates.clone()),
         };
-        Ok((candidates::tidied(&names)?, winning))
+        list.names = candidates::tidied(&list.names)?;
+        Ok(list)
     }
 
     fn with_telephone(&self, rules: Rules, output: Output) -> Outcome<Rules> {

@@ -150,11 +150,19 @@ fn plain_answers(names: &[String]) -> Option<Vec<&'static str>> {
 
 /// Whether a name stands for the votes for all names that are not on the ballot.
 pub fn is_write_ins(name: &str) -> bool {
-    let name = words(name).concat();
-    matches!(
-        name.as_str(),
-        "writein" | "writeins" | "writeinvotes" | "writeincandidates" | "candidatosnoregistrados"
-    )
+    const IDLE: &str =
+        "all candidates misc miscellaneous other others total totals unassigned unresolved votes";
+    let mut own = words(name);
+    own.retain(|word| !IDLE.split(' ').any(|it| it == word));
+    let names = [
+        "writein",
+        "writeins",
+        "scattering",
+        "scatterings",
+        "scattered",
+        "candidatosnoregistrados",
+    ];
+    names.contains(&own.concat().as_str())
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.

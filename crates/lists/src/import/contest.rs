@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{ContestId, Rules, SheetId};
 
 use super::candidates::is_question;
+use super::delegates::DelegateSettings;
 use super::winning::Winning;
 
 /// One contest of the table.
@@ -22,6 +23,10 @@ pub struct Contest {
     pub candidates: Vec<String>,
     /// What the table says about seats, marks and threshold.
     pub winning: Winning,
+    /// What the table says about national delegates.
+    pub delegates: DelegateSettings,
+    /// Whether it has a line for blank ballots. `None` leaves that to the options.
+    pub has_blank: Option<bool>,
     /// The counties that hold it, as keys. Empty if the table names none.
     pub(super) counties: BTreeSet<Vec<String>>,
     /// The sheets on which only some voters have it.
@@ -62,6 +67,8 @@ impl Contest {
                 name: heading.name.clone(),
                 candidates: Self::candidates_of(part),
                 winning: Winning::of_method(part.method()),
+                delegates: DelegateSettings::default(),
+                has_blank: part.omitted().map(|_| false),
                 counties: BTreeSet::new(),
                 split_on: split_on.map(|(id, _)| id.clone()).collect(),
             })

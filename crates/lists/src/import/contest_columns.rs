@@ -1,17 +1,19 @@
 //! Finds the columns of a table of contests, and fills the cells that people leave blank to repeat the row above.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use spreadsheet::{Likeness, Row, Table};
 use text::words;
 
-use super::candidates::is_person_name;
+use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest::Contest;
 use super::contest_counties::{county_key, divide, places_contests};
 use super::contest_ids::key;
 use super::contest_row::ContestRow;
+use super::delegates::DelegateSettings;
+use super::doubts::{ReadRow, unused_column, unused_numbers};
 use super::winning::{Winning, other_method};
 
 const CODE: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
@@ -25,13 +27,21 @@ const CANDIDATE: &str = "candidate, candidate name, candidates, candidate or cho
                          candidato, candidata, candidatos, opcion";
 const DISTRICT: &str = "district, district name, district number, distrito, ward, seat";
 const COUNTY: &str = "county, county name, condado";
-const SEATS: &str = "seats, number of seats, no of seats, num seats, open seats, seats available, seats to fill, \
+const SEATS: &str = "seats, number of seats, no of seats, num seats, open seats, seats available, seats to fill, of seats, seats up, seats contested, \
                      number elected, number to elect, number to be elected, to elect, winners, number of winners, \
                      vacancies, number of vacancies, positions, number of positions, puestos, escanos";
 const MARKS: &str = "vote for, vote for up to, vote for number, number to vote for, num vote for, votes allowed, \
                      marks, max votes, maximum votes, votes per voter, max selections, choose up to";
 const NEEDS: &str = "needs, threshold, majority, majority needed, majority required, required majority, vote required, \
                      needed to pass, required to pass, to pass, passing threshold, passage threshold";
+
+const DELEGATES: [&str; 4] = [
+    "delegates, national delegates",
+    "delegate threshold",
+    "winner takes all, winner take all",
+    "delegate rounding",
+];
+const BLANK: &str = "blank ballots";
 
 /// The places of the columns in a table of contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -42,7 +52,11 @@ pub struct ContestColumns {
     county: Option<usize>,
     /// Seats, marks and threshold.
     winning: [Option<usize>; 3],
-    candidate: usize,
+    /// Whether the threshold's heading does not say what it is needed for.
+    pub(super) has_vague_threshold: bool,
+    delegates: [Option<usize>; 4],
+    blank: Option<usize>,
+    candidate: CandidateColumns,
 }
 
 impl ContestColumns {
@@ -50,8 +64,10 @@ impl ContestColumns {
     /// and `Id`, so they do not count.
     pub fn likeness(cell: &str) -> Option<Likeness> {
         let mut lists = [CONTEST, NAME, CANDIDATE].into_iter();
-        let is_known = lists.any(|names| rank(names, cell).is_some());
-        is_known.then_some(Likeness::Exact)
+        if lists.any(|names| rank(names, cell).is_some()) {
+            return Some(Likeness::Exact);
+        }
+        (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(Likeness::Partial)
     }
 
     /// The name of a column that puts the candidates of a table into different contests.
@@ -60,9 +76,10 @@ impl ContestColumns {
         let (place, _) = headings.find(|(place, heading)| {
             let cells = table.rows().map(|row| key(row.cell(*place)));
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
-            rank(CONTEST, heading)
+            (rank(CONTEST, heading)
                 .or_else(|| rank(NAME, heading))
                 .is_some()
+                || may_be_contest(heading))
                 && contests.len() > 1
         })?;
         Some(Columns::label(table, place))
@@ -71,22 +88,45 @@ impl ContestColumns {
     /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
         let place = |names| place(table, names);
-        let mut vague = place(VAGUE);
-        let candidate = place(CANDIDATE).or_else(|| vague.take());
-        let (code, name) = match (place(CODE), place(CONTEST), place(NAME)) {
-            (code, contest, Some(name)) => (code.or(contest), Some(name)),
-            (Some(code), contest, None) => (Some(code), contest.or(vague)),
-            (None, Some(contest), None) if vague.is_some() => (Some(contest), vague),
-            (None, contest, None) => (None, contest.or(vague)),
+        let candidate = CandidateColumns::find(table, place(CANDIDATE), place(VAGUE));
+        let mut vague =
+            place(VAGUE).filter(|it| candidate.as_ref().is_none_or(|own| own.0 != [*it]));
+        // Beside first and last names, a column `Name` has the whole name if the contest has its own column.
+        vague.take_if(|_| place(CANDIDATE).is_none() && place(CONTEST).is_some());
+        let likely = table.header().iter().position(|it| may_be_contest(it));
+        // A column `id` that differs in every row numbers the candidates.
+        let repeats = |it: &usize| {
+            table
+                .rows()
+                .map(|row| row.cell(*it))
+                .collect::<BTreeSet<_>>()
+                .len()
+                < table.rows().count()
         };
+        let code = place(CODE).filter(|it| {
+            repeats(it)
+                || !place(CONTEST)
+                    .or_else(|| place(NAME))
+                    .is_some_and(|it| repeats(&it))
+        });
+        let (code, name) = match (code, place(CONTEST), place(NAME)) {
+            (code, contest, Some(name)) => (code.or(contest), Some(name)),
+            (Some(code), contest, None) => (Some(code), contest.or(vague).or(likely)),
+            (None, Some(contest), None) if vague.is_some() => (Some(contest), vague),
+            (None, contest, None) => (None, contest.or(vague).or(likely)),
+        };
+        let name = name.or_else(|| place(DISTRICT).filter(|_| code.is_none()));
         code.or(name).ok_or("no column looks like the contests")?;
         let mut columns = Self {
             code,
             name,
-            district: place(DISTRICT),
+            district: place(DISTRICT).filter(|it| Some(*it) != name),
             county: place(COUNTY),
-            winning: [SEATS, MARKS, NEEDS].map(place),
-            candidate: candidate.ok_or("no column looks like the candidates")?,
+            blank: place(BLANK),
+            ..Self::of_one_contest(
+                table,
+                candidate.ok_or("no column looks like the candidates")?,
+            )
         };
         if !places_contests(&columns.written_rows(table)) {
             columns.county = None;
@@ -94,53 +134,99 @@ impl ContestColumns {
         Ok(columns)
     }
 
-    /// What a table with the candidates of one contest says about how it is won.
-    pub fn winning(table: &Table) -> Result<Winning, String> {
-        let places = [SEATS, MARKS, NEEDS].map(|names| place(table, names));
-        let office = place(table, CONTEST).or_else(|| place(table, NAME));
-        table.rows().try_fold(Winning::default(), |all, row| {
-            let cell = |place: Option<usize>| place.map_or("", |place| row.cell(place));
-            all.and(Winning::of_cells(places.map(cell))?)?
-                .and(Winning::of_name(cell(office)))
-        })
+    /// The columns of a table with the candidates of one contest.
+    pub fn of_one_contest(table: &Table, candidate: CandidateColumns) -> Self {
+        let place = |names| place(table, names);
+        Self {
+            code: None,
+            name: place(CONTEST).or_else(|| place(NAME)),
+            district: None,
+            county: None,
+            winning: [SEATS, MARKS, NEEDS].map(place),
+            has_vague_threshold: place(NEEDS).is_some_and(|it| Some(it) == place("threshold")),
+            delegates: DELEGATES.map(place),
+            blank: None,
+            candidate,
+        }
+    }
+
+    /// What a table with one contest says about how it is won, and the warnings about that.
+    pub fn terms(&self, table: &Table) -> Result<(Winning, DelegateSettings, Vec<String>), String> {
+        let (rows, mut winning, mut delegates) = (
+            self.written_rows(table),
+            Winning::default(),
+            DelegateSettings::default(),
+        );
+        for row in &rows {
+            winning = winning.and(Winning::of_cells(
+                row.winning.each_ref().map(String::as_str),
+            )?)?;
+            winning = winning.and(Winning::of_name(&row.name))?;
+            delegates = delegates.and(DelegateSettings::of_cells(
+                row.delegates.each_ref().map(String::as_str),
+            )?)?;
+        }
+        if self.has_vague_threshold {
+            delegates.take_threshold(&mut winning.needs);
+        }
+        let office = rows
+            .iter()
+            .map(|row| row.name.as_str())
+            .find(|it| !it.is_empty());
+        let mut doubts = Vec::from_iter(office.and_then(other_method));
+        doubts.extend(unused_numbers(office.map(|it| (it, winning)).into_iter()));
+        doubts.extend(
+            self.unused_doubts(table, &rows, |_| (office.unwrap_or("the contest"), winning)),
+        );
+        Ok((winning, delegates, doubts))
     }
 
     /// Warnings about contests that the table may mean otherwise.
     pub fn doubts(&self, table: &Table, contests: &[Contest]) -> Vec<String> {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
-        let mut doubts: Vec<String> = races.filter_map(|it| other_method(&it.name)).collect();
-        for place in self.unused_places(table) {
-            doubts.extend(table.rows().find_map(|row| other_method(row.cell(place))));
-            let divided = contests.iter().filter(|contest| {
-                let mut fields: BTreeMap<Vec<String>, u8> = BTreeMap::new();
-                let own = rows.iter().zip(table.rows());
-                for (_, row) in own.filter(|(it, _)| {
-                    it.shown_name() == contest.name && is_person_name(&it.candidate)
-                }) {
-                    let count = fields.entry(key(row.cell(place))).or_default();
-                    *count = count.saturating_add(1);
-                }
-                let seats = contest.winning.seats.or(contest.winning.marks).unwrap_or(1);
-                fields
-                    .iter()
-                    .filter(|(value, count)| !value.is_empty() && **count > seats)
-                    .count()
-                    > 1
-            });
-            doubts.extend(divided.map(|Contest { name, .. }| {
-                let column = Columns::label(table, place);
-                format!(
-                    "all candidates for `{name}` run against each other, although the column `{column}` divides them; if \
-                     these are separate contests, add the `{column}` to each contest's name"
-                )
-            }));
-        }
+        let mut doubts: Vec<String> = races
+            .clone()
+            .filter_map(|it| other_method(&it.name))
+            .collect();
+        doubts.extend(unused_numbers(
+            races.map(|it| (it.name.as_str(), it.winning)),
+        ));
+        doubts.extend(self.unused_doubts(table, &rows, |row| {
+            let contest = contests.iter().find(|it| it.name == row.shown_name());
+            (
+                row.shown_name(),
+                contest.map(|it| it.winning).unwrap_or_default(),
+            )
+        }));
         let behind_local = contests.iter().skip_while(|it| !it.is_local());
         doubts.extend(behind_local.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
         doubts
+    }
+
+    fn unused_doubts<'r>(
+        &self,
+        table: &Table,
+        rows: &'r [ContestRow],
+        contest_of: impl Fn(&'r ContestRow) -> (&'r str, Winning),
+    ) -> Vec<String> {
+        let rows = rows.iter().map(|row| {
+            let (contest, winning) = contest_of(row);
+            ReadRow {
+                contest,
+                winning,
+                candidate: &row.candidate,
+            }
+        });
+        let (rows, places) = (
+            rows.collect::<Vec<_>>(),
+            self.unused_places(table).into_iter(),
+        );
+        places
+            .flat_map(|place| unused_column(table, place, &rows))
+            .collect()
     }
 
     /// The names of the columns that have values and are not read.
@@ -150,15 +236,15 @@ impl ContestColumns {
     }
 
     fn unused_places(&self, table: &Table) -> Vec<usize> {
-        let used = [
-            self.code,
-            self.name,
-            self.district,
-            self.county,
-            Some(self.candidate),
-        ];
+        let named = [self.code, self.name, self.district, self.county, self.blank];
+        let used = named
+            .into_iter()
+            .chain(self.winning)
+            .chain(self.delegates)
+            .flatten();
+        let used: Vec<usize> = used.chain(self.candidate.0.iter().copied()).collect();
         (0..table.header().len())
-            .filter(|place| !used.contains(&Some(*place)) && !self.winning.contains(&Some(*place)))
+            .filter(|place| !used.contains(place))
             .filter(|place| table.rows().any(|row| !row.cell(*place).is_empty()))
             .collect()
     }
@@ -198,7 +284,9 @@ impl ContestColumns {
                 lacks_district: has_name_only && !district.is_empty(),
                 county: county.clone(),
                 winning: self.winning.map(cell),
-                candidate: cell(Some(self.candidate)),
+                delegates: self.delegates.map(cell),
+                blank: cell(self.blank),
+                candidate: self.candidate.name(row),
             }
         };
         table.rows().map(read).collect()
@@ -229,6 +317,16 @@ fn repeated(own: [String; 3], above: &[String; 3]) -> [String; 3] {
     } else {
         above.clone()
     }
+}
+
+/// `Office Sought` or `RaceTitle`, but not `Office Phone`.
+fn may_be_contest(heading: &str) -> bool {
+    let words = header_words(heading);
+    let is_plain = |word: &String| {
+        let known = "office contest race position sought seeking running for title name desc description long full ballot";
+        known.split(' ').any(|it| it == word)
+    };
+    text::has_any(&words, "office contest race") && words.iter().all(is_plain)
 }
 
 fn place(table: &Table, names: &str) -> Option<usize> {

@@ -60,9 +60,13 @@ impl ContestMarks {
     pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<Asked>> {
         let asked = contests.iter().filter_map(|&Contest { id, .. }| {
             let (mut has_column, mut is_marked, mut districts) = (false, false, BTreeSet::new());
+            let mut has_part = false;
             for (cell, marked) in cells.split(';').zip(self.0.iter().cycle()) {
                 match marked {
-                    Marked::Contest(own) if *own == id => is_marked |= mark(cell) == Some(true),
+                    Marked::Contest(own) if *own == id => {
+                        is_marked |= mark(cell) == Some(true) || is_part(cell);
+                        has_part |= is_part(cell);
+                    }
                     Marked::Districts(numbers) if numbers.contains_key(&id) => {
                         districts.extend(numbers_in(cell));
                         is_marked |= numbers.get(&id).is_some_and(|it| districts.contains(it));
@@ -71,7 +75,7 @@ impl ContestMarks {
                 }
                 has_column = true;
             }
-            let is_split = districts.len() > 1;
+            let is_split = has_part || districts.len() > 1;
             (is_marked || !has_column).then_some(Asked { id, is_split })
         });
         (!self.0.is_empty()).then(|| asked.collect())
@@ -80,7 +84,10 @@ impl ContestMarks {
 
 fn of_marks(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<Marked> {
     let contest = contests.iter().find(|it| is_named(it, heading))?;
-    let marks: Vec<bool> = cells.iter().map(|cell| mark(cell)).collect::<Option<_>>()?;
+    let marks: Vec<bool> = cells
+        .iter()
+        .map(|cell| mark(cell).or_else(|| is_part(cell).then_some(true)))
+        .collect::<Option<_>>()?;
     marks.contains(&true).then_some(Marked::Contest(contest.id))
 }
 
@@ -103,7 +110,8 @@ fn of_districts(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<M
     let numbers = fitting
         .iter()
         .map(|(contest, it)| (contest.id, it.number.clone()));
-    (offices.len() <= 1 && cells.iter().any(is_used)).then(|| Marked::Districts(numbers.collect()))
+    let is_one_map = offices.len() <= 1 || District::is_legislative(heading);
+    (is_one_map && cells.iter().any(is_used)).then(|| Marked::Districts(numbers.collect()))
 }
 
 fn is_named(contest: &Contest, heading: &str) -> bool {
@@ -114,8 +122,13 @@ fn is_named(contest: &Contest, heading: &str) -> bool {
     !heading.is_empty() && names.into_iter().any(|name| key(name) == heading)
 }
 
+/// Whether a text says that only some voters of a precinct have a contest.
+pub(super) fn is_part(text: &str) -> bool {
+    ["part", "partly", "partial", "some", "split", "parte"].contains(&key(text).concat().as_str())
+}
+
 /// Whether a cell says yes. `None` if it says neither yes nor no.
-fn mark(cell: &str) -> Option<bool> {
+pub(super) fn mark(cell: &str) -> Option<bool> {
     match cell.trim().to_lowercase().as_str() {
         "x" | "yes" | "y" | "sí" | "si" | "1" | "true" | "✓" | "✔" => Some(true),
         "" | "no" | "n" | "0" | "false" | "-" | "–" | "n/a" => Some(false),

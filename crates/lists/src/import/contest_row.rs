@@ -12,6 +12,10 @@ pub(super) struct ContestRow {
     pub(super) county: String,
     /// Seats, marks and threshold.
     pub(super) winning: [String; 3],
+    /// Delegates, their threshold, the share that takes all, and the rounding.
+    pub(super) delegates: [String; 4],
+    /// Whether the contest has a line for blank ballots.
+    pub(super) blank: String,
     pub(super) candidate: String,
 }
 

@@ -19,8 +19,10 @@ use super::contest::Contest;
 use super::contest_columns::ContestColumns;
 use super::contest_counties::county_key;
 use super::contest_ids::{ids, key};
+use super::contest_marks::mark;
 use super::contest_row::ContestRow;
 use super::damage::damage;
+use super::delegates::DelegateSettings;
 use super::winning::Winning;
 
 /// A contest that has no id yet.
@@ -30,6 +32,8 @@ struct Listed {
     name: String,
     candidates: Vec<(u64, String)>,
     winning: Winning,
+    delegates: DelegateSettings,
+    has_blank: Option<bool>,
     counties: BTreeSet<Vec<String>>,
 }
 
@@ -47,6 +51,9 @@ pub fn contests(
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
         problems.extend(listed.iter().filter_map(check_candidates));
+        for it in listed.iter_mut().filter(|_| columns.has_vague_threshold) {
+            it.delegates.take_threshold(&mut it.winning.needs);
+        }
         problems.extend(
             listed
                 .iter_mut()
@@ -67,6 +74,8 @@ pub fn contests(
         name: it.name,
         candidates: it.candidates.into_iter().map(|(_, name)| name).collect(),
         winning: it.winning,
+        delegates: it.delegates,
+        has_blank: it.has_blank,
         split_on: BTreeSet::new(),
         counties: if it.counties.contains(&Vec::new()) {
             BTreeSet::new()
@@ -116,6 +125,8 @@ fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
             name: row.shown_name().to_owned(),
             candidates: Vec::new(),
             winning: Winning::default(),
+            delegates: DelegateSettings::default(),
+            has_blank: None,
             counties: BTreeSet::new(),
         });
     }
@@ -124,10 +135,15 @@ fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
         contest.candidates.extend(candidates);
         contest.counties.insert(county_key(&row.county));
         let stated = Winning::of_cells(row.winning.each_ref().map(String::as_str))?;
-        contest.winning = contest
-            .winning
-            .and(stated)
-            .map_err(|what| format!("in `{}`, {what}", contest.name))?;
+        let within = |what| format!("in `{}`, {what}", contest.name);
+        contest.winning = contest.winning.and(stated).map_err(within)?;
+        let stated = DelegateSettings::of_cells(row.delegates.each_ref().map(String::as_str))?;
+        contest.delegates = contest.delegates.clone().and(stated).map_err(within)?;
+        if !row.blank.is_empty() {
+            let stated = mark(&row.blank).filter(|it| contest.has_blank != Some(!it));
+            let what = "write either `yes` or `no` under `blank ballots`, or rename that column";
+            contest.has_blank = Some(stated.ok_or_else(|| within(what.to_owned()))?);
+        }
     }
     Ok(())
 }

@@ -58,7 +58,15 @@ impl District {
             return words.iter().any(|word| NOUNS.contains(&word.as_str()))
                 && !self.office.contains("ward");
         }
-        named.is_subset(&self.office)
+        let is_chamber = ["house", "senate", "assembly"]
+            .iter()
+            .any(|it| self.office.contains(*it));
+        named.is_subset(&self.office) || is_chamber && Self::is_legislative(heading)
+    }
+
+    /// Whether a heading is such as `Leg. District`. Both chambers of such a state have the same districts.
+    pub(super) fn is_legislative(heading: &str) -> bool {
+        office(&key(heading)).iter().eq(["legislature"])
     }
 }
 
@@ -90,7 +98,7 @@ fn office(words: &[String]) -> BTreeSet<String> {
         | "the" => None,
         "hd" | "rep" | "representative" | "representatives" => Some("house"),
         "sd" | "senator" => Some("senate"),
-        "ld" | "legislative" => Some("legislature"),
+        "ld" | "leg" | "legis" | "legislative" => Some("legislature"),
         "cd" | "congressional" | "us" | "united" => Some("congress"),
         other => Some(other),
     });
@@ -120,6 +128,12 @@ mod tests {
                 "4",
                 "District",
                 "Ward",
+            ),
+            (
+                "State Representative District 6",
+                "6",
+                "Leg. District",
+                "CD",
             ),
             ("Council, ward 03", "3", "Ward", "District"),
         ] {

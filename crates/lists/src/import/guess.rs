@@ -3,7 +3,9 @@
 
 use spreadsheet::Table;
 
-use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
+use super::column_kind::ColumnKind::{
+    self, Chair, Contests, County, Id, Name, Phone, Surname, Voters,
+};
 use super::columns::{Choice, Columns};
 use super::night::Night;
 use super::profile::Profile;
@@ -24,7 +26,41 @@ impl Columns {
         Self::among(&[night.columns(), &[Contests]].concat(), table, chosen)
     }
 
-    /// The same for a list with columns of these kinds.
+    /// A warning if the guessed column of the voters may be the wrong one.
+    pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
+        let profiles = Profile::all(table);
+        let own = profiles.get(self.place(Voters)?)?;
+        let numbers = || {
+            profiles
+                .iter()
+                .filter(|it| !self.uses(it.place) && it.sum().is_some())
+        };
+        let described = |it: &Profile<'_>| {
+            format!(
+                "`{}` ({} in all)",
+                Self::label(table, it.place),
+                it.sum().unwrap_or(0)
+            )
+        };
+        let others: Vec<String> = numbers()
+            .filter(|it| it.may_count_voters())
+            .map(described)
+            .collect();
+        let doubt = match others.len() {
+            0 if own.says_only("total") && numbers().count() > 1 => {
+                "it may have the votes cast".to_owned()
+            }
+            0 => return None,
+            _ => format!("{} could have them too", caucus::listed(&others, "or")),
+        };
+        Some(format!(
+            "the voters are read from {}, but {doubt}; with too few voters, an outcome is called too early; choose with \
+             --column voters=HEADER, or give --column voters= for none",
+            described(own)
+        ))
+    }
+
+    /// As [`Self::guess`], for a list with columns of these kinds.
     pub fn among(kinds: &[ColumnKind], table: &Table, chosen: &[Choice]) -> Result<Self, String> {
         let is_open = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
         let mut guess = Guess {
@@ -36,6 +72,7 @@ impl Columns {
         guess.reserve_contests();
         guess.by_names();
         guess.first_names();
+        guess.prefer_name_to_ward();
         guess.by_values();
         guess.by_local_names();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
@@ -91,6 +128,18 @@ impl<'a> Guess<'a> {
             && let Some(name) = self.of(Name).filter(|it| it.says_only("name nombre"))
         {
             self.columns.reassign(Chair, vec![name.place]);
+        }
+    }
+
+    /// A column with the numbers of wards names no precincts if they repeat, and another column has names.
+    fn prefer_name_to_ward(&mut self) {
+        let is_ward = |it: &Profile<'_>| {
+            it.is_area() && !it.has_names() && it.distinct < self.table.rows().count()
+        };
+        if self.of(Name).is_some_and(is_ward) && !self.open.contains(&Chair) {
+            self.take(Name, |it| {
+                it.says("name nombre") && it.says_only("name nombre") && it.has_names()
+            });
         }
     }
 

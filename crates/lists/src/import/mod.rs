@@ -12,6 +12,7 @@
 //! A list may have any columns in any order. Uncertain results are shown before anything is written. A
 //! line that cannot be used is a [`Problem`], so nothing is left out silently.
 
+mod candidate_columns;
 mod candidates;
 mod chairs;
 mod column_kind;
@@ -24,7 +25,9 @@ mod contest_marks;
 mod contest_row;
 mod contests;
 mod damage;
+mod delegates;
 mod districts;
+mod doubts;
 mod guess;
 mod ids;
 mod joined_rows;
@@ -46,6 +49,7 @@ mod unit_finder;
 mod winning;
 mod wording;
 
+pub use candidate_columns::CandidateColumns;
 pub use candidates::{
     added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins,
 };
@@ -56,6 +60,8 @@ pub use contest::{Contest, Sheets};
 pub use contest_columns::ContestColumns;
 pub use contest_marks::ContestMarks;
 pub use contests::contests;
+pub use delegates::DelegateSettings;
+pub use doubts::{other_lines, unused_numbers};
 pub use ids::unusable_code;
 pub use joined_rows::JoinRows;
 pub use list::{HeadingUse, List, NamedLine, Reading, list, read_precincts};

@@ -230,17 +230,29 @@ impl Night {
         sheets: &Sheets,
         ballot: &Ballot,
     ) -> Result<Rules, String> {
-        let form =
-            self.form_of_contests(&ballot.for_lines(contests.iter().flat_map(|it| &it.candidates)));
+        let usual = ballot.for_lines(contests.iter().flat_map(|it| &it.candidates));
+        let has_blank = |it: &Contest| {
+            it.has_blank
+                .unwrap_or(usual.blank || self == Self::Observers)
+        };
+        let form = self.form_of_contests(&Ballot {
+            blank: contests.iter().any(has_blank),
+            ..usual.clone()
+        });
         let mut lines = vec![form.clone()];
-        for Contest {
-            id,
-            name,
-            candidates,
-            winning,
-            ..
-        } in contests
-        {
+        for contest in contests {
+            let Contest {
+                id,
+                name,
+                candidates,
+                winning,
+                ..
+            } = contest;
+            let (without, form) = if form.contains("\neach rejected ") && !has_blank(contest) {
+                ("without rejected\n", form.replace("\neach rejected ", "\n"))
+            } else {
+                ("", form.clone())
+            };
             let write_ins = candidates.iter().any(|name| is_write_ins(name))
                 || ballot.write_ins && !is_question(candidates);
             let mut groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
@@ -254,7 +266,7 @@ impl Night {
                 .method(&form)
                 .map_err(|what| format!("in `{name}`, {what}"))?;
             lines.push(format!(
-                "contest {id} {name}\n{method}{}",
+                "contest {id} {name}\n{without}{method}{}",
                 group_lines(groups)
             ));
         }

@@ -94,6 +94,27 @@ impl<'a> Profile<'a> {
             .all(|own| words.split(' ').any(|word| own == word))
     }
 
+    /// Whether its name speaks of voters, or of a number without saying which.
+    pub(super) fn may_count_voters(&self) -> bool {
+        let stems = ["reg", "voter", "elig", "enrol", "activ", "inactiv"];
+        let has_stem = |word: &String| {
+            stems.iter().any(|it| word.starts_with(it)) && !word.starts_with("region")
+        };
+        self.header.iter().any(has_stem) || self.fit(ColumnKind::Voters).is_some()
+    }
+
+    /// The sum of its numbers, if most rows have one.
+    pub(super) fn sum(&self) -> Option<u64> {
+        let number = |value: &str| {
+            text::whole_digits(value, text::DecimalMark::Point)?
+                .parse::<u64>()
+                .ok()
+        };
+        let numbers = self.values.iter().filter_map(|value| number(value));
+        self.mostly(|value| number(value).is_some())
+            .then(|| numbers.fold(0, u64::saturating_add))
+    }
+
     pub(super) fn is_building(&self) -> bool {
         self.says("place location site")
             && self.says_only("poll polling voting caucus place location site name")

@@ -11,7 +11,7 @@ use super::columns::Columns;
 use super::contest::{Asked, Contest, Sheets};
 use super::contest_counties::county_key;
 use super::contest_ids::key;
-use super::contest_marks::ContestMarks;
+use super::contest_marks::{ContestMarks, is_part};
 use super::districts::District;
 use super::precinct::Precinct;
 
@@ -145,16 +145,7 @@ fn contests_of(
     let names = Names::of(contests);
     for precinct in precincts {
         let marked = marks.and_then(|it| it.read(&precinct.contests, contests));
-        let named = || {
-            let ids = names.read(marks.map_or("all", |_| &precinct.contests))?;
-            Ok(ids
-                .into_iter()
-                .map(|id| Asked {
-                    id,
-                    is_split: false,
-                })
-                .collect())
-        };
+        let named = || names.read(marks.map_or("all", |_| &precinct.contests));
         let county = county_key(&precinct.county);
         let is_elsewhere = |id| {
             contests
@@ -165,6 +156,10 @@ fn contests_of(
         let is_here = |it: &Asked| !is_elsewhere(it.id);
         let asked = asked.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
         let what = match asked {
+            Ok(list) if list.is_empty() && marks.is_none() => format!(
+                "the table has no contest for the county of `{}`; write its county as the table does, in a column `county`",
+                precinct.name
+            ),
             Ok(list) if list.is_empty() => format!(
                 "`{}` has no contest; name or mark its contests",
                 precinct.name
@@ -285,26 +280,40 @@ impl<'c> Names<'c> {
     }
 
     /// The contests in a cell, in the order of the paper. The error is the text that names none.
-    fn read(&self, cell: &str) -> Result<Vec<ContestId>, String> {
+    fn read(&self, cell: &str) -> Result<Vec<Asked>, String> {
         let all = self.contests.iter().map(|contest| contest.id);
-        let mut found = BTreeSet::new();
+        let mut found = BTreeMap::new();
         for piece in cell.split([';', '|']) {
             match self.read_piece(piece) {
-                Ok(ids) => found.extend(ids),
+                Ok(asked) => found.extend(asked.into_iter().map(|it| (it.id, it.is_split))),
                 Err(_) if matches!(key(piece).concat().as_str(), "all" | "todas" | "todos") => {
-                    found.extend(all.clone());
+                    for id in all.clone() {
+                        found.entry(id).or_insert(false);
+                    }
                 }
                 Err(unknown) => return Err(unknown),
             }
         }
-        Ok(all.filter(|id| found.contains(id)).collect())
+        Ok(all
+            .filter_map(|id| {
+                Some(Asked {
+                    id,
+                    is_split: *found.get(&id)?,
+                })
+            })
+            .collect())
     }
 
-    /// Names have spaces and commas too, so the longest run of words that names a contest is taken.
-    fn read_piece(&self, piece: &str) -> Result<Vec<ContestId>, String> {
+    /// Names have spaces and commas too, so the longest run of words that names a contest is taken. `(part)` may follow it.
+    fn read_piece(&self, piece: &str) -> Result<Vec<Asked>, String> {
+        let whole = |id| Asked {
+            id,
+            is_split: false,
+        };
         let tokens = piece.split([' ', '\n', ',', '/', '+']);
         let tokens: Vec<&str> = tokens.filter(|token| !key(token).is_empty()).collect();
-        let as_code = |token: &&str| Some(self.contests.iter().find(|it| it.code == *token)?.id);
+        let as_code =
+            |token: &&str| Some(whole(self.contests.iter().find(|it| it.code == *token)?.id));
         if let Some(ids) = tokens.iter().map(as_code).collect() {
             return Ok(ids);
         }
@@ -317,11 +326,15 @@ impl<'c> Names<'c> {
             });
             rest = match named {
                 Some((id, after)) => {
-                    ids.push(id);
+                    ids.push(whole(id));
                     after
                 }
                 None if matches!(*first, "and" | "y") => after_first,
-                None => return Err(rest.join(" ")),
+                None => {
+                    let last = ids.last_mut().filter(|_| is_part(first));
+                    last.ok_or_else(|| rest.join(" "))?.is_split = true;
+                    after_first
+                }
             };
         }
         Ok(ids)

@@ -42,12 +42,20 @@ impl Threshold {
         ) {
             return Ok(Self::Plurality);
         }
-        Needs::read(text).map(Self::Share).ok_or_else(|| {
+        let plain = text::without_exponent(text);
+        Needs::read(plain.as_deref().unwrap_or(text)).map(Self::Share).ok_or_else(|| {
             format!(
                 "`{text}` is not a threshold; write `majority`, `two thirds` or `60%`, with `of ballots` behind it if \
                  blank ballots count, or `none`"
             )
         })
+    }
+
+    pub(super) const fn needs(self) -> Option<Needs> {
+        match self {
+            Self::Plurality => None,
+            Self::Share(needs) => Some(needs),
+        }
     }
 }
 
@@ -58,7 +66,12 @@ impl Winning {
             return Err(refusal);
         }
         let count = |cell: &str| {
-            let whole = cell.trim_end_matches(".0").trim_end_matches(",0");
+            let plain = text::without_exponent(cell);
+            let whole = plain
+                .as_deref()
+                .unwrap_or(cell)
+                .trim_end_matches(".0")
+                .trim_end_matches(",0");
             match words(whole)
                 .iter()
                 .filter_map(|word| number(word))
@@ -85,6 +98,7 @@ impl Winning {
             marks: marks_behind(&words(name), &["vote", "for"]),
             ..Self::default()
         };
+        let name = name.replace(" - ", ",");
         for remark in name
             .split(['(', ')', '[', ']', ',', ':', ';', '–', '—'])
             .skip(1)
@@ -97,7 +111,7 @@ impl Winning {
             if let Some((count, rest)) = all.split_first()
                 && matches!(
                     rest.concat().as_str(),
-                    "seats" | "openseats" | "positions" | "tobeelected" | "puestos"
+                    "seats" | "openseats" | "positions" | "vacancies" | "tobeelected" | "puestos"
                 )
             {
                 found.seats = number(count);
@@ -204,11 +218,18 @@ pub fn other_method(text: &str) -> Option<String> {
 
 fn marks_behind(words: &[String], verb: &[&str]) -> Option<u8> {
     let at = words.windows(verb.len()).position(|run| run == verb)?;
-    let mut rest = words.iter().skip(at).skip(verb.len());
-    number(rest.find(|word| !BETWEEN.contains(&word.as_str()))?)
+    let rest = words.iter().skip(at).skip(verb.len());
+    let mut rest = rest
+        .filter(|word| !BETWEEN.contains(&word.as_str()))
+        .map(|word| number(word));
+    // `1-3` and `1 to 3` allow three marks.
+    match (rest.next()??, rest.next().flatten()) {
+        (1, Some(most)) if rest.next().is_none() => Some(most),
+        (first, _) => Some(first),
+    }
 }
 
-fn number(word: &str) -> Option<u8> {
+pub(super) fn number(word: &str) -> Option<u8> {
     let spelled = (1..).zip(NUMBERS).find(|(_, name)| *name == word);
     let number = spelled
         .map(|(number, _)| number)
@@ -233,6 +254,11 @@ mod tests {
             ("Council - VOTE FOR NOT MORE THAN 3", "seats 3;"),
             ("Trustees (4 seats, choose up to 2)", "seats 4;marks 2;"),
             ("Mayor (Vote for 1)", ""),
+            ("Mayor (Vote for 1) 4 year term", ""),
+            ("Council - 3 seats", "seats 3;"),
+            ("Board - Elect 2", "seats 2;"),
+            ("Trustees (3 vacancies)", "seats 3;"),
+            ("Delegates (Vote for 1-3)", "seats 3;"),
             ("Bylaws (two-thirds needed)", "needs at-least 2/3 of votes;"),
             (
                 "Board (2 seats, majority required)",

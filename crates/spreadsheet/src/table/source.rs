@@ -28,8 +28,14 @@ const MOST_WARNINGS: usize = 20;
 /// Where the rows of a table come from.
 #[derive(Debug)]
 pub(super) enum Source {
-    Csv { separator: u8 },
-    Workbook { warnings: Vec<String> },
+    Csv {
+        separator: u8,
+    },
+    Workbook {
+        warnings: Vec<String>,
+        /// The name of the sheet, unless all were joined.
+        sheet: Option<String>,
+    },
 }
 
 impl Source {
@@ -77,10 +83,11 @@ impl Source {
         }
         let joins = chosen.is_some_and(|name| is_same_name(name, ALL))
             && !sheets.iter().any(|sheet| is_same_name(&sheet.name, ALL));
-        let (body, mut warnings) = if joins {
-            join(sheets, judge)?
+        let (sheet, (body, mut warnings)) = if joins {
+            (None, join(sheets, judge)?)
         } else {
-            one_sheet(sheets, chosen, judge)?
+            let (name, body, warnings) = one_sheet(sheets, chosen, judge)?;
+            (Some(name), (body, warnings))
         };
         let more = warnings.len().saturating_sub(MOST_WARNINGS);
         warnings.truncate(MOST_WARNINGS);
@@ -89,7 +96,7 @@ impl Source {
             let names = listed_sheets(hidden.iter());
             warnings.push(format!("hidden sheets are not read: {names}"));
         }
-        Ok((Self::Workbook { warnings }, body))
+        Ok((Self::Workbook { warnings, sheet }, body))
     }
 
     pub(super) const fn decimal_mark(&self) -> Option<DecimalMark> {
@@ -103,7 +110,7 @@ impl Source {
     /// What was left out of a workbook, and what is read differently from how a person sees it.
     pub(super) fn warnings(&self) -> &[String] {
         match self {
-            Self::Workbook { warnings } => warnings,
+            Self::Workbook { warnings, .. } => warnings,
             Self::Csv { .. } => &[],
         }
     }
@@ -125,12 +132,12 @@ fn is_same_name(one: &str, other: &str) -> bool {
     text::name(one).eq_ignore_ascii_case(&text::name(other))
 }
 
-/// A sheet and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
+/// A sheet with its name and its warnings. Equally good sheets may be parts of one list, so none of them is taken.
 fn one_sheet(
     sheets: Vec<WorkbookSheet>,
     chosen: Option<&str>,
     judge: Judge<'_>,
-) -> Result<(Body, Vec<String>), WorkbookError> {
+) -> Result<(String, Body, Vec<String>), WorkbookError> {
     let rank =
         |sheet: &WorkbookSheet| Header::find(&sheet.records, judge).map(|header| header.exact);
     let best = sheets.iter().filter_map(rank).max();
@@ -152,5 +159,5 @@ fn one_sheet(
         notes.push(format!("read the sheet `{name}`, and not {others}"));
     }
     notes.extend(warnings(&sheet.name, &sheet.doubts, &body, judge));
-    Ok((body, notes))
+    Ok((sheet.name, body, notes))
 }

@@ -1,11 +1,11 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
 use caucus::{Roster, Rules};
-use lists::candidates::{rules_of_contests, rules_of_count};
+use lists::candidates::{CandidateList, rules_of_contests, rules_of_count};
 use lists::contest_file::ContestFile;
-use lists::import::{Ballot, Contest, Night, Sheets, Winning};
+use lists::import::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
 
-use super::{ListOptions, PrecinctOptions, questions, safeguards, winning};
+use super::{ListOptions, PrecinctOptions, delegates, questions, safeguards, winning};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
 impl ListOptions {
@@ -33,7 +33,7 @@ impl ListOptions {
         self.ballot.check(night)?;
         let ballot = self.ballot.changed(ballot);
         let has_one = !self.candidates.is_empty() || self.candidates_file.is_some();
-        let rules = if self.contests.is_some() || earlier.has_contests() && !has_one {
+        let (rules, settings) = if self.contests.is_some() || earlier.has_contests() && !has_one {
             self.changed_contests(night, earlier, &ballot, output)?
         } else {
             self.changed_count(night, earlier, &ballot, output)?
@@ -42,6 +42,7 @@ impl ListOptions {
             return Err(needs_list("the precincts have different sheets"));
         }
         let rules = self.partial.changed(rules, earlier)?;
+        let rules = delegates::apply(rules, roster, &settings, Some(earlier))?;
         let mut rules = safeguards::set(rules, earlier.has_safeguards());
         if let Some(telephone) = self.telephone.as_ref().or_else(|| earlier.telephone()) {
             rules = rules.with_telephone(telephone.clone());
@@ -61,9 +62,13 @@ impl ListOptions {
         earlier: &Rules,
         ballot: &Ballot,
         output: Output,
-    ) -> Outcome<Rules> {
-        let (names, listed) = if self.candidates.is_empty() && self.candidates_file.is_none() {
-            (Contest::candidates_of(earlier), Winning::default())
+    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
+        let CandidateList {
+            names,
+            winning: listed,
+            delegates,
+        } = if self.candidates.is_empty() && self.candidates_file.is_none() {
+            CandidateList::of(Contest::candidates_of(earlier))
         } else {
             self.candidates(output)?
         };
@@ -76,7 +81,8 @@ impl ListOptions {
             needs: now.needs.or(before.needs),
             ..if keeps_seats { before } else { now }
         };
-        Ok(rules_of_count(night, &names, ballot, winning, warn)?)
+        let rules = rules_of_count(night, &names, ballot, winning, warn)?;
+        Ok((rules, vec![self.delegates.given().or(delegates)]))
     }
 
     fn changed_contests(
@@ -85,7 +91,7 @@ impl ListOptions {
         earlier: &Rules,
         ballot: &Ballot,
         output: Output,
-    ) -> Outcome<Rules> {
+    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         if self.winning.given() != Winning::default() {
             return Err(Failure::new(
                 Exit::Usage,
@@ -95,7 +101,7 @@ impl ListOptions {
         }
         let (mut contests, mut sheets) = Contest::all_of(earlier);
         if let Some(file) = &self.contests {
-            let mut changed = ContestFile::read(file, warn)?.contests;
+            let mut changed = ContestFile::read(file, None, warn)?.contests;
             for contest in &mut changed {
                 let known = contests.iter().find(|it| it.id == contest.id);
                 if known.is_none() && (!sheets.is_empty() || contest.is_local()) {
@@ -105,13 +111,29 @@ impl ListOptions {
                     )));
                 }
                 contest.split_on = known.map(|it| it.split_on.clone()).unwrap_or_default();
+                contest.has_blank = contest.has_blank.or_else(|| known?.has_blank);
                 contest.winning.needs = contest.winning.needs.or_else(|| known?.winning.needs);
             }
             contests = changed;
             keep_only(&mut sheets, &contests);
         }
         self.complete_questions(&mut contests, output)?;
-        Ok(rules_of_contests(night, &contests, &sheets, ballot, warn)?)
+        let rules = rules_of_contests(night, &contests, &sheets, ballot, warn)?;
+        Ok((rules, self.delegates_of(&contests)?))
+    }
+
+    /// What the table says about each contest's delegates. An option could not say which contest it means.
+    pub(super) fn delegates_of(&self, contests: &[Contest]) -> Outcome<Vec<DelegateSettings>> {
+        if self.delegates.given() != DelegateSettings::default() {
+            let failure = Failure::new(
+                Exit::Usage,
+                "the options about delegates are for an election with one contest",
+            );
+            return Err(
+                failure.now("write them into the table of contests, as columns of the same names")
+            );
+        }
+        Ok(contests.iter().map(|it| it.delegates.clone()).collect())
     }
 
     /// Asks for the thresholds that the table lacks.

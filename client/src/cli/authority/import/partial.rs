@@ -3,7 +3,7 @@
 use caucus::Rules;
 use clap::Args;
 use dialoguer::{Confirm, MultiSelect};
-use lists::import::Night;
+use lists::import::{DelegateSettings, Night};
 
 use super::questions::STOPPED;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output};
@@ -22,22 +22,34 @@ pub(super) struct PartialOptions {
 }
 
 impl PartialOptions {
-    /// The rules with the partial counts of the options, or else of the answers in the `dialogue`.
+    /// The rules with the partial counts of the options, or else of the answers in the `dialogue`. `settings` has one
+    /// entry for each count. A count with delegates is whole, unless an option says otherwise.
     pub(super) fn apply(
         &self,
         rules: Rules,
         night: Night,
+        settings: &[DelegateSettings],
         dialogue: Option<Output>,
     ) -> Outcome<Rules> {
-        if *self != Self::default() {
-            self.given(rules)
+        let has_delegates =
+            |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
+        let parts = rules
+            .parts()
+            .zip(settings)
+            .filter(|(_, it)| has_delegates(it));
+        let whole: Vec<_> = parts.map(|(part, _)| part.contest().cloned()).collect();
+        let rules = if *self != Self::default() {
+            return self.given(rules);
         } else if night == Night::Observers {
-            Ok(rules.with_partial(|_| true))
-        } else if dialogue.is_some_and(Output::can_ask) {
-            ask(rules)
+            rules.with_partial(|_| true)
+        } else if dialogue.is_some_and(Output::can_ask) && whole.len() < settings.len() {
+            ask(rules)?
         } else {
-            Ok(rules)
-        }
+            rules
+        };
+        Ok(rules.with_partial(|part| {
+            part.method().is_partial() && !whole.contains(&part.contest().cloned())
+        }))
     }
 
     /// The rules with the partial counts of the options, or else of the `earlier` rules.
@@ -52,11 +64,8 @@ impl PartialOptions {
     }
 
     fn given(&self, rules: Rules) -> Outcome<Rules> {
-        let is_named = |part: &Rules, name: &String| {
-            part.contest().is_some_and(|it| {
-                it.id.as_str() == name || text::words(&it.name) == text::words(name)
-            })
-        };
+        let whole = rules.clone();
+        let is_named = |part: &Rules, name: &String| whole.part_named(name) == Some(part);
         let mut names = self.partial_contest.iter();
         if let Some(name) = names.find(|name| !rules.parts().any(|part| is_named(part, name))) {
             let failure =

@@ -20,7 +20,7 @@ pub(super) struct PrecinctOptions {
     columns: Vec<Choice>,
     /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
-    sheet: Option<String>,
+    pub(super) sheet: Option<String>,
     /// Read lines with the same name as one precinct. Its voters are counted `once`, or `add` adds them up.
     #[arg(long, value_name = "HOW", value_parser = join_rows)]
     join_rows: Option<JoinRows>,

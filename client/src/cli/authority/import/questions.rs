@@ -1,8 +1,10 @@
 //! What `tally election import` shows and asks before it writes anything.
 
+use std::path::Path;
+
 use caucus::{Roster, Rules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
-use dialoguer::{Input, Select};
+use dialoguer::{Confirm, Input, Select};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use lists::table::named_lines;
 
@@ -41,6 +43,25 @@ pub(super) fn night(output: Output, nights: &[Night]) -> Outcome<Night> {
         .or_fail(Exit::Interrupted, STOPPED)?;
     let night = nights.get(place).copied();
     night.ok_or_else(|| Failure::new(Exit::Usage, "no kind of night was chosen"))
+}
+
+/// Offers a workbook's sheet of contests. Without a dialogue it only says how to use it.
+pub(super) fn uses_sheet(output: Output, workbook: &Path, sheet: &str, yes: bool) -> Outcome<bool> {
+    if yes || !output.can_ask() {
+        let file = client_core::shell::path(workbook);
+        warn(&format!(
+            "the sheet `{sheet}` looks like a table of contests; to use it, give --contests {file}"
+        ));
+        return Ok(false);
+    }
+    Confirm::new()
+        .with_prompt(format!(
+            "The sheet `{sheet}` looks like a table of contests. Use it?"
+        ))
+        .default(true)
+        .wait_for_newline(true)
+        .interact()
+        .or_fail(Exit::Interrupted, STOPPED)
 }
 
 /// Asks for the candidates.
@@ -129,7 +150,7 @@ fn contests(output: Output, rules: &Rules) {
     lines.extend(rules.parts().filter_map(|part| {
         let groups = part.groups().iter().map(|group| group.name.as_str());
         let names: Vec<&str> = groups
-            .chain(form.each().iter().map(|it| it.name.as_str()))
+            .chain(part.own_numbers().iter().map(|it| it.name.as_str()))
             .collect();
         Some(format!("{}: {}", part.contest()?.name, names.join("; ")))
     }));

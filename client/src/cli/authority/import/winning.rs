@@ -2,7 +2,7 @@
 
 use clap::Args;
 use dialoguer::Input;
-use lists::import::{Threshold, Winning, other_method};
+use lists::import::{Threshold, Winning, other_method, unused_numbers};
 
 use super::questions::STOPPED;
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
@@ -36,6 +36,9 @@ impl WinningOptions {
         }
         let named = title.map(Winning::of_name).unwrap_or_default();
         let all = self.given().and(named).and_then(|it| it.and(listed));
+        if let Ok(all) = all {
+            unused_numbers(title.map(|it| (it, all)).into_iter()).inspect(|doubt| warn(doubt));
+        }
         all.map_err(|why| {
             Failure::new(
                 Exit::Usage,

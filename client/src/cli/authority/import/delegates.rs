@@ -1,0 +1,161 @@
+//! The options and the questions about the national delegates of a plain vote.
+
+use caucus::{DelegateRounding, Delegation, Method, Roster, Rules, counted};
+use clap::Args;
+use dialoguer::{Confirm, Input};
+use lists::import::{DelegateSettings, Threshold};
+
+use super::questions::STOPPED;
+use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, warn};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
+pub(super) struct DelegateOptions {
+    /// With one contest: its national delegates, as `40` or as parts such as `25 at large, 3 in each district`.
+    #[arg(long, value_name = "PARTS", conflicts_with = "contests")]
+    delegates: Option<String>,
+    /// The share of the votes that a candidate needs for any delegate, such as `15%` or `more than 10%` [default: none].
+    #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_share, conflicts_with = "contests")]
+    delegate_threshold: Option<Threshold>,
+    /// The share of the votes that takes all delegates, such as `majority` or `60%` [default: never].
+    #[arg(long, value_name = "SHARE", value_parser = DelegateSettings::parse_share, conflicts_with = "contests")]
+    winner_takes_all: Option<Threshold>,
+    /// How shares become whole delegates: `largest-fraction`, or `up-from-top` [default: largest-fraction].
+    #[arg(long, value_name = "HOW", value_parser = DelegateSettings::parse_rounding, conflicts_with = "contests")]
+    delegate_rounding: Option<DelegateRounding>,
+}
+
+impl DelegateOptions {
+    pub(super) fn given(&self) -> DelegateSettings {
+        DelegateSettings {
+            parts: self.delegates.clone(),
+            threshold: self.delegate_threshold,
+            takes_all: self.winner_takes_all,
+            rounding: self.delegate_rounding,
+        }
+    }
+}
+
+/// The rules with the delegates of `settings`, which has one entry for each count. They change those of the `earlier`
+/// rules.
+pub(super) fn apply(
+    rules: Rules,
+    roster: &Roster,
+    settings: &[DelegateSettings],
+    earlier: Option<&Rules>,
+) -> Outcome<Rules> {
+    let rules = with_settings(rules, roster, settings, earlier).map_err(|why| {
+        Failure::new(Exit::Usage, "cannot divide the delegates by this rule").why(why)
+    })?;
+    for part in rules.parts() {
+        let mut districts = part.delegation().into_iter().flat_map(|it| &it.districts);
+        if districts.any(|(id, _)| !id.is_state()) {
+            let own = roster.part(&rules, part);
+            let outside: Vec<_> = own
+                .precincts()
+                .filter(|it| own.district_of(part, it).is_none())
+                .collect();
+            if let Some(first) = outside.first() {
+                let count = counted(outside.len(), "precinct");
+                warn(&format!(
+                    "no district has the votes of {count}, such as {}; they count only for the whole state",
+                    first.name
+                ));
+            }
+        }
+    }
+    Ok(rules)
+}
+
+fn with_settings(
+    rules: Rules,
+    roster: &Roster,
+    settings: &[DelegateSettings],
+    earlier: Option<&Rules>,
+) -> Result<Rules, String> {
+    let mut delegations: Vec<(Rules, Delegation)> = Vec::new();
+    for (part, settings) in rules.parts().zip(settings) {
+        let id = |part: &Rules| part.contest().map(|it| it.id);
+        let before =
+            earlier.and_then(|it| it.parts().find(|other| id(other) == id(part))?.delegation());
+        let districts = Vec::from_iter(roster.districts_of(&rules, part));
+        let within = |why: String| {
+            part.contest()
+                .map(|it| format!("in `{}`, ", it.name))
+                .unwrap_or_default()
+                + &why
+        };
+        let rule = settings.delegation(before, &districts).map_err(within)?;
+        delegations.extend(rule.map(|it| (part.clone(), it)));
+    }
+    if delegations.is_empty() {
+        return Ok(rules);
+    }
+    let of = |part: &Rules| {
+        delegations
+            .iter()
+            .find(|(own, _)| own == part)
+            .map(|(_, it)| it.clone())
+    };
+    let rules = rules.with_delegations(of)?;
+    rules
+        .parts()
+        .try_for_each(|part| roster.check_delegation(&rules, part))?;
+    Ok(rules)
+}
+
+/// Asks for the delegates of one count that could have some, until the person agrees with the rule.
+pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<DelegateSettings> {
+    let mut settings = DelegateSettings::default();
+    if rules.has_contests()
+        || rules.award().is_some()
+        || rules.is_question()
+        || rules.method() != Method::default()
+    {
+        return Ok(settings);
+    }
+    let made = |settings: &DelegateSettings| {
+        with_settings(rules.clone(), roster, std::slice::from_ref(settings), None)
+    };
+    let mut answers = ["none", "none", "never", "largest-fraction"].map(str::to_owned);
+    let mut asked = 1;
+    loop {
+        for (at, prompt) in PROMPTS.into_iter().enumerate().take(asked) {
+            let with = |typed: &str| {
+                let mut cells = answers.each_ref().map(String::as_str);
+                cells.iter_mut().skip(at).take(1).for_each(|it| *it = typed);
+                DelegateSettings::of_cells(cells)
+            };
+            let typed = Input::<String>::new()
+                .with_prompt(prompt)
+                .default(answers.get(at).cloned().unwrap_or_default())
+                .validate_with(|typed: &String| made(&with(typed)?).map(drop))
+                .interact_text()
+                .or_fail(Exit::Interrupted, STOPPED)?;
+            settings = with(&typed).unwrap_or_default();
+            answers
+                .iter_mut()
+                .skip(at)
+                .take(1)
+                .for_each(|it| it.clone_from(&typed));
+        }
+        let Some(rule) = made(&settings).ok().and_then(|it| it.delegation().cloned()) else {
+            return Ok(settings);
+        };
+        output.say(&rule.in_words());
+        let question = Confirm::new()
+            .with_prompt("Is this your party's rule?")
+            .wait_for_newline(true);
+        if question.interact().or_fail(Exit::Interrupted, STOPPED)? {
+            return Ok(settings);
+        }
+        asked = PROMPTS.len();
+    }
+}
+
+/// In the order of [`DelegateSettings::of_cells`].
+const PROMPTS: [&str; 4] = [
+    "How many national delegates does this vote award? (40, or parts: 25 at large, 3 in each district)",
+    "The share of the votes that a candidate needs for any delegate (15%, more than 10%, none)",
+    "The share of the votes that takes all delegates (majority, 60%, never)",
+    "How shares become whole delegates (largest-fraction, up-from-top)",
+];

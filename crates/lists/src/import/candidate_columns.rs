@@ -1,0 +1,91 @@
+//! Finds the columns with the candidates' names.
+
+use spreadsheet::{Row, Table};
+use text::has_any;
+
+use super::column_kind::header_words;
+
+/// Words that may stand in the heading of any part of a name.
+const IDLE: &str = "name names candidate candidates cand can of the s";
+
+/// The parts of a name in their order, by the other words of their headings.
+const PARTS: [&str; 4] = [
+    "first firstname given fname forename",
+    "middle middlename mname mi",
+    "last lastname surname family lname apellido apellidos",
+    "suffix junior",
+];
+
+/// The columns that make up a name.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct CandidateColumns(pub(super) Vec<usize>);
+
+impl CandidateColumns {
+    /// Whether a heading is that of a whole name or of a part.
+    pub fn is_heading(cell: &str) -> bool {
+        is_ballot_name(cell) || is_whole_name(cell) || PARTS.iter().any(|part| is_part(cell, part))
+    }
+
+    /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
+    pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
+        let filled = |place: &usize| table.rows().any(|row| !row.cell(*place).is_empty());
+        let place = |fits: &dyn Fn(&str) -> bool| {
+            let all = table.header().iter().enumerate();
+            all.filter(|(_, cell)| fits(cell))
+                .map(|(place, _)| place)
+                .find(filled)
+        };
+        let whole = exact
+            .or_else(|| place(&is_ballot_name))
+            .or_else(|| place(&is_whole_name));
+        let parts = |fits: fn(&str, &str) -> bool| match PARTS
+            .map(|part| place(&|cell| fits(cell, part)))
+        {
+            parts @ [Some(_), _, Some(_), _] => Some(parts.into_iter().flatten().collect()),
+            _ => None,
+        };
+        // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
+        let has_prefix = |cell: &str, part: &str| matches!(&telling_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
+        let one = |place: Option<usize>| Some(vec![place?]);
+        one(whole)
+            .or_else(|| parts(is_part))
+            .or_else(|| one(vague))
+            .or_else(|| parts(has_prefix))
+            .map(Self)
+    }
+
+    /// A row's name on one line.
+    pub fn name(&self, row: Row<'_>) -> String {
+        let parts = self.0.iter().map(|place| row.unwrapped(row.cell(*place)));
+        parts
+            .filter(|part| !part.is_empty())
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+}
+
+/// The words of a heading that tell it from other names.
+fn telling_words(cell: &str) -> Vec<String> {
+    let mut words = header_words(cell);
+    words.retain(|word| !IDLE.split(' ').any(|it| it == word));
+    words
+}
+
+fn is_part(cell: &str, part: &str) -> bool {
+    matches!(&telling_words(cell)[..], words @ [_] if has_any(words, part))
+}
+
+/// `Name on ballot`, `Ballot Name`, or `Candidate's name as it will appear on the ballot`.
+fn is_ballot_name(cell: &str) -> bool {
+    let words = header_words(cell);
+    let is_named =
+        has_any(&words, "ballot") && has_any(&words, "name") || has_any(&words, "ballotname");
+    let is_of_other = has_any(&words, "office contest race party mate style")
+        || PARTS.iter().any(|it| has_any(&words, it));
+    is_named && !is_of_other
+}
+
+fn is_whole_name(cell: &str) -> bool {
+    is_part(cell, "full fullname display")
+        || telling_words(cell).is_empty() && has_any(&header_words(cell), "candidate cand")
+}

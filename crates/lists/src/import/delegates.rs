@@ -1,0 +1,104 @@
+//! Reads what cells and options say about the national delegates of a contest.
+
+use caucus::{Base, DelegateRounding, Delegation, DistrictId};
+use text::words;
+
+use super::winning::Threshold;
+
+/// What was stated about a contest's national delegates.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct DelegateSettings {
+    /// The delegates, as `40`, `25 at large, 3 in each district` or `none`.
+    pub parts: Option<String>,
+    /// The share that a candidate needs for any delegate.
+    pub threshold: Option<Threshold>,
+    /// The share that takes all delegates.
+    pub takes_all: Option<Threshold>,
+    /// How shares become whole delegates.
+    pub rounding: Option<DelegateRounding>,
+}
+
+impl DelegateSettings {
+    /// Reads the cells of one row, which may be empty.
+    pub fn of_cells(cells: [&str; 4]) -> Result<Self, String> {
+        let [parts, threshold, takes_all, rounding] =
+            cells.map(|it| Some(it).filter(|it| !it.is_empty()));
+        Ok(Self {
+            parts: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
+            threshold: threshold.map(Self::parse_share).transpose()?,
+            takes_all: takes_all.map(Self::parse_share).transpose()?,
+            rounding: rounding.map(Self::parse_rounding).transpose()?,
+        })
+    }
+
+    /// Reads a share of the votes. The error has the forms that are understood.
+    pub fn parse_share(text: &str) -> Result<Threshold, String> {
+        match Threshold::parse(text) {
+            _ if ["never", "no"].contains(&words(text).concat().as_str()) => {
+                Ok(Threshold::Plurality)
+            }
+            Ok(share) if share.needs().is_none_or(|it| it.base == Base::Votes) => Ok(share),
+            Ok(_) | Err(_) => Err(format!(
+                "`{text}` is not a share of the votes; write `15%`, `more than 10%`, `1/20`, `majority` or `none`"
+            )),
+        }
+    }
+
+    /// The error has the words that are understood.
+    pub fn parse_rounding(text: &str) -> Result<DelegateRounding, String> {
+        DelegateRounding::parse(&words(text).join("-")).ok_or_else(|| {
+            format!("`{text}` is not a way of rounding; write `largest-fraction` or `up-from-top`")
+        })
+    }
+
+    /// These settings, and the `other` ones where these have none.
+    #[must_use]
+    pub fn or(self, other: Self) -> Self {
+        Self {
+            parts: self.parts.or(other.parts),
+            threshold: self.threshold.or(other.threshold),
+            takes_all: self.takes_all.or(other.takes_all),
+            rounding: self.rounding.or(other.rounding),
+        }
+    }
+
+    /// Both statements together, unless they contradict each other.
+    pub(super) fn and(self, other: Self) -> Result<Self, String> {
+        let both = self.clone().or(other.clone());
+        if both != other.or(self) {
+            return Err("the rows differ about the national delegates; write the same in all rows, or rename the \
+                        column if it means something else"
+                .to_owned());
+        }
+        Ok(both)
+    }
+
+    /// In a contest with delegates, a column that is only called `threshold` has theirs.
+    pub(super) fn take_threshold(&mut self, needs: &mut Option<Threshold>) {
+        if self.parts.is_some() && self.threshold.is_none() {
+            self.threshold = needs.take_if(|it| it.needs().is_none_or(|it| it.base == Base::Votes));
+        }
+    }
+
+    /// The `earlier` rule with these settings. `districts` are those of the contest's precincts.
+    pub fn delegation(
+        &self,
+        earlier: Option<&Delegation>,
+        districts: &[&DistrictId],
+    ) -> Result<Option<Delegation>, String> {
+        let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
+        let mut rule = match (self.parts.as_deref(), earlier.cloned()) {
+            (Some(text), _) if is_none(text) => return Ok(None),
+            (Some(text), rule) => rule.unwrap_or_default().with_parts(text, districts)?,
+            (None, Some(rule)) => rule,
+            (None, None) if *self == Self::default() => return Ok(None),
+            (None, None) => {
+                return Err("a rule for delegates lacks their number; give --delegates, or a column `delegates`".to_owned());
+            }
+        };
+        rule.threshold = self.threshold.map_or(rule.threshold, Threshold::needs);
+        rule.takes_all = self.takes_all.map_or(rule.takes_all, Threshold::needs);
+        rule.rounding = self.rounding.unwrap_or(rule.rounding);
+        Ok(Some(rule))
+    }
+}

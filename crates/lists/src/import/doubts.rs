@@ -1,0 +1,239 @@
+//! Warnings about what a ballot may mean, but the import does not read so. A list of known words always lacks one, so
+//! these look at forms: a small number, a line that is no name, a column with one number for each contest.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use spreadsheet::Table;
+use text::{has_any, words};
+
+use super::candidates::{is_no_candidate, is_person_name, is_question, is_write_ins};
+use super::column_kind::header_words;
+use super::columns::Columns;
+use super::contest_ids::key;
+use super::contest_marks::mark;
+use super::winning::{Winning, number, other_method};
+
+/// The beginnings of words about seats and marks.
+const STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
+                     escano elig elij";
+
+/// Words that a ballot has, and the name of a person has not.
+const NOT_OF_NAMES: &str = "no none not nobody any all other others of the and or for against vote votes voters ballot \
+                            ballots write writein candidate candidates filed preference total blank open vacant tbd \
+                            withdrawn ninguno ninguna otros";
+
+/// How many names a warning lists.
+const NAMED: usize = 12;
+
+/// A warning if names have a number of seats or marks that their contests do not have.
+pub fn unused_numbers<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
+    let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
+    Some(format!(
+        "the number in {} is not read as seats; if several people are elected, write how many into a column `seats`, or \
+         give --seats for one contest",
+        quoted(names.map(|(name, _)| name))?
+    ))
+}
+
+fn has_unused_number(name: &str, winning: Winning) -> bool {
+    let mut spaced = String::new();
+    for sign in name.chars() {
+        spaced.extend(
+            (sign.is_alphabetic() && spaced.ends_with(|it: char| it.is_ascii_digit()))
+                .then_some(' '),
+        );
+        spaced.push(sign);
+    }
+    let all = words(&spaced);
+    let is_used = |count: u8| count == 1 || [winning.seats, winning.marks].contains(&Some(count));
+    let is_near_stem = |at: usize| {
+        // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
+        let before = at
+            .checked_sub(1)
+            .and_then(|at| all.get(at..=at))
+            .unwrap_or_default();
+        let is_label = has_any(before, "district dist ward precinct zone area division")
+            || winning.seats.is_some() && has_any(before, "seat position");
+        !is_label
+            && all
+                .iter()
+                .take(at + 4)
+                .skip(at.saturating_sub(6))
+                .any(|it| has_stem(it))
+    };
+    let mut alone = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
+    all.iter()
+        .enumerate()
+        .any(|(at, word)| number(word).is_some_and(|it| !is_used(it)) && is_near_stem(at))
+        || alone.any(|it| number(it.trim()).is_some_and(|it| !is_used(it)))
+}
+
+fn has_stem(word: &str) -> bool {
+    STEMS.split(' ').any(|stem| word.starts_with(stem))
+}
+
+/// One row of a table, as the import has read it.
+pub(super) struct ReadRow<'r> {
+    pub(super) contest: &'r str,
+    pub(super) winning: Winning,
+    pub(super) candidate: &'r str,
+}
+
+/// A cell with more words is prose, such as a candidate's answer to a survey.
+const LONGEST_VALUE: usize = 8;
+
+/// Warnings about a column that is not used. `rows` are all rows of the table.
+pub(super) fn unused_column(table: &Table, place: usize, rows: &[ReadRow<'_>]) -> Vec<String> {
+    let cells = table.rows().map(|row| row.cell(place)).zip(rows);
+    let cells: Vec<_> = cells
+        .filter(|(cell, _)| (1..=LONGEST_VALUE).contains(&words(cell).len()))
+        .collect();
+    let heading = table
+        .header()
+        .get(place)
+        .map(|it| header_words(it))
+        .unwrap_or_default();
+    let column = Columns::label(table, place);
+    let mut doubts = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
+    if may_have_seats(&heading, &cells) {
+        doubts.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
+    }
+    let is_out = |word: &String| {
+        ["withdr", "disqual", "drop"]
+            .iter()
+            .any(|it| word.starts_with(it))
+    };
+    let has_statuses = has_any(&heading, "status")
+        && cells
+            .windows(2)
+            .any(|it| matches!(it, [one, other] if one.0 != other.0));
+    if has_statuses
+        || heading.iter().any(is_out)
+        || cells
+            .iter()
+            .any(|(cell, _)| words(cell).first().is_some_and(is_out))
+    {
+        doubts.push(format!(
+            "the column `{column}` may say that people have left the race, but every row is a candidate; delete the rows \
+             of those who are not on the ballot"
+        ));
+    }
+    doubts.extend(quoted(divided(&cells).into_iter()).map(|names| {
+        format!(
+            "all candidates for {names} run against each other, although the column `{column}` divides them; if these are \
+             separate contests, add the `{column}` to each contest's name"
+        )
+    }));
+    doubts
+}
+
+/// Whether a column has one small number for each contest, or words such as `vote for 2`.
+fn may_have_seats(heading: &[String], cells: &[(&str, &ReadRow<'_>)]) -> bool {
+    let mut values: BTreeMap<&str, BTreeSet<Option<u8>>> = BTreeMap::new();
+    let mut differs = false;
+    for (cell, row) in cells {
+        let (count, seats) = (
+            number(cell.trim_end_matches(".0")),
+            row.winning.seats.or(row.winning.marks),
+        );
+        if count.is_none()
+            && has_unused_number(&format!("{} {cell}", heading.join(" ")), row.winning)
+        {
+            return true;
+        }
+        values.entry(row.contest).or_default().insert(count);
+        differs |= (seats.is_none() || heading.iter().any(|it| has_stem(it)))
+            && count != seats.or(Some(1));
+    }
+    differs
+        && values
+            .values()
+            .all(|it| it.len() == 1 && !it.contains(&None))
+}
+
+/// The contests in which a column has several groups that would each be a race. Yes and no name no groups.
+fn divided<'r>(cells: &[(&str, &ReadRow<'r>)]) -> Vec<&'r str> {
+    let mut groups: BTreeMap<(&str, Vec<String>), (u8, u8)> = BTreeMap::new();
+    for (cell, row) in cells.iter().filter(|(cell, row)| {
+        is_person_name(row.candidate) && (mark(cell).is_none() || *cell == "1")
+    }) {
+        let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
+        let (people, _) = groups.entry((row.contest, key(cell))).or_insert((0, seats));
+        *people = people.saturating_add(1);
+    }
+    let races = groups
+        .into_iter()
+        .filter(|(_, (people, seats))| people > seats);
+    let races: Vec<&str> = races.map(|((contest, _), _)| contest).collect();
+    let repeated = races
+        .chunk_by(|one, other| one == other)
+        .filter_map(|it| it.get(1).copied());
+    repeated.collect()
+}
+
+/// Warnings about the lines of these contests that may not be people.
+pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
+    let races = || contests.iter().filter(|names| !is_question(names));
+    let has_full_names = races()
+        .flat_map(|it| *it)
+        .any(|it| is_person_name(it) && outside_brackets(it).len() > 1);
+    let is_doubtful = |name: &&String| {
+        let own = outside_brackets(name);
+        let has_digits = own
+            .iter()
+            .any(|word| word.contains(|it: char| it.is_ascii_digit()));
+        let is_repeated = races().filter(|names| names.contains(name)).count() > 1;
+        let is_ticket = name.contains(" and ") && own.len() > 3;
+        own != ["uncommitted"]
+            && (own.len() == 1 && has_full_names
+                || has_digits
+                || is_repeated
+                || !is_ticket && has_any(&own, NOT_OF_NAMES))
+    };
+    let lines = races()
+        .flat_map(|it| *it)
+        .filter(|it| !is_write_ins(it) && !is_no_candidate(it));
+    let lines = lines.filter(|it| {
+        !words(it)
+            .first()
+            .is_some_and(|word| word.starts_with("abst"))
+    });
+    let doubtful = quoted(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
+        format!(
+            "each of these lines counts as one candidate, who can win: {names}; if one stands for many names, call it \
+             `Write-ins`; if it must never win, call it `Abstain` or delete it"
+        )
+    });
+    let joined = races().filter_map(|names| {
+        let own: Vec<&str> = names
+            .iter()
+            .map(String::as_str)
+            .filter(|it| is_write_ins(it))
+            .collect();
+        let own = quoted(own.iter().copied()).filter(|_| own.len() > 1)?;
+        Some(format!("{own} become one line for write-ins"))
+    });
+    doubtful
+        .into_iter()
+        .chain(joined.collect::<BTreeSet<_>>())
+        .collect()
+}
+
+fn outside_brackets(name: &str) -> Vec<String> {
+    name.split(['(', ')', '[', ']'])
+        .step_by(2)
+        .flat_map(words)
+        .collect()
+}
+
+/// Each name once. `None` without any.
+fn quoted<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
+    let names: BTreeSet<&str> = names.collect();
+    let mut shown: Vec<String> = names
+        .iter()
+        .take(NAMED)
+        .map(|it| format!("`{it}`"))
+        .collect();
+    shown.extend((names.len() > NAMED).then(|| format!("{} more", names.len() - NAMED)));
+    (!shown.is_empty()).then(|| caucus::listed(&shown, "and"))
+}
