@@ -1,4 +1,4 @@
-// The recount, on two small nights that recount/record.sh has recorded.
+// The recount, on small nights that recount/record.sh has recorded.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
@@ -65,6 +65,33 @@ test("recount confirms a caucus with a pool, a taken rival, a recanvass, a call,
   // Ash has 7 delegates of Alder at 3/14 and 3 of Birch at 2/9, and 2 * (12/37 * 3/4 + 25/37 * 2/5) in the pool.
   const result = run("caucus", [caucus("certified")]);
   check(result, 0, "7 of 8 precincts", "Di Aşh: 3.1937 state", "✓ The sums equal the totals that were certified");
+});
+
+test("recount divides national delegates again, and refuses a changed or missing row", () => {
+  for (const [night, file, words] of [
+    ["delegates", "tied/president", "Ana Ruiz 6, Jo Park 3, 1 open"],
+    ["delegates", "corrected/president", "Ana Ruiz 6, Jo Park 4."],
+    ["national", "published", "Di Ash 7, Al Elm 7."],
+  ]) {
+    const [folder, contest = ""] = file.split("/");
+    const name = contest && readdirSync(at(`${night}/${folder}`)).find((one) => one.includes(contest));
+    const honest = json(name ? `${night}/${folder}/${name}` : `${night}/${folder}.json`);
+    check(run(night, [honest]), 0, `National delegates by these figures: ${words}`);
+    for (const [basis, rows] of Object.entries(honest.national)) {
+      const forged = (own) => [{ ...honest, national: { ...honest.national, [basis]: own } }];
+      check(run(night, forged(rows.slice(1))), 10, `national delegates, ${basis}`, "missing");
+      check(run(night, forged(rows.with(0, { ...rows[0], delegates: 9 }))), 10, "the file has 9, the recount has");
+    }
+    if (night === "delegates") check(run(night, [{ ...honest, national_open: 5 }]), 10, "`national_open`");
+  }
+});
+
+test("recount does not let a file call open delegates final, and reads a contest without blank ballots", () => {
+  const [levy, president] = readdirSync(at("delegates/tied"))
+    .sort()
+    .map((name) => json(`delegates/tied/${name}`));
+  check(run("delegates", [levy, president]), 0, "Yes: 10", "✓ The sums equal");
+  check(run("delegates", [{ ...president, outcome: { ...president.outcome, is_final: true } }]), 10, "`is_final`");
 });
 
 test("recount lists withheld precincts, and reports that neither count nor were corrected", () => {

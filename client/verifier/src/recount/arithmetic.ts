@@ -41,7 +41,7 @@ export function contradictions(night: Night, unit: Unit, part: Part, cells: read
     return isOfGroups ? rows.every(({ sum }) => fits(sum, sum)) : fits(fewestBallots, whole);
   };
   const isAbove = unit.size !== null && fewestBallots(result) > unit.size;
-  return [...(night.ruleValues("must").every(holds) ? [] : ["E_must"]), ...(isAbove ? ["E_above_roster"] : [])];
+  return [...(night.checksOf(part).every(holds) ? [] : ["E_must"]), ...(isAbove ? ["E_above_roster"] : [])];
 }
 
 export const isWriteIns = (id: string): boolean => /^(\d*-)?write-ins$/.test(id);
@@ -59,7 +59,7 @@ export function isPlain(night: Night, unit: Unit, cells: readonly Cell[]): boole
       const sums = [...left, ...right].every((column) => ofGroups.includes(column)) ? groups : [whole];
       return sums.every((sum) => sum(left) === sum(right) || (check.includes("<=") && sum(left) < sum(right)));
     };
-    if (!night.ruleValues("must").every(holds)) return false;
+    if (!night.checksOf(part).every(holds)) return false;
     if (rules.award !== null) return isPlainAward(night, rules.award, unit.size ?? 0n, [whole, ...groups]);
     return unit.size === null || whole(result) <= unit.size;
   };

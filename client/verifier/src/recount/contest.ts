@@ -4,10 +4,11 @@ import { latest } from "../election.js";
 import type { Unit } from "../files.js";
 import { number } from "../lines.js";
 import type { Head } from "./course.js";
+import { holders, openSeats } from "./delegates.js";
 import { Differences } from "./differences.js";
 import { exact, type Fraction, percent, rounded, times } from "./fraction.js";
 import { label, type Night, type Part, rowOf } from "./night.js";
-import type { Winners } from "./outcome.js";
+import { delegatesOf, type Winners } from "./outcome.js";
 import type { Precincts } from "./precincts.js";
 import { type Json, list, object, type Published, shown } from "./published.js";
 import { type Area, areasOf, columnsOf, type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -31,6 +32,8 @@ export class ContestRecount {
   readonly totals: Row[];
   /** Who is certified as elected, or whether a question has passed. Empty if the file says neither. */
   outcome = "";
+  /** The national delegates of the published figures. Empty if no line has any. */
+  delegates = "";
   private readonly counted = new Map<Unit, Counted>();
 
   constructor(
@@ -50,6 +53,7 @@ export class ContestRecount {
     for (const [area, entry] of areas) this.compareArea(area, entry);
     const real = [...this.counted].flatMap(([unit, { reported }]) => (night.isTestLine(unit) ? [] : [reported]));
     this.totals = sumOf(night.rules, part, real);
+    for (const basis of BASES) this.compareDelegates(basis);
   }
 
   nameOf(group: string | null): string {
@@ -73,6 +77,30 @@ export class ContestRecount {
     this.differences.members("the outcome", stated, { elected, elected_names: names, passed, is_final: isFinal });
     if (isCertified && passed !== null) this.outcome = passed ? "Passed" : "Failed";
     if (isCertified && names.length > 0) this.outcome = `Elected: ${names.join("; ")}`;
+  }
+
+  private compareDelegates(basis: (typeof BASES)[number]): void {
+    const { night, part, file, differences } = this;
+    const units = [...this.counted].flatMap(([unit, { [basis]: rows }]) =>
+      rows === null || night.isTestLine(unit) ? [] : [{ unit, rows }],
+    );
+    const parts = basis === "recomputed" && night.rules.award === null ? null : delegatesOf(night, part, units);
+    const expected = (parts ?? []).flatMap(({ name, seats }) =>
+      part.groups.map(({ id }) => ({ key: `${name} ${id}`, delegates: seats.get(id) ?? 0n })),
+    );
+    const where = (key: string): string => `national delegates, ${basis}, ${key}`;
+    const pairs = differences.pairs(object(file.json.national)[basis], expected, {
+      ofItem: ({ key }) => key,
+      ofEntry: (entry) => `${shown(entry.part)} ${shown(entry.group)}`,
+      where,
+    });
+    for (const [{ key, delegates }, entry] of pairs)
+      differences.members(where(key), entry, { delegates }, "the recount");
+    if (basis !== "reported" || parts === null) return;
+    const open = openSeats(parts);
+    if (night.rules.award === null) differences.members("the total", file.json, { national_open: open }, "the recount");
+    const each = holders(parts).map(([id, seats]) => `${this.nameOf(id)} ${seats}`);
+    this.delegates = each.length === 0 ? "" : [...each, ...(open > 0n ? [`${open} open`] : [])].join(", ");
   }
 
   private compareNames(): void {

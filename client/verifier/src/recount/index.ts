@@ -30,7 +30,7 @@ const MAX_DIFFERENCES = 20;
 const CONFIRMED = [
   "CONFIRMED: these results count the right record of every precinct, and have its figures, their sums and the status.",
   "Only the data of the files named above were compared. Compare a page, a press file or a sentence with them yourself.",
-  "The recount does not check a caucus's arithmetic or award delegates; `tally log verify` does that.",
+  "The recount does not check a caucus's arithmetic or award a precinct's delegates; `tally log verify` does that.",
   "Only the paper sheets show whether the signed figures are true.",
 ];
 
@@ -150,6 +150,9 @@ function aboutContest(contest: ContestRecount): string[] {
     ...heading,
     `  ${MARKS.passed} The figures of ${progress} equal their signed records, and add up to:`,
     ...rows,
+    ...(contest.delegates === ""
+      ? []
+      : [`  ${MARKS.passed} National delegates by these figures: ${contest.delegates}.`]),
     ...(contest.outcome === "" ? [] : [`  ${MARKS.passed} ${contest.outcome}.`]),
   ];
 }

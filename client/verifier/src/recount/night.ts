@@ -11,6 +11,8 @@ export interface Part {
   name: string | null;
   /** Ascending by id. */
   groups: Column[];
+  /** The `each` number that it does not have. */
+  omitted?: string;
 }
 
 /** A close that names a totals leaf. */
@@ -53,13 +55,24 @@ export class Night {
   }
 
   /** The rest of a line that says how a contest is won. Null if it has no such line. */
-  method({ id }: Part, keyword: "seats" | "marks" | "needs" | "partial"): string | null {
+  method(part: Part, keyword: "seats" | "marks" | "needs" | "partial"): string | null {
+    return this.terms(part, keyword)[0] ?? null;
+  }
+
+  /** The rest of each line with this keyword above a contest's groups. */
+  terms({ id }: Part, keyword: string): string[] {
     const later = this.ruleLines.slice(this.ruleLines.findIndex((line) => line.startsWith(`contest ${id} `)) + 1);
     const own = later.slice(
       0,
       later.findIndex((line) => line.startsWith("group ")),
     );
-    return own.find((line) => line.split(" ")[0] === keyword)?.slice(keyword.length + 1) ?? null;
+    return own.flatMap((line) => (line.split(" ")[0] === keyword ? line.slice(keyword.length + 1) : []));
+  }
+
+  /** The `must` lines of a contest. A sum that lacks one of its numbers may be too small. */
+  checksOf({ omitted }: Part): string[] {
+    const lacks = (check: string): boolean => omitted !== undefined && check.split(" ").includes(omitted);
+    return this.ruleValues("must").map((check) => (lacks(check) ? check.replace(" = ", " <= ") : check));
   }
 
   /** Whether only some voters of a unit have one of its contests. */

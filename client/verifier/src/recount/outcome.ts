@@ -1,5 +1,7 @@
 /** Derives who is elected and what has passed, from all figures that count. */
+import type { Unit } from "../files.js";
 import { contradictions, isWriteIns } from "./arithmetic.js";
+import { type DividedPart, divide, holders, openSeats, type Votes } from "./delegates.js";
 import { type Night, type Part, rowOf } from "./night.js";
 import type { Precincts } from "./precincts.js";
 import { type Row, ratios, rowsOf, sumOf } from "./sums.js";
@@ -67,14 +69,34 @@ function votesNeeded(night: Night, part: Part, rows: Row[]): bigint | null {
   return (share + BigInt(below) - (bound === "at-least" ? 1n : 0n)) / BigInt(below) || 1n;
 }
 
+/** The national delegates that these precincts give. Null if the contest has none. */
+export function delegatesOf(night: Night, part: Part, units: { unit: Unit; rows: Row[] }[]): DividedPart[] | null {
+  const { rules } = night;
+  const lines = rules.award === null ? night.terms(part, "delegates") : night.ruleValues("national");
+  const districtOf = (unit: Unit): string | undefined =>
+    (night.countyOf(unit) ?? rules.pools.get(unit.pool ?? ""))?.district;
+  const votesIn = (district: string | null): Votes => {
+    const isWhole = district === null || (district === "state" && rules.award === null);
+    const inside = units.flatMap(({ unit, rows }) => (isWhole || districtOf(unit) === district ? [rows] : []));
+    const all = totalsOf(sumOf(rules, part, inside));
+    const votes = all.filter(({ id }) => id !== "" && (rules.award !== null || !isAbstention(id)));
+    return new Map(votes.map(({ id, total }) => [id, total]));
+  };
+  return lines.length === 0 ? null : divide(lines, votesIn);
+}
+
+function totalsOf(rows: Row[]): Omit<Line, "seat">[] {
+  const scale = rows.reduce((all, { worth }) => all * worth.below, 1n);
+  return rows.map(({ group, worth }) => ({ id: group ?? "", total: (worth.above * scale) / worth.below }));
+}
+
 /** The outcome of these sums, and the seats that it follows from. */
 function decide(
   night: Night,
   part: Part,
   rows: Row[],
 ): Omit<Winners, "isUnsure"> & { seats: string; hasWriteIns: boolean } {
-  const scale = rows.reduce((all, { worth }) => all * worth.below, 1n);
-  const all = rows.map(({ group, worth }) => ({ id: group ?? "", total: (worth.above * scale) / worth.below }));
+  const [all, hasDelegates] = [totalsOf(rows), night.terms(part, "delegates").length > 0];
   const ranked = all
     .filter((line) => line.id !== "" && canLead(line))
     .sort((a, b) => Number(b.total > a.total) - Number(b.total < a.total));
@@ -95,7 +117,7 @@ function decide(
   const fateOf = ({ id, total, seat }: Line): string => {
     if (seat !== "in") return seat === "tied" ? seat : "";
     if (BigInt(lines.filter((other) => other.total >= total).length) + writeIns / total > seats) return "challenged";
-    return night.withdrawn.has(rowOf(part, id)) ? "withdrawn" : "elected";
+    return night.withdrawn.has(rowOf(part, id)) && !hasDelegates ? "withdrawn" : "elected";
   };
   const printOf = (of: (line: Line) => string): string =>
     lines
@@ -104,11 +126,11 @@ function decide(
       .join();
   const hasWriteIns = writeIns >= (needed ?? 1n) && writeIns >= last;
   const decides = night.method(part, "partial") === null;
-  const elected = lines.filter((line) => decides && question === null && fateOf(line) === "elected");
+  const elected = lines.filter((line) => decides && question === null && !hasDelegates && fateOf(line) === "elected");
   return {
     elected: elected.map(({ id }) => id),
     passed: null,
-    isSettled: decides && (question !== null || elected.length === seats),
+    isSettled: decides && (question !== null || hasDelegates || elected.length === seats),
     print: `${printOf(fateOf)} ${hasWriteIns}`,
     seats: lines.length > seats || needed !== null ? printOf(({ seat }) => seat) : "",
     hasWriteIns,
@@ -127,7 +149,7 @@ export function winnersOf(precincts: Precincts, part: Part): Winners {
     const codes = contradictions(night, unit, part, sheet.figures?.cells ?? []);
     const hasTooMany = unit.size !== null && (rows.at(-1)?.numbers.get(ballots) ?? 0n) > unit.size;
     const isDoubted = (hasTooMany && accepted.length === 0) || codes?.some((code) => !accepted.includes(code));
-    return [{ rows, isDoubted }];
+    return [{ unit, rows, isDoubted }];
   });
   const outcomeOf = (some: typeof units): ReturnType<typeof decide> =>
     decide(
@@ -144,7 +166,17 @@ export function winnersOf(precincts: Precincts, part: Part): Winners {
   const rest = sound.length < units.length ? outcomeOf(sound) : all;
   const isInDoubt = all.seats !== rest.seats || ((all.hasWriteIns || rest.hasWriteIns) && all.print !== rest.print);
   const isUnsure = units.some(({ isDoubted }) => isDoubted === undefined);
-  return isInDoubt
-    ? { elected: [], passed: null, isSettled: false, print: "in doubt", isUnsure }
-    : { ...all, isUnsure };
+  if (isInDoubt) return { elected: [], passed: null, isSettled: false, print: "in doubt", isUnsure };
+  const delegates = night.rules.award === null ? delegatesOf(night, part, units) : null;
+  if (delegates === null) return { ...all, isUnsure };
+  const isSure = printOfParts(delegates) === printOfParts(delegatesOf(night, part, sound) ?? []);
+  const hasUnnamed = holders(delegates).some(([id]) => isWriteIns(id) || /^others?$/.test(bare(id)));
+  return {
+    ...all,
+    isSettled: isSure && openSeats(delegates) === 0n && !hasUnnamed,
+    print: `${all.print} ${isSure ? printOfParts(delegates) : "delegates in doubt"}`,
+    isUnsure,
+  };
 }
+
+const printOfParts = (parts: DividedPart[]): string => parts.map(({ seats }) => [...seats].sort().join()).join(";");

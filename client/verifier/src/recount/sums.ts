@@ -60,7 +60,8 @@ export function rowsOf(rules: Rules, part: Part, sheet: LogRecord | null, ratio:
     return { group: id, numbers, worth: times(ratio, result) };
   });
   const room = (column: string): bigint => counts.get(`${column} -`) ?? counts.get(`${column} ${part.id}`) ?? 0n;
-  return [...rows, { group: null, numbers: new Map(columns.room.map((id) => [id, room(id)])), worth: ZERO }];
+  const own = columns.room.filter((id) => id !== part.omitted);
+  return [...rows, { group: null, numbers: new Map(own.map((id) => [id, room(id)])), worth: ZERO }];
 }
 
 /** Adds up the rows of units. Only a count adds up the numbers of the room. */

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Records the two nights of recount.test.mjs again, with `tally` and `tally-node` from the PATH.
+# Records the nights of recount.test.mjs again, with `tally` and `tally-node` from the PATH.
 #
 #   client/verifier/test/recount/record.sh [FIRST_PORT]
 set -euo pipefail
@@ -38,8 +38,8 @@ chair() { tally "$1" sheet.toml --yes --key "$night/chairs/$2.key" || [ $? = 6 ]
 
 export_as() {
     case $night in
-        caucus) tally export --format json --out "$here/$night/$1.json" ;;
-        contests) tally export --format json --all-contests --out "$here/$night/$1" ;;
+        caucus | national) tally export --format json --out "$here/$night/$1.json" ;;
+        contests | delegates) tally export --format json --all-contests --out "$here/$night/$1" ;;
     esac
 }
 
@@ -197,4 +197,90 @@ chair submit canary
 export_as test-line
 by authority election amend --contest governor --rename-candidate 'Ana Ruiz=Anna Ruiz' --reason misspelt
 export_as renamed
+archive
+
+cat >rules.txt <<'RULES'
+precinct-tally/rules/v1
+title Example vote for delegates
+room ballots Ballots cast
+each rejected Blank or rejected ballots
+column votes Votes
+result votes
+must votes + rejected = ballots
+contest president President
+delegates district 1 3
+delegates district 2 3
+delegates at-large 4
+delegates qualify at-least 15/100
+delegates rounding largest-fraction
+group park Jo Park
+group ruiz Ana Ruiz
+group yew Cy Yew
+contest levy Library levy
+without rejected
+group no No
+group yes Yes
+RULES
+cat >roster.txt <<'ROSTER'
+precinct-tally/roster/v1
+county alder - - 1 Alder
+county birch - - 2 Birch
+unit hall precinct alder 200 Hall
+unit mill precinct birch 200 Mill
+ROSTER
+start delegates
+
+# Writes a sheet whose levy has fewer votes than ballots, and no blank ballots.
+vote_sheet() {
+    poll_sheet "$@" 5 4
+    sed -i -e '$d' -e 's/^\[groups.governor\]/[groups.president]/' sheet.toml
+}
+
+vote_sheet hall 20 70
+chair submit hall
+vote_sheet mill 30 30
+chair submit mill
+by publisher publish --all --reason 'first results'
+by publisher close --reason 'all have reported'
+by publisher certify
+export_as tied
+vote_sheet mill 31 30
+by reviewer recount sheet.toml --adopt --reason 'ballots counted'
+export_as corrected
+archive
+
+cat >rules.txt <<'RULES'
+precinct-tally/rules/v1
+title Example caucuses for national delegates
+viability 1 whole-room
+viability 2 1/4
+rounding up
+half up
+satellite 1 4
+pool CD1 2 1 Satellites of district 1
+group ash Di Ash
+group elm Al Elm
+national district 1 5
+national district 2 3
+national at-large 4
+national leaders 2
+national share 15/100
+RULES
+cat >roster.txt <<'ROSTER'
+precinct-tally/roster/v1
+county alder 5 3 1 Alder
+county birch 4 2 2 Birch
+unit barn precinct birch 4 Barn
+unit campus satellite CD1 Campus
+unit mill precinct alder 5 Mill
+ROSTER
+start national
+caucus_sheet mill 30 3 20 2
+chair submit mill
+caucus_sheet barn 10 1 30 3
+chair submit barn
+caucus_sheet campus 9 3 3 1
+chair submit campus
+by publisher publish --all --reason 'first results'
+export_as published
 archive
