@@ -177,7 +177,8 @@ test("status of certified results names what was open, and whether that could ch
 });
 
 test("every kind of sentence in an announcement has Spanish words", () => {
-  const source = readFileSync(new URL("../../../crates/caucus/src/announcement.rs", import.meta.url), "utf8");
+  const files = ["announcement.rs", "national/words.rs"].map((name) => `../../../crates/caucus/src/${name}`);
+  const source = files.map((file) => readFileSync(new URL(file, import.meta.url), "utf8")).join();
   const otherWords = ["and", "or", "is", "are", "can", "vote", "votes", "precinct"];
   const kinds = [...source.matchAll(/"([a-z_]+)"/g)].map(([, word]) => word).filter((it) => !otherWords.includes(it));
   assert.ok(kinds.length >= 30, `${kinds.length} kinds`);

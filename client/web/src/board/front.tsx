@@ -8,6 +8,7 @@ import { contestWords } from "../shared/words/contests.ts";
 import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
+import { outcomeWords } from "../shared/words/outcome.ts";
 import { NewestChanges } from "./changes.tsx";
 import { CountyTable } from "./counties.tsx";
 import { AllEdits } from "./edits.tsx";
@@ -88,6 +89,11 @@ export const Method = ({ totals }: { totals: Totals }) => (
         <b>{term}.</b> {meaning}
       </p>
     ))}
+    {totals.national_rule != null && (
+      <p>
+        <b>{words.national}.</b> <span lang="en">{totals.national_rule}</span> {outcomeWords.partyDecides}
+      </p>
+    )}
     {(totals.contest ?? totals.contests) != null && <p>{contestWords.oneStanding}</p>}
   </>
 );

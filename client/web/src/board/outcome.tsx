@@ -15,7 +15,7 @@ const say =
         tags: { tied: "empate", short: "no alcanza" },
         ofMarks: "Los porcentajes son de todas las marcas.",
         inCounties: "Un condado no decide nada por sí solo. El resultado se decide en toda la contienda.",
-        split: "Las boletas incluyen las de votantes que no tenían esta contienda.",
+        split: "En algunos precintos solo algunos votantes tenían esta contienda. No se sabe cuántas boletas tiene.",
         line: "La línea está debajo del último puesto.",
         mark: (votes: string, base: string) => `La marca está en ${votes} votos. Los porcentajes son de ${base}.`,
       }
@@ -23,7 +23,7 @@ const say =
         tags: { tied: "tied", short: "not enough" },
         ofMarks: "Shares are of all marks.",
         inCounties: "A county decides nothing by itself. The whole contest decides the outcome.",
-        split: "The ballots include those of voters who did not have this contest.",
+        split: "In some precincts only some voters had this contest, so its number of ballots is not known.",
         line: "The line is under the last seat.",
         mark: (votes: string, base: string) => `The mark is at ${votes} votes. Shares are of ${base}.`,
       };

@@ -3,7 +3,7 @@ import { Fragment } from "preact";
 import { useEffect } from "preact/hooks";
 import { hexOf } from "../shared/api.ts";
 import { alignmentsOf, isAgainstChance, toElect } from "../shared/caucus/award.ts";
-import { hasContests, partsOf, rowName, wholeCell, wholeGroup } from "../shared/caucus/contests.ts";
+import { hasContests, ownNumbers, partsOf, rowName, wholeCell, wholeGroup } from "../shared/caucus/contests.ts";
 import { nameOf, parseRules, type Rules, sheetFrom, tiesIn } from "../shared/caucus/rules.ts";
 import { kindForPeople, valueIn } from "../shared/lines.ts";
 import { addressOfArea, addressOfContest } from "../shared/results/addresses.ts";
@@ -112,7 +112,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
             </h2>
           )}
           <Figures rules={part} sheet={sheet} totals={totals} />
-          {rules.form.each.map(({ id, name }) => (
+          {ownNumbers(part).map(({ id, name }) => (
             <p key={id} class="notes">
               {label(name)}: <b>{count(sheet.numbers[nameOf(wholeCell(part, { column: id, group: null }))] ?? 0)}</b>
             </p>

@@ -62,7 +62,7 @@ export function Race({ totals, area, choice }: { totals: Totals; area: Area; cho
               {impossible > 0 && `† ${words.ofThemImpossible(count(part))}`}
             </p>
           ))}
-        {isWhole && totals.room.length > 0 && <SplitNote {...totals} />}
+        {isWhole && <SplitNote {...totals} />}
         {impossible > 0 && (
           <p>
             † <a href={OPEN}>{words.includesImpossible(impossible)}</a>

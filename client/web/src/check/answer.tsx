@@ -4,7 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { fingerprintOf, isShort, parseFingerprint, pins } from "../../../verifier/src/code.ts";
 import type { Figures } from "../../../verifier/src/figures.ts";
 import type { Unit } from "../shared/api.ts";
-import { partGroup, wholeGroup } from "../shared/caucus/contests.ts";
+import { ownNumbers, partGroup, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Column, Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { label } from "../shared/words/labels.ts";
@@ -129,7 +129,7 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
       <ByContest rules={rules} rows={rows} as="h2">
         {(part) => (
           <Groups part={part} listed={rows.flatMap((row) => partGroup(part, row) ?? [])} of={(column, group) => of(column, wholeGroup(part, group))}>
-            {lines(rules.form.each, part.contest?.id ?? "")}
+            {lines(ownNumbers(part), part.contest?.id ?? "")}
           </Groups>
         )}
       </ByContest>

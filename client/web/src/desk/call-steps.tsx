@@ -1,5 +1,5 @@
 /** What an operator says in each step of a call. */
-import { partOfRow, partsOf, wholeGroup } from "../shared/caucus/contests.ts";
+import { ownNumbers, partOfRow, partsOf, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Rules } from "../shared/caucus/rules.ts";
 import { nameInNote } from "../shared/report/note.ts";
 import { type CurrentItem, numbersOf } from "./current-item.ts";
@@ -118,7 +118,7 @@ function ReadBackPart({ rules, part, cells }: { rules: Rules; part: Rules; cells
         );
       })}
       {contest !== null &&
-        rules.form.each.map(({ id, name }) => (
+        ownNumbers(part).map(({ id, name }) => (
           <p key={id}>
             {name}: <b>{number(id, contest.id)}</b>
           </p>

@@ -3,7 +3,7 @@
  * which figures are dictated.
  */
 import { useEffect, useRef, useState } from "preact/hooks";
-import { hasContests, wholeGroup } from "../shared/caucus/contests.ts";
+import { hasContests, ownNumbers, wholeGroup } from "../shared/caucus/contests.ts";
 import { type Group, partSheet, type Rules, type Sheet } from "../shared/caucus/rules.ts";
 import { mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
@@ -142,7 +142,7 @@ export function Grid({ rules, cells, change, only, first, marked, changed = [], 
     );
   };
   const {
-    form: { room, each, columns, checks },
+    form: { room, columns, checks },
     groups,
   } = rules;
   const half = groups.length > MOST_ROWS && !hasContests(rules) ? Math.ceil(groups.length / 2) : groups.length;
@@ -202,7 +202,7 @@ export function Grid({ rules, cells, change, only, first, marked, changed = [], 
         </tr>
         {part.groups.map((group) => row({ ...group, id: wholeGroup(part, group.id) }))}
         {hasSums && !hasSingles && sums(part)}
-        {each.map((column) => (
+        {ownNumbers(part).map((column) => (
           <tr
             key={column.id}
             class={isEditable && at === nameInNote(rules, { column: column.id, group: id }) ? "current" : ""}

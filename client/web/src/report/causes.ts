@@ -67,7 +67,7 @@ export interface Target {
 /** The check that compares a column of this contest or count with the whole room. Null if the form has none. */
 export function targetOf(rules: Rules, part: Rules, sheet: Sheet, column: string): Target | null {
   const isOfRoom = (id: string): boolean => rules.form.room.some((it) => it.id === id);
-  const check = rules.form.checks.find(
+  const check = part.form.checks.find(
     ({ isMust, left, right }) => isMust && left.includes(column) && right.every(isOfRoom),
   );
   if (check === undefined) return null;

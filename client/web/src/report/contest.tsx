@@ -1,7 +1,8 @@
 /** The question about one contest: its columns, then the numbers that it has once, as on the paper. */
-import { partOfRow, wholeGroup } from "../shared/caucus/contests.ts";
+import { ownNumbers, partOfRow, wholeGroup } from "../shared/caucus/contests.ts";
 import { type Finding, findings } from "../shared/caucus/findings.ts";
 import { type Column, nameOf, type Rules } from "../shared/caucus/rules.ts";
+import { BLANK_HINT } from "../shared/words/method.ts";
 import { words } from "../shared/words/report/index.ts";
 import { firstCause } from "./causes.ts";
 import { Name } from "./figures.tsx";
@@ -29,15 +30,16 @@ export function Contest({ room, step }: { room: Room; step: Step & { asks: "cont
       {part.form.columns.map((column) => (
         <Rows key={column.id} room={room} part={part} column={column} found={found} />
       ))}
-      {rules.form.each.length > 0 && (
+      {ownNumbers(part).length > 0 && (
         <ul class="groups counted">
-          {rules.form.each.map(({ id, name }) => (
+          {ownNumbers(part).map(({ id, name }) => (
             <li key={id}>
               <Count room={room} cell={{ column: id, group: contest.id }} label={<Name>{name}</Name>} />
             </li>
           ))}
         </ul>
       )}
+      {part.method.marks > 1 && ownNumbers(part).some(({ id }) => id === "rejected") && <p>{BLANK_HINT}</p>}
       <Found rules={rules} says={found.filter((it) => it.cells.some(({ group }) => group === contest.id))} />
     </>
   );

@@ -1,6 +1,6 @@
 /** A whole sheet in the layout of the paper. */
 import type { JSX } from "preact";
-import { hasContests, partsOf, wholeCell } from "../shared/caucus/contests.ts";
+import { hasContests, ownNumbers, partsOf, wholeCell } from "../shared/caucus/contests.ts";
 import { type Cell, type Column, nameOf, partSheet, type Rules, type Sheet, total } from "../shared/caucus/rules.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, words } from "../shared/words/report/index.ts";
@@ -51,7 +51,7 @@ export function Figures({ rules, sheet, isOpen = false, marks = [] }: Props): JS
             </p>
           )}
           <Table rules={part} sheet={partSheet(part, sheet)} isOpen={isOpen && !hasContests(rules)} marks={marks} />
-          {rules.form.each.map((column) => line(column, part.contest?.id ?? null))}
+          {ownNumbers(part).map((column) => line(column, part.contest?.id ?? null))}
         </section>
       ))}
     </>

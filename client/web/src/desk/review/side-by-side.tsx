@@ -1,7 +1,7 @@
 /** Whole sheets next to each other, in the order of the paper. Their figures can only be read. */
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { partsOf, wholeGroup } from "../../shared/caucus/contests.ts";
+import { ownNumbers, partsOf, wholeGroup } from "../../shared/caucus/contests.ts";
 import { type Column, ofGroup, partSheet, type Rules, type Sheet } from "../../shared/caucus/rules.ts";
 import { nameInNote } from "../../shared/report/note.ts";
 import { count, words } from "../../shared/words/index.ts";
@@ -137,7 +137,7 @@ function Part({ rules, sheets, part }: Props & { part: Rules }): JSX.Element {
         </tr>
       ))}
       {!hasSingles && sums}
-      {rules.form.each.map((column) => (
+      {ownNumbers(part).map((column) => (
         <Single key={column.id} rules={rules} sheets={sheets} column={column} group={contest?.id ?? null} />
       ))}
       {hasSingles && sums}

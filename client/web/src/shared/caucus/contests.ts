@@ -8,7 +8,7 @@
  * Without contests all three are the same value. Groups are ranked and added up only within a part. The rules in the
  * answer of `/v1/units/{unit}/sheet` are already those of that unit, so `parseRules` returns its sheet.
  */
-import type { Cell, Contest, Group, Rules } from "./types.ts";
+import type { Cell, Column, Contest, Group, Rules } from "./types.ts";
 
 export const hasContests = ({ parts }: Rules): boolean => parts.length > 0;
 
@@ -72,12 +72,20 @@ export function partCell(part: Rules, { column, group }: Cell): Cell | null {
   return own === null ? null : { column, group: own };
 }
 
-/** A contest of these rules as a count of its own. */
-export function newPart(rules: Rules, contest: Contest, groups: Group[]): Rules {
+/** The `each` numbers that a contest has. Empty unless these rules are a part. */
+export const ownNumbers = ({ form, contest }: Rules): Column[] =>
+  contest === null ? [] : form.room.filter(({ id }) => !contest.shared.includes(id));
+
+/** A contest of these rules as a count of its own. Without its `omitted` number, a sum that had it may be too small. */
+export function newPart(rules: Rules, contest: Contest, groups: Group[], omitted?: string): Rules {
   const { room, each } = rules.form;
+  const checks = rules.form.checks.map((check) => {
+    const left = check.left.filter((id) => id !== omitted);
+    return { ...check, left, isAtMost: check.isAtMost || left.length < check.left.length };
+  });
   return {
     ...rules,
-    form: { ...rules.form, room: [...room, ...each], each: [] },
+    form: { ...rules.form, room: [...room, ...each.filter(({ id }) => id !== omitted)], each: [], checks },
     groups,
     contest: { ...contest, shared: room.map(({ id }) => id) },
     parts: [],

@@ -1,5 +1,5 @@
 /** Reads an election's rule file: the columns and groups of its sheet, and the rules of its award. */
-import { hasContests, joined, newPart, ofUnit, partsOf, wholeCell } from "./contests.ts";
+import { hasContests, joined, newPart, ofUnit, ownNumbers, partsOf, wholeCell } from "./contests.ts";
 import { type Method, PLAIN, withLine } from "./method.ts";
 import type { AwardRules, Cell, Column, Contest, Form, Group, Reads, Rules } from "./types.ts";
 import { valuesIn } from "../lines.ts";
@@ -21,7 +21,7 @@ export function parseRules(text: string): Rules {
   const form: Form = { room: [], each: [], columns: [], result: [], checks: [] };
   const reads: Reads = { attendees: ["attendees"], first: ["first"], final: ["final"], delegates: ["delegates"] };
   const award: AwardRules = { variant: "iowa-2020", reads, viability: [], rounding: "up", half: "up", satellites: [] };
-  const contests: { contest: Contest; groups: Group[]; method: Method }[] = [];
+  const contests: { contest: Contest; groups: Group[]; method: Method; omitted?: string }[] = [];
   const sheets = new Map<string, string[]>();
   const rules: Rules = { title: "", telephone: null, hasEmbargo: false, form, award: null, method: PLAIN, bracket: 0, groups: [], contest: null, parts: [], sheets };
   for (const line of text.split("\n")) {
@@ -47,6 +47,7 @@ export function parseRules(text: string): Rules {
     if (word === "rounding" || word === "half") award[word] = first === "down" ? "down" : "up";
     if (word === "satellite") award.satellites.push({ from: Number(first), delegates: Number(second) });
     if (word === "contest") contests.push({ contest: { id: first, name }, groups: [], method: PLAIN });
+    if (word === "without") Object.assign(contests[contests.length - 1] ?? {}, { omitted: first });
     const count = contests[contests.length - 1] ?? rules;
     count.method = withLine(count.method, line);
     if (word === "group") count.groups.push({ id: first, name });
@@ -55,7 +56,7 @@ export function parseRules(text: string): Rules {
   if (award.viability.length > 0) rules.award = award;
   if (form.columns.length === 0) rules.form = IOWA;
   if (contests.length === 0) return rules;
-  const whole = joined(rules, contests.map(({ contest, groups, method }) => ({ ...newPart(rules, contest, groups), method })));
+  const whole = joined(rules, contests.map(({ contest, groups, method, omitted }) => ({ ...newPart(rules, contest, groups, omitted), method })));
   // The rules of one unit have a `sheet` line only to name their split contests.
   return sheets.size === 1 ? ofUnit(whole, [...sheets.keys()][0]) : whole;
 }
@@ -84,10 +85,10 @@ export interface Sheet {
 
 /** All cells in the order of the paper: the room, then for each contest its columns and its `each` numbers. */
 export function cellsOf(rules: Rules): Cell[] {
-  const { room, each, columns } = rules.form;
+  const { room, columns } = rules.form;
   const single = ({ id }: Column): Cell => ({ column: id, group: null });
   const behind = partsOf(rules).flatMap((part) => {
-    const cells = [...columns.flatMap(({ id }) => part.groups.map((group) => ({ column: id, group: group.id }))), ...each.map(single)];
+    const cells = [...columns.flatMap(({ id }) => part.groups.map((group) => ({ column: id, group: group.id }))), ...(hasContests(rules) ? ownNumbers(part) : []).map(single)];
     return hasContests(rules) ? cells.map((cell) => wholeCell(part, cell)) : cells;
   });
   return [...room.map(single), ...behind];

@@ -3,7 +3,7 @@
  * right and down. They are the same on every size of paper.
  */
 import { sha256, utf8 } from "../../../../verifier/src/bytes.ts";
-import { hasContests, wholeGroup } from "../caucus/contests.ts";
+import { hasContests, ownNumbers, wholeGroup } from "../caucus/contests.ts";
 import type { Cell, Rules } from "../caucus/rules.ts";
 import type { SheetCode, Table } from "./code.ts";
 import type { Box } from "./homography.ts";
@@ -45,12 +45,12 @@ export function boxesOf({ page, table }: SheetCode, rules: Rules, { column, grou
 function printedRows(table: Table, rules: Rules): (string | null)[] {
   const printed = printedGroups(table, rules);
   if (!hasContests(rules) || printed.length === 0) return printed;
-  const { checks, each } = rules.form;
+  const { checks } = rules.form;
   return rules.parts.flatMap((part) => [
     null,
     ...part.groups.map(({ id }) => wholeGroup(part, id)).filter((id) => printed.includes(id)),
     ...(checks.length > 0 ? [null] : []),
-    ...each.map(({ id }) => `${part.contest?.id} ${id}`),
+    ...ownNumbers(part).map(({ id }) => `${part.contest?.id} ${id}`),
   ]);
 }
 

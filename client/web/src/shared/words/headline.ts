@@ -65,7 +65,11 @@ export interface Told {
 
 export function toldOf({ headline, outcome, announcement }: Headed, groups: readonly Named[]): Told {
   const said = (sentences: readonly Sentence[] = []): string[] =>
-    sentences.map((sentence) => (language === "es" ? inSpanish(sentence, groups, outcome) : sentence.text));
+    sentences.map((sentence) => {
+      const text = language === "es" ? inSpanish(sentence, groups, outcome) : sentence.text;
+      // A number of delegates stays on the line of its name.
+      return sentence.kind.startsWith("national") ? text.replace(/ (\d+)(,|$)/g, "\u00a0$1$2") : text;
+    });
   const [sentences, correction] = [said(announcement?.sentences ?? headline), said(announcement?.correction)];
   const mark = language === "es" && correction.length > 0 ? "Certificado: " : "";
   const outlook = said(announcement?.outlook ? [announcement.outlook] : []);

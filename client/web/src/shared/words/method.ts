@@ -40,6 +40,11 @@ export function methodInWords({ seats, marks, threshold }: Method, isSplit = fal
   return sentences.filter(Boolean).join(" ");
 }
 
+/** For a contest with several marks, in which an unused mark is no blank ballot. */
+export const BLANK_HINT: string = isSpanish
+  ? "Cuente como en blanco solo las boletas sin ninguna marca en esta contienda."
+  : "Count as blank only ballots with no mark in this contest.";
+
 /** The ballots behind votes that fail a check: the fewest if they are too many, and otherwise the most. */
 export function ballotsInWords(ballots: string, areTooMany: boolean): string {
   if (isSpanish) return `${areTooMany ? "requieren al menos" : "llenan como máximo"} ${ballots} boletas`;

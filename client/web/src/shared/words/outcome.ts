@@ -46,6 +46,26 @@ function ofThreshold({
   };
 }
 
+function ofDelegates({ names, number, further }: Parts): Record<string, string> {
+  const shared = names.map((name, at) => `${name} ${further[at]}`).join(", ");
+  const all = `${names[0]} se lleva los ${number}, con el ${further[0]}% de los votos`;
+  const place = further.length > 0 ? ` en el distrito ${further[0]}` : "";
+  const open = `${number === "1" ? "Queda 1 delegado" : `Quedan ${number} delegados`} sin asignar${place}`;
+  return {
+    national: `Delegados: ${shared}`,
+    national_so_far: `Delegados si se mantienen estos resultados: ${shared}`,
+    takes_all: `Delegados: ${all}`,
+    takes_all_so_far: `Delegados si se mantienen estos resultados: ${all}`,
+    national_tied: `${open}: ${listed(names, "y")} empatan`,
+    national_unqualified: `${open}: nadie alcanza el umbral`,
+    national_no_votes: `${open}: aún no hay votos en las sumas`,
+    national_unnamed: `«${names[0]}» reúne votos de varias personas. No se cuentan por nombre; el partido debe decidir`,
+    national_being_checked: `Aún no hay delegados: ${number === "1" ? "se comprueba 1 precinto" : `se comprueban ${number} precintos`}`,
+    national_can_change: "Los delegados todavía pueden cambiar",
+    lead_and_national_can_change: "El primer lugar y los delegados todavía pueden cambiar",
+  };
+}
+
 /** The sentences by their kind. */
 export function outcomesInSpanish(parts: Parts): Record<string, string> {
   const { names, number, further } = parts;
@@ -55,6 +75,7 @@ export function outcomesInSpanish(parts: Parts): Record<string, string> {
     number === "0" ? "Un cambio posterior" : `Una corrección en ${listed(further, "y") || `${number} precintos`}`;
   return {
     ...ofThreshold(parts),
+    ...ofDelegates(parts),
     passing: "Se aprueba hasta ahora",
     failing: "No se aprueba hasta ahora",
     would_pass: "Se aprobaría",
@@ -100,6 +121,7 @@ const en = {
   againstThreshold: "Against the threshold",
   side: ["below", "enough"],
   soFar: "so far",
+  partyDecides: "The party's own rules decide who gets its delegates.",
   aboutSupport: "Pale to strong: under 5, 5 to 10, over 10 points from the threshold.",
 };
 
@@ -113,6 +135,7 @@ const es: typeof en = {
   againstThreshold: "Frente al umbral",
   side: ["no alcanza", "alcanza"],
   soFar: "hasta ahora",
+  partyDecides: "Las reglas del propio partido deciden quién recibe sus delegados.",
   aboutSupport: "De tenue a intenso: a menos de 5, de 5 a 10, a más de 10 puntos del umbral.",
 };
 
