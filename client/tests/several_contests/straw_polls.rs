@@ -112,3 +112,46 @@ fn folder_with_contests_names_the_line_that_does_not_fit() {
         assert!(error.contains(file) && error.contains(problem), "{error}");
     }
 }
+
+#[test]
+fn every_file_reads_a_split_contest_without_blank_ballots() {
+    let mut night = Night::straw_polls();
+    let text = night.rules.to_string().replace(" levy\n", " (levy)\n");
+    let heading = text
+        .lines()
+        .find(|it| it.starts_with("contest levy "))
+        .unwrap();
+    night.rules =
+        caucus::Rules::parse(&text.replace(heading, &format!("{heading}\nwithout rejected")))
+            .unwrap();
+    for report in &mut night.reports {
+        let cells = report
+            .worksheet
+            .cells()
+            .iter()
+            .filter(|(cell, _)| night.rules.has(cell));
+        let fewer = |(cell, number): &(Cell, u64)| {
+            let is_of_levy = cell
+                .group
+                .as_ref()
+                .is_some_and(|it| it.as_str().starts_with("levy."));
+            (cell.clone(), if is_of_levy { number / 2 } else { *number })
+        };
+        report.worksheet = Worksheet::new(cells.map(fewer), Vec::new());
+    }
+    let ledger = Ledger::of(night);
+    assert_eq!(ledger.whole().counts().unwrap().held, 0);
+    let totals: Vec<files::Totals> = files::downloads()
+        .map(|it| files::totals(&ledger, it))
+        .collect();
+    assert!(totals.iter().all(|it| *it == totals[0]));
+    let ballots = |contest| {
+        let rows = files::rows(&super::file(
+            &ledger.contest(contest),
+            export::Download::Press,
+        ));
+        rows[0]["Ballots cast"].clone()
+    };
+    assert_eq!(ballots("levy"), "");
+    assert_ne!(ballots("governor"), "");
+}

@@ -347,7 +347,11 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
             .iter()
             .map(|sheet| u128::from(sheet.number(*column, *group)))
             .sum();
-        for level in ["Total", "County", "Precinct"] {
+        let has_sums = group.is_some() || publication.rules.has_total_of(*column);
+        for level in ["Precinct"]
+            .into_iter()
+            .chain(["Total", "County"].into_iter().filter(|_| has_sums))
+        {
             let rows = records.iter().filter(|record| record.get(0) == Some(level));
             let cells = rows
                 .filter_map(|record| record.get(at))

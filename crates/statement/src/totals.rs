@@ -136,7 +136,7 @@ fn delegates(part: &Part<'_>) -> Vec<Block> {
         .map(|it| delegates_by_part(part, &it))
         .unwrap_or_default();
     blocks.push(Block::Note(format!(
-        "{} The party's own rules decide who gets its delegates.",
+        "{} The party's own rules decide who gets its delegates, and whether it has others than these.",
         rule.in_words()
     )));
     blocks
