@@ -89,7 +89,9 @@ impl DelegateSettings {
         let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
         let mut rule = match (self.parts.as_deref(), earlier.cloned()) {
             (Some(text), _) if is_none(text) => return Ok(None),
-            (Some(text), rule) => rule.unwrap_or_default().with_parts(text, districts)?,
+            (Some(text), rule) => rule.unwrap_or_default().with_parts(text, districts).map_err(|why| {
+                format!("{why}. Every part is divided in proportion, so leave out officers who go to the winner")
+            })?,
             (None, Some(rule)) => rule,
             (None, None) if *self == Self::default() => return Ok(None),
             (None, None) => {

@@ -46,6 +46,12 @@ pub(super) fn apply(
     let rules = with_settings(rules, roster, settings, earlier).map_err(|why| {
         Failure::new(Exit::Usage, "cannot divide the delegates by this rule").why(why)
     })?;
+    let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegation().is_some());
+    if earlier.is_some_and(has_delegates) && !has_delegates(&rules) {
+        warn(
+            "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
+        );
+    }
     for part in rules.parts() {
         let mut districts = part.delegation().into_iter().flat_map(|it| &it.districts);
         if districts.any(|(id, _)| !id.is_state()) {
