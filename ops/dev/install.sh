@@ -10,6 +10,7 @@
 #   paper      Poppler, which reads PDF files
 #   watch      Prometheus and Alertmanager
 #   browser    the tools of the browser tests
+#   webkit     WebKit's driver and a virtual screen, for ./ops/test --only pages
 #   test       the tools of the normal run of ./ops/test
 #   ops        those, and the tools for the package, the container image and booted machines
 #   package    the tools that build the Debian package
@@ -40,6 +41,7 @@ declare -A groups=(
     [bench]="c++ libclang etcd valgrind"
     [cache]="c++ libclang nginx wrk"
     [firefox]="c++ libclang Firefox"
+    [webkit]="WebKit?"
 )
 groups[test]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[browser]} git venv xz ip? Dovecot? faketime?
     HAProxy? libheif? Prometheus? systemd?"
@@ -53,6 +55,7 @@ declare -A packages=(
     [libheif]="libheif-examples libheif-plugin-libde265 libheif-plugin-x265"
     [mmdebstrap]="mmdebstrap debian-archive-keyring"
     [Prometheus]="prometheus prometheus-alertmanager"
+    [WebKit]="webkit2gtk-driver xvfb"
 )
 
 has() {
@@ -70,6 +73,7 @@ has() {
         Prometheus) command -v promtool && command -v amtool ;;
         systemd) command -v systemd-analyze ;;
         venv) python3 -c 'import ensurepip' ;;
+        WebKit) command -v WebKitWebDriver && command -v Xvfb ;;
         *) command -v "${1,,}" ;;
     esac >/dev/null 2>&1
 }
