@@ -38,6 +38,10 @@ impl DelegateSettings {
                 Ok(Threshold::Plurality)
             }
             Ok(share) if share.needs().is_none_or(|it| it.base == Base::Votes) => Ok(share),
+            _ if words(text).iter().any(|it| it == "if" || it == "unless") => Err(format!(
+                "`{text}` has a condition, and Tally cannot apply one; without it the delegates may be wrong, \
+                 so read \"What Tally cannot apply\" in the manual's page on delegates"
+            )),
             Ok(_) | Err(_) => Err(format!(
                 "`{text}` is not a share of the votes; write `15%`, `more than 10%`, `1/20`, `majority` or `none`"
             )),

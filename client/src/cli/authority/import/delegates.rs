@@ -51,6 +51,15 @@ pub(super) fn apply(
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
         );
+    } else if !has_delegates(&rules)
+        && settings.iter().all(|it| it.parts.is_none())
+        && let Some(contest) = (rules.parts().filter_map(Rules::contest))
+            .find(|it| it.name.to_lowercase().starts_with("president"))
+    {
+        warn(&format!(
+            "`{}` awards no national delegates; if it should, give the table of contests a column `delegates`",
+            contest.name
+        ));
     }
     for part in rules.parts() {
         let mut districts = part.delegation().into_iter().flat_map(|it| &it.districts);
