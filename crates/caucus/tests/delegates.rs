@@ -268,6 +268,10 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
         assert!(words.starts_with(start), "{words}");
         assert_eq!(ranking.is_settled(), is_settled, "{words}");
     }
+}
+
+#[test]
+fn headline_names_no_delegates_without_votes() {
     assert_eq!(
         ranking(TEN, &["ash 0 elm 0"], &[]).headline_text(),
         "No votes have been reported yet."
