@@ -110,10 +110,11 @@ pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;
 pub use value::{Shared, Value};
 pub use view::{
-    AmendView, AttestStanding, AttestView, Certification, ContraryRecord, CountAgainView, Coverage,
-    DisputeView, Exception, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
-    Marks, Membership, OpenUnit, Paper, PaperState, Reach, RecordKind, Recovery, ReleasedResults,
-    RivalView, Scenario, UnitFinding, UnitSummary, UnitView, View, VoucherView, Worth,
+    AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
+    CountAgainView, Coverage, DisputeView, Exception, FindingState, GateView, HeadSource,
+    LeafChange, ManifestVersion, Mark, Marks, Membership, OpenUnit, Paper, PaperState, Reach,
+    RecordKind, Recovery, ReleasedResults, RivalView, Scenario, UnitFinding, UnitSummary, UnitView,
+    View, VoucherView, Worth,
 };
 
 /// The earlier name of [`Signer`].

@@ -29,6 +29,9 @@ impl RuleLevel {
     /// With safeguards, an operator cannot replace her differing paper entry, and one reviewer cannot overturn two people.
     pub const OTHERS_WORK: Self = Self(3);
 
+    /// Headquarters: a dispute is a task, a correction ends its question, and desks learn of each change.
+    pub const TASKS_FOLLOW_LOG: Self = Self(3);
+
     /// The highest level that this build supports. New clusters start with it.
     pub const NEWEST: Self = Self(3);
 

@@ -8,13 +8,15 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{Basis, Finding, FindingCode, Kind, Rules, Severity, Unit, UnitId, Worksheet};
+use caucus::{
+    Basis, Difference, Finding, FindingCode, Kind, Rules, Severity, Unit, UnitId, Worksheet,
+};
 use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::KeyReference;
 
-use super::View;
 use super::membership::Membership;
+use super::{UnitView, View};
 use crate::added_groups;
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, Revocation, RivalStanding, SheetRow};
@@ -41,7 +43,51 @@ pub enum FindingState {
     Noted,
 }
 
+/// A finding from a comparison with other units or records, and the data behind its text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ComparedFinding {
+    /// The finding.
+    pub finding: Finding,
+    /// The other units that have the same counts.
+    pub units: Vec<UnitId>,
+    /// The cells in which another record differs from the current figures.
+    pub differences: Vec<Difference>,
+}
+
+impl ComparedFinding {
+    const fn of_units(finding: Finding, units: Vec<UnitId>) -> Self {
+        Self {
+            finding,
+            units,
+            differences: Vec::new(),
+        }
+    }
+
+    fn of_record(finding: fn(Vec<Difference>) -> Finding, differences: Vec<Difference>) -> Self {
+        Self {
+            finding: finding(differences.clone()),
+            units: Vec::new(),
+            differences,
+        }
+    }
+}
+
 impl<T: Tables> View<'_, T> {
+    /// Those of a unit's findings that come from comparisons, with their data.
+    pub fn compared_findings(&self, recorded: &UnitView) -> Result<Vec<ComparedFinding>, Fault> {
+        let (unit, rules) = (&recorded.unit, self.shared_rules()?);
+        let (Some(rules), Some(source), Some(worksheet)) =
+            (rules, &recorded.source, &recorded.worksheet)
+        else {
+            return Ok(Vec::new());
+        };
+        let rules = rules.of_unit(unit);
+        let mut found = self.duplicates(unit, rules, worksheet)?;
+        found.extend(self.other_records(unit, rules, (source.figures, worksheet))?);
+        Ok(found)
+    }
+
     pub(super) fn findings_of(
         &self,
         unit: &Unit,
@@ -107,14 +153,16 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = rules.of_unit(unit);
         let mut found = caucus::findings(unit, rules, worksheet);
-        self.add_duplicates(unit, rules, worksheet, &mut found)?;
+        let duplicates = self.duplicates(unit, rules, worksheet)?;
+        found.extend(duplicates.into_iter().map(|it| it.finding));
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
             found.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
         for group in added_groups::missed_groups(self.tables, unit, rules, worksheet)? {
             found.push(Finding::missing_group(rules, group));
         }
-        self.add_records_beside(unit, rules, (head.figures, worksheet), &mut found)?;
+        let of_records = self.other_records(unit, rules, (head.figures, worksheet))?;
+        found.extend(of_records.into_iter().map(|it| it.finding));
         for key in self.doubted_keys(unit, sheet, head)? {
             found.push(Finding::key_doubted(key.name.as_str()));
         }
@@ -130,15 +178,15 @@ impl<T: Tables> View<'_, T> {
         Ok(found)
     }
 
-    /// Adds findings for units with the same counts. For each print only the first [`count_hashes::MOST_PARTNERS`] units are
+    /// The findings for units with the same counts. For each print only the first [`count_hashes::MOST_PARTNERS`] units are
     /// compared.
-    fn add_duplicates(
+    fn duplicates(
         &self,
         unit: &Unit,
         rules: &Rules,
         worksheet: &Worksheet,
-        found: &mut Vec<Finding>,
-    ) -> Result<(), Fault> {
+    ) -> Result<Vec<ComparedFinding>, Fault> {
+        let mut found = Vec::new();
         let partners = |print| -> Result<Vec<UnitId>, Fault> {
             let partners = count_hashes::partners(self.tables, &unit.id, print)?;
             Ok(partners.into_iter().map(|(partner, _)| partner).collect())
@@ -149,32 +197,40 @@ impl<T: Tables> View<'_, T> {
             let mut same_half = partners(Some(print))?;
             same_half.retain(|partner| !same_row.contains(partner));
             if !same_half.is_empty() {
-                found.push(Finding::duplicate_half(rules, column, &same_half));
+                let finding = Finding::duplicate_half(rules, column, &same_half);
+                found.push(ComparedFinding::of_units(finding, same_half));
             }
         }
         if !same_row.is_empty() {
-            found.push(Finding::duplicate_row(rules, &same_row));
+            let finding = Finding::duplicate_row(rules, &same_row);
+            found.push(ComparedFinding::of_units(finding, same_row));
         }
-        Ok(())
+        Ok(found)
     }
 
-    /// Adds findings for rivals and attestations that differ from the head, and for rivals that repeat it.
-    fn add_records_beside(
+    /// The findings for rivals and attestations that differ from the head, and for rivals that repeat it.
+    fn other_records(
         &self,
         unit: &Unit,
         rules: &Rules,
         (source, head): (LeafIndex, &Worksheet),
-        found: &mut Vec<Finding>,
-    ) -> Result<(), Fault> {
+    ) -> Result<Vec<ComparedFinding>, Fault> {
+        let mut found = Vec::new();
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
                 RivalStanding::Agrees if index == source => {}
-                RivalStanding::Agrees => found.push(Finding::reported_twice(index.get())),
+                RivalStanding::Agrees => {
+                    let finding = Finding::reported_twice(index.get());
+                    found.push(ComparedFinding::of_units(finding, Vec::new()));
+                }
                 RivalStanding::Differs => {
                     let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
-                    found.push(Finding::rival_differs(differences));
+                    found.push(ComparedFinding::of_record(
+                        Finding::rival_differs,
+                        differences,
+                    ));
                 }
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
@@ -185,10 +241,13 @@ impl<T: Tables> View<'_, T> {
             let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
             if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
                 let differences = caucus::differences(rules, head, &entry.worksheet);
-                found.push(Finding::attest_differs(differences));
+                found.push(ComparedFinding::of_record(
+                    Finding::attest_differs,
+                    differences,
+                ));
             }
         }
-        Ok(())
+        Ok(found)
     }
 
     /// The stolen keys that signed the head, a record that would confirm it, or a review of it.

@@ -40,7 +40,7 @@ pub use certification::Certification;
 pub use contrary::{ContraryRecord, RecordKind};
 pub use embargo::Reach;
 pub use exceptions::Exception;
-pub use findings::{FindingState, UnitFinding};
+pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;
 pub use paper::{Paper, PaperState};
