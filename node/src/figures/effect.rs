@@ -252,6 +252,7 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         under_review: with(Standing::Held),
         embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),
+        shows_reports: view.gate(&Scope::All)?.release == Release::Released,
         certification: certification.to_owned(),
         keys: keys.collect::<Result<_, Fault>>()?,
     })

@@ -3,10 +3,12 @@
 use std::sync::Arc;
 
 use caucus::{ContestId, FindingCode, Kind, Rules, Unit, UnitId};
+use export::page::{Story, StoryCell};
 use export::{NightUnit, Shown};
 use ledger::{
-    AttestStanding, CountAgainView, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
-    LeafChange, Membership, Reach, RivalStanding, Tables, UnitFinding, UnitView, View, Worth,
+    AttestStanding, ComparedFinding, CountAgainView, CountKind, DisputeView, Fault, FindingState,
+    HeadOrigin, LeafChange, Membership, Reach, RivalStanding, Tables, UnitFinding, UnitView, View,
+    Worth,
 };
 use merkle::LeafIndex;
 use proto::v1;
@@ -48,6 +50,10 @@ fn narrowed<T: Tables>(
         if view.may_read(reach, LeafIndex::new(entry.leaf_index))? {
             trace.trail.push(entry);
         }
+    }
+    if let Some(story) = &mut trace.story {
+        let is_readable = |leaf| trace.trail.iter().any(|it| it.leaf_index == leaf);
+        story.events.retain(|it| is_readable(it.leaf_index));
     }
     // These findings name the units that have the same figures.
     let duplicates =
@@ -101,7 +107,8 @@ fn of<T: Tables>(
         open: recorded.membership == Membership::InForce,
         head: recorded.head.map(Into::into),
         settled: view.is_settled(of)?,
-        findings: recorded.findings.iter().map(finding).collect(),
+        findings: findings(view, &recorded)?,
+        story: Some(story(Story::read(view, &recorded)?)),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
         paper: view.paper(of)?.state.to_string(),
@@ -154,9 +161,55 @@ fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitT
     })
 }
 
-fn finding(found: &UnitFinding) -> v1::Finding {
+fn story(story: Story) -> v1::Story {
+    let pair = |cell: StoryCell| v1::CellPair {
+        column: cell.column,
+        group: cell.group,
+        before: cell.before,
+        after: cell.after,
+    };
+    let events = story.events.into_iter().map(|event| v1::StoryEvent {
+        leaf_index: event.leaf_index,
+        leaf_hash: event.leaf_hash,
+        time: event.time,
+        kind: event.kind.to_owned(),
+        by: event.by.to_owned(),
+        signers: event.signers,
+        reason: event.reason,
+        cells: event.cells.into_iter().map(pair).collect(),
+        outdated: event.outdated.into_iter().map(pair).collect(),
+    });
+    v1::Story {
+        events: events.collect(),
+        certification: story.certification.to_owned(),
+    }
+}
+
+fn findings<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
+    let compared = view.compared_findings(recorded)?;
+    let with_data = |found: &UnitFinding| {
+        finding(
+            found,
+            compared.iter().find(|it| it.finding == found.finding),
+        )
+    };
+    Ok(recorded.findings.iter().map(with_data).collect())
+}
+
+fn finding(found: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Finding {
     let UnitFinding { finding, state } = found;
+    let units = compared.iter().flat_map(|it| &it.units);
+    let differences = compared.iter().flat_map(|it| &it.differences);
+    let differences = differences.map(|it| v1::CellPair {
+        column: it.cell.column.to_string(),
+        group: it.cell.group.iter().map(ToString::to_string).collect(),
+        before: it.head,
+        after: it.other,
+    });
     v1::Finding {
+        units: units.map(ToString::to_string).collect(),
+        differences: differences.collect(),
+        details: finding.figures.clone(),
         code: finding.code.as_str().to_owned(),
         severity: finding.severity().to_string(),
         for_chair: finding.by_its_code(),

@@ -161,6 +161,9 @@ pub(super) struct CurrentReport {
     beside: Vec<Beside>,
     /// The newest second entry of each card of the unit's secretary.
     secretary_entries: Vec<SecretaryEntry>,
+    /// True once publishers have certified the election's results; absent before.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    certified: bool,
 }
 
 /// A secretary's second entry. Her page learns from it whether she agrees, and gets no figures.
@@ -208,8 +211,10 @@ pub(super) async fn head(
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let reading = core.read_as(ReadFor::Chair, move |_, view| view.unit(&id));
-    let recorded = reading.await?;
+    let reading = core.read_as(ReadFor::Chair, move |_, view| {
+        Ok((view.unit(&id)?, view.has_certification()?))
+    });
+    let (recorded, certified) = reading.await?;
     let current = recorded.and_then(|recorded| Some((recorded.head?, recorded)));
     let (head, recorded) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
@@ -221,6 +226,7 @@ pub(super) async fn head(
         beside: trace::rivals(&recorded).collect(),
         secretary_entries: secretary_entries(&recorded),
         head: head.into(),
+        certified,
     };
     Ok(answer::json(&report))
 }

@@ -1912,10 +1912,68 @@ pub struct UnitTrace {
     /// Whether its chair's next report would wait for reviewers instead of counting at once.
     #[prost(bool, tag = "27")]
     pub settled: bool,
+    /// What became of its figures. Absent in answers of earlier versions.
+    #[prost(message, optional, tag = "28")]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub story: ::core::option::Option<Story>,
+}
+/// Who sent, confirmed, changed and certified a unit's figures.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Story {
+    /// The oldest first.
+    #[prost(message, repeated, tag = "1")]
+    pub events: ::prost::alloc::vec::Vec<StoryEvent>,
+    /// none without a valid certification, included if it has the unit's current figures, and otherwise changed.
+    #[prost(string, tag = "2")]
+    pub certification: ::prost::alloc::string::String,
+}
+/// What one leaf did.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct StoryEvent {
+    #[prost(uint64, tag = "1")]
+    pub leaf_index: u64,
+    /// In hexadecimal digits.
+    #[prost(string, tag = "2")]
+    pub leaf_hash: ::prost::alloc::string::String,
+    /// The time that its signers state, Unix seconds.
+    #[prost(uint64, tag = "3")]
+    pub time: u64,
+    /// One of the words that `docs/api.md` lists, such as reported or changed.
+    #[prost(string, tag = "4")]
+    pub kind: ::prost::alloc::string::String,
+    /// chair, secretary, operators, paper, photo or reviewers; empty if the kind implies it.
+    #[prost(string, tag = "5")]
+    pub by: ::prost::alloc::string::String,
+    #[prost(uint32, tag = "6")]
+    pub signers: u32,
+    #[prost(string, tag = "7")]
+    pub reason: ::prost::alloc::string::String,
+    /// The cells that it changed. If it changed none: those in which it differs from the figures that counted then.
+    #[prost(message, repeated, tag = "8")]
+    pub cells: ::prost::alloc::vec::Vec<CellPair>,
+    /// The cells in which the figures that count now differ from its own.
+    #[prost(message, repeated, tag = "9")]
+    pub outdated: ::prost::alloc::vec::Vec<CellPair>,
+}
+/// Two figures of one cell.
+#[derive(serde::Serialize)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CellPair {
+    #[prost(string, tag = "1")]
+    pub column: ::prost::alloc::string::String,
+    /// The id of the group or contest; empty for a number about the whole room.
+    #[prost(string, tag = "2")]
+    pub group: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub before: u64,
+    #[prost(uint64, tag = "4")]
+    pub after: u64,
 }
 /// One finding about a unit, from the rules, from other units or from the record.
 #[derive(serde::Serialize)]
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Finding {
     #[prost(string, tag = "1")]
     pub code: ::prost::alloc::string::String,
@@ -1936,6 +1994,18 @@ pub struct Finding {
     #[prost(uint64, optional, tag = "7")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub settled_by: ::core::option::Option<u64>,
+    /// The other units that have the same counts.
+    #[prost(string, repeated, tag = "8")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub units: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The cells in which another record differs: `before` is the figure that counts, and `after` that of the record.
+    #[prost(message, repeated, tag = "9")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub differences: ::prost::alloc::vec::Vec<CellPair>,
+    /// `for_headquarters` without the code and the groups. Empty in answers of earlier versions.
+    #[prost(string, tag = "10")]
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub details: ::prost::alloc::string::String,
 }
 /// A recorded report or record that is not the unit's current report.
 #[derive(serde::Serialize)]
@@ -2471,6 +2541,9 @@ pub struct NightState {
     /// As in a summary.
     #[prost(string, tag = "10")]
     pub official: ::prost::alloc::string::String,
+    /// Whether the last act about all results has published them, so that new reports are shown.
+    #[prost(bool, tag = "11")]
+    pub shows_reports: bool,
 }
 /// One unit before and after an act.
 #[derive(serde::Serialize)]

@@ -29,7 +29,7 @@ const FILES: [&str; 15] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 31] = [
+const SHOWN: [&str; 34] = [
     "ContestName",
     "ActEffect",
     "Warning",
@@ -61,6 +61,9 @@ const SHOWN: [&str; 31] = [
     "Dispute",
     "CountedAgain",
     "TrailEntry",
+    "Story",
+    "StoryEvent",
+    "CellPair",
 ];
 
 const HEX: &str = r#"serialize_with = "crate::json::hex""#;
@@ -72,7 +75,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 51] = [
+const FIELDS: [(&str, &str); 55] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -133,6 +136,10 @@ const FIELDS: [(&str, &str); 51] = [
     ("UnitTrace.head", "skip"),
     ("UnitTrace.roster_line", "skip"),
     ("Finding.settled_by", IF_ANY),
+    ("Finding.units", UNLESS_EMPTY),
+    ("Finding.differences", UNLESS_EMPTY),
+    ("Finding.details", UNLESS_BLANK),
+    ("UnitTrace.story", IF_ANY),
     ("Beside.leaf_hash", HEX),
     ("Dispute.leaf_hash", HEX),
     ("Dispute.of", "skip"),

@@ -1,5 +1,6 @@
 //! `tally trace`: shows the signed notes behind a unit's published figures, and their receipt.
 
+mod story;
 mod words;
 
 use std::path::{Path, PathBuf};

@@ -7,16 +7,14 @@ use super::Wording;
 
 /// What was found, about whom, with which numbers, and the code that `tally review` takes.
 pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
-    // Only the node's text has the numbers, after the code and the ids.
-    let figures = finding.for_headquarters.split_once(": ");
-    let figures = figures.map_or("", |(_, figures)| figures);
+    let figures = details_of(finding);
     let Some(code) = FindingCode::parse(&finding.code) else {
         return finding.for_headquarters.clone();
     };
     let details = if code == FindingCode::AttestDiffers {
-        differences(&finding.cells, figures, "second entry", wording)
+        differences(finding, "second entry", wording)
     } else if code == FindingCode::RivalDiffers {
-        differences(&finding.cells, figures, "other report", wording)
+        differences(finding, "other report", wording)
     } else if matches!(code, FindingCode::Asked | FindingCode::HeldByReview) {
         format!("\"{figures}\"")
     } else {
@@ -88,39 +86,62 @@ pub(crate) fn sentence(code: FindingCode) -> String {
     for_chair.split(';').next().unwrap_or_default().to_owned()
 }
 
-/// Each cell with its two numbers. `figures` has one part for each cell, which ends with these numbers.
-fn differences(cells: &[String], figures: &str, other: &str, wording: &Wording) -> String {
-    let mut parts = figures.split("; ");
-    let line = |cell: &String| {
-        let words = parts.next().unwrap_or_default().rsplit([' ', ',']);
-        let mut numbers = words.filter_map(|word| word.parse::<u64>().ok());
-        let cell = wording.cell(cell);
-        match (numbers.next(), numbers.next()) {
-            (Some(theirs), Some(current)) => format!("{cell}: report {current}, {other} {theirs}"),
-            _ => cell,
-        }
+/// The name of a cell, such as `Joe Biden, final alignment`.
+pub(crate) fn cell_name(cell: &v1::CellPair, wording: &Wording) -> String {
+    match cell.group.as_str() {
+        "" => wording.column(&cell.column).to_owned(),
+        group => wording.cell(&format!("{group} {}", cell.column)),
+    }
+}
+
+/// Nodes of earlier releases send the details only in their text, after the code and the ids.
+fn details_of(finding: &v1::Finding) -> &str {
+    match finding.details.as_str() {
+        "" => finding
+            .for_headquarters
+            .split_once(": ")
+            .map_or("", |(_, details)| details),
+        details => details,
+    }
+}
+
+/// Each cell with its two numbers. Nodes of earlier releases send them only as text, which is shown as it is.
+fn differences(finding: &v1::Finding, other: &str, wording: &Wording) -> String {
+    if finding.differences.is_empty() {
+        return wording.with_names(details_of(finding));
+    }
+    let line = |it: &v1::CellPair| {
+        format!(
+            "{}: report {}, {other} {}",
+            cell_name(it, wording),
+            it.before,
+            it.after
+        )
     };
-    cells.iter().map(line).collect::<Vec<_>>().join("; ")
+    finding
+        .differences
+        .iter()
+        .map(line)
+        .collect::<Vec<_>>()
+        .join("; ")
 }
 
 #[cfg(test)]
 mod tests {
-    use caucus::{Cell, ColumnId, Difference, GroupId, Rules};
+    use caucus::Rules;
 
     use super::*;
 
     #[test]
     fn words_gives_both_numbers_of_a_second_entry_by_name() {
-        let biden = GroupId::parse("biden").unwrap();
-        let found = Finding::attest_differs(vec![Difference {
-            cell: Cell::of(ColumnId::FINAL, &biden),
-            head: 30,
-            other: 21,
-        }]);
         let sent = v1::Finding {
-            code: found.code.to_string(),
-            cells: found.cells.iter().map(ToString::to_string).collect(),
-            for_headquarters: found.for_headquarters(),
+            code: FindingCode::AttestDiffers.to_string(),
+            differences: vec![v1::CellPair {
+                column: "final".to_owned(),
+                group: "biden".to_owned(),
+                before: 30,
+                after: 21,
+            }],
             ..v1::Finding::default()
         };
         assert_eq!(

@@ -233,7 +233,8 @@ fn cells_between<T: Tables>(
     let sheets = (before, view.figures_of(after)?);
     Ok(match (view.shared_rules()?, sheets) {
         (Some(rules), (Some(before), Some(after))) if before != after => {
-            Some(cells(&rules, &before, &after))
+            let differences = caucus::differences(&rules, &before, &after);
+            Some(in_order_of_paper(&rules, differences))
         }
         _ => None,
     })
@@ -261,9 +262,11 @@ fn is_told(kind: ChangeKind, is_first: bool) -> bool {
     }
 }
 
-/// The cells in which two sheets differ, in the order of the paper sheet.
-fn cells(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<Difference> {
-    let mut differences = caucus::differences(rules, before, after);
+/// Sorts the differences of two sheets like the cells of the paper sheet.
+pub(super) fn in_order_of_paper(
+    rules: &Rules,
+    mut differences: Vec<Difference>,
+) -> Vec<Difference> {
     let mut rows = Vec::new();
     for part in rules.parts() {
         rows.extend(part.groups().iter().map(|it| part.whole_group(&it.id)));

@@ -10,7 +10,7 @@
 //! Totals        the first screen: candidates, their totals, and how many precincts are in
 //! Counties      the same for each county and each pool of satellites
 //! Precincts     the name, state and leader of every unit, for lists and the search
-//! Precinct      one unit with its sheet, its findings and the signed notes behind it
+//! Precinct      one unit with its sheet, its findings, its story and the signed notes behind it
 //! Corrections   changes of recorded figures and of names, the newest first
 //! Disputes      all disputes with their answers, and all reviews
 //! ```
@@ -24,6 +24,7 @@ mod headline;
 mod outcome;
 mod precinct;
 mod sets;
+mod story;
 mod totals;
 
 pub use colours::Colours;
@@ -33,6 +34,7 @@ pub use disputes::{
     AboutUnit, DisputeLog, DisputedCell, Disputes, ListedDispute, ListedReview, SignedAct,
 };
 pub use precinct::{Precinct, Precincts, Scan};
+pub use story::{Story, StoryCell, StoryEvent};
 pub use totals::{Counties, Totals};
 
 pub use crate::map::{Map, NoMap};

@@ -7,7 +7,7 @@ use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
-use super::is_published;
+use super::{Story, is_published};
 use crate::canvass::overruled_because;
 use crate::names::area_name;
 use crate::number::PLACES;
@@ -120,6 +120,7 @@ struct PageSheet {
     agreeing: Vec<u64>,
     /// The notes about the unit, the oldest first.
     notes: Vec<Note>,
+    story: Story,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -300,6 +301,7 @@ impl PageSheet {
             figures_leaf: source.figures.get(),
             agreeing: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
             notes: notes(view, &recorded.unit.id)?,
+            story: Story::read(view, recorded)?,
         }))
     }
 }

@@ -54,7 +54,7 @@ fn report(poll: &mut Poll, unit: &str, [first, second]: [u64; 2]) {
     poll.submit(unit, sheet(poll, &[first + second, 0, first, second]));
 }
 
-fn certify(poll: &mut Poll) {
+pub(crate) fn certify(poll: &mut Poll) {
     let close = |poll: &Poll, reason| {
         Leaf::Close(Close {
             header: poll.header(),

@@ -216,7 +216,7 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
         let public = json!([page, poll.canvass(Shown::Released)]).to_string();
         public.matches(r#"reason":"the cards say 7"#).count()
     };
-    assert_eq!(reasons(&poll), 2);
+    assert_eq!(reasons(&poll), 3);
     let before = poll.canvass(Shown::Released);
     assert_eq!(before.lead.margin.as_deref(), Some("16"));
     poll.decide(Leaf::Hold, Scope::Unit(id("p1")));

@@ -20,3 +20,4 @@ mod nist;
 mod page;
 mod page_contests;
 mod poll;
+mod story;

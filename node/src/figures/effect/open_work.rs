@@ -29,7 +29,9 @@ impl<T: Tables> Warnings<'_, T> {
         if certifies || !night.closed && (closes || self.ends_embargo()) {
             let risk = match (certifies, closes) {
                 (true, _) => "the certified results lack them",
-                (false, true) => "a close is for good, and their reports will be marked as late",
+                (false, true) => {
+                    "the night cannot be opened again, and their reports will be marked as late"
+                }
                 (false, false) => "their rooms may still be voting",
             };
             let (missing, units) = (night.units.saturating_sub(night.reported), night.units);

@@ -4,9 +4,11 @@
 //! index.html, assets/   the page
 //! results/              its documents, two tables and the recount's `results.json`, computed from the folder's own leaves
 //! results/contest/ID/   the same for each contest, if the election has several
+//! results/codes/X.json  the precinct and leaf of each receipt whose code begins with X
+//! check/index.html      leads from the address on the sheets to the page's search for a code
 //! ```
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::io;
 use std::path::PathBuf;
 
@@ -21,11 +23,15 @@ use export::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publicati
 use ledger::{Fault, Tables, View, Worth};
 use merkle::LeafIndex;
 use pages::{PageFiles, policy};
-use receipt::Fingerprint;
+use receipt::{Fingerprint, Leaf, ShortCode};
 use serde::Serialize;
 use walkdir::WalkDir;
 
 use crate::cli::shared::page_files::unpacked;
+
+const TO_CHECK: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
+    <meta http-equiv=\"refresh\" content=\"0; url=../index.html#check\">\n\
+    <a href=\"../index.html#check\">Check a receipt</a>\n";
 
 /// Why an archive has no results page.
 #[derive(Debug, thiserror::Error)]
@@ -91,6 +97,7 @@ pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
         folder.write(&name, &file)?;
     }
     let html = page(&String::from_utf8_lossy(&html.data), as_of);
+    folder.write("check/index.html", TO_CHECK.as_bytes())?;
     Ok(folder.write("index.html", html.as_bytes())?)
 }
 
@@ -133,9 +140,29 @@ fn write_documents<T: Tables>(
             documents.write_json(&name, &Precinct::with_worth(view, &worth, &unit.id)?)?;
         }
     }
+    write_codes(documents, view)?;
     // As on a node, a table without the name of a contest is that of the first.
     let first = contests.first().unwrap_or(view);
     write_tables(documents, "", first, as_of)
+}
+
+/// Writes the codes of all leaves about a precinct. They are split by their first symbol, so that a phone reads few.
+fn write_codes<T: Tables>(documents: &mut Documents<'_>, view: &View<'_, T>) -> Result<(), NoPage> {
+    let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
+    for index in 0..view.tree_size()?.get() {
+        let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
+        if let Ok((leaf, _)) = Leaf::parse_entry(&entry)
+            && let Some(unit) = leaf.unit()
+        {
+            let code = ShortCode::of_leaf(&merkle::leaf_hash(&entry)).to_string();
+            let file = files.entry(code.chars().take(1).collect()).or_default();
+            file.insert(code.replace('-', ""), (unit.to_string(), index));
+        }
+    }
+    for (symbol, codes) in files {
+        documents.write_json(&format!("codes/{symbol}"), &codes)?;
+    }
+    Ok(())
 }
 
 /// The data that needs a pass over all leaves. All contests share one pass.

@@ -6,7 +6,7 @@ use note::UnixSeconds;
 use proto::v1;
 use receipt::{Election, Leaf};
 
-use super::{ReceiptState, TracedUnit};
+use super::{ReceiptState, TracedUnit, story};
 use crate::cli::auditor::results::has_figures;
 use crate::cli::shared::{Wording, describe, findings, table};
 
@@ -17,10 +17,12 @@ impl TracedUnit {
         let wording = &wording
             .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
             .with_rows(wire.contests.iter().map(|it| (&it.id, &it.name)));
+        let story = wire.story.as_ref().map(|it| story::lines(it, wording));
         let parts = [
             Some(self.heading(election)),
             self.contests(),
             Some(self.figures(wording)),
+            section("What happened", &story.unwrap_or_default(), String::clone),
             section("The award, step by step", &wire.worked, |it| {
                 wording.with_names(it)
             }),

@@ -1,0 +1,78 @@
+//! A precinct's story in sentences. The pages have the same ones in `shared/words/story.ts`.
+
+use note::UnixSeconds;
+use proto::v1;
+
+use crate::cli::shared::{Wording, findings};
+
+/// One line for each event, and one about the certification if there is none or it has other figures.
+pub(super) fn lines(story: &v1::Story, wording: &Wording) -> Vec<String> {
+    let line = |event: &v1::StoryEvent| {
+        let time = wording.time(UnixSeconds::new(event.time));
+        let end = match event.reason.as_str() {
+            "" => ".".to_owned(),
+            reason => format!(": \"{reason}\""),
+        };
+        format!("{time}: {}{end}", sentence(event, wording))
+    };
+    let last = match story.certification.as_str() {
+        "none" if !story.events.is_empty() => Some("The result is not certified yet."),
+        "changed" => Some("The current numbers are not the certified ones."),
+        _ => None,
+    };
+    story
+        .events
+        .iter()
+        .map(line)
+        .chain(last.map(str::to_owned))
+        .collect()
+}
+
+fn sentence(event: &v1::StoryEvent, wording: &Wording) -> String {
+    let who = match (event.by.as_str(), event.signers) {
+        ("chair", _) => "The chair",
+        ("secretary", _) => "The secretary",
+        ("paper", _) => "The signed paper",
+        ("photo", _) => "The photographed sheet",
+        ("reviewers", 1) => "A reviewer",
+        ("reviewers", _) => "Two reviewers",
+        _ => "Headquarters",
+    };
+    let is_sheet = ["paper", "photo"].contains(&event.by.as_str());
+    let name = |cell| findings::cell_name(cell, wording);
+    let names = event.cells.iter().map(name).collect::<Vec<_>>().join("; ");
+    let changes = event
+        .cells
+        .iter()
+        .map(|it| format!("{} from {} to {}", name(it), it.before, it.after));
+    let changes = changes.collect::<Vec<_>>().join("; ");
+    let what = match event.kind.as_str() {
+        "reported" => "sent the report",
+        "corrected" | "changed" if !changes.is_empty() => &format!("changed {changes}"),
+        "corrected" | "changed" => "decided which numbers count",
+        "recounted" if changes.is_empty() => "counted the votes again",
+        "recounted" => &format!("counted the votes again, and changed {changes}"),
+        "agrees" if is_sheet => "agrees",
+        "agrees" | "repeated" => "sent the same numbers",
+        "agrees_in_part" => "agrees as far as it could be read",
+        "differs" if is_sheet => &format!("differs in {names}"),
+        "differs" | "rival" => &format!("sent other numbers for {names}"),
+        "entered" if is_sheet => "was typed in",
+        "entered" => "sent a second entry",
+        "uncounted" => "sent a report that did not count",
+        "not_adopted" => "recorded numbers that do not count",
+        "accepted" => "accepted the numbers",
+        "asked" => "asked a question",
+        "held" => "put the precinct under review",
+        "voided" if changes.is_empty() => "took the report out of the results",
+        "voided" => &format!("replaced the report, which changed {changes}"),
+        "upheld" => "upheld the dispute",
+        "rejected" => "rejected the dispute",
+        "disputed" => return "A campaign disputed the numbers".to_owned(),
+        "doubted" => return "A key that had signed was reported stolen".to_owned(),
+        "closed" => return "The precinct was closed or merged".to_owned(),
+        "certified" => return "Two publishers certified the result".to_owned(),
+        later => later,
+    };
+    format!("{who} {what}")
+}

@@ -1,0 +1,269 @@
+//! What became of a unit's figures: who sent, confirmed, changed and certified them. Pages and `tally trace` only put
+//! these events into words.
+
+use std::slice;
+
+use caucus::{Difference, Rules, Worksheet};
+use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
+use receipt::Leaf;
+use receipt::leaf::{Answered, Channel};
+use serde::Serialize;
+
+use super::corrections::in_order_of_paper;
+
+/// The largest number of events. If a unit has more, the newest are told; the log has all.
+const MOST_EVENTS: usize = 256;
+
+/// The events of one unit.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStory"))]
+#[non_exhaustive]
+pub struct Story {
+    /// The oldest first.
+    pub events: Vec<StoryEvent>,
+    /// `none` without a valid certification, `included` if it has the unit's current figures, and otherwise `changed`.
+    pub certification: &'static str,
+}
+
+/// What one leaf did.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageEvent"))]
+#[non_exhaustive]
+pub struct StoryEvent {
+    /// The leaf.
+    pub leaf_index: u64,
+    /// Its hash, in hexadecimal digits.
+    pub leaf_hash: String,
+    /// The time that its signers state, in Unix seconds.
+    pub time: u64,
+    /// One of the words that `docs/api.md` lists, such as `reported` or `changed`.
+    pub kind: &'static str,
+    /// `chair`, `secretary`, `operators`, `paper`, `photo` or `reviewers`; empty if the kind implies it.
+    pub by: &'static str,
+    /// The number of its signers.
+    pub signers: u32,
+    /// The signers' reason; empty if there is none.
+    pub reason: String,
+    /// The cells that it changed. If it changed none: those in which it differs from the figures that counted then.
+    pub cells: Vec<StoryCell>,
+    /// The cells in which the figures that count now differ from its own.
+    pub outdated: Vec<StoryCell>,
+}
+
+/// Two figures of one cell.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageStoryCell"))]
+#[non_exhaustive]
+pub struct StoryCell {
+    /// The column's id.
+    pub column: String,
+    /// The id of the group or contest; empty for a number about the whole room.
+    pub group: String,
+    /// The earlier figure.
+    pub before: u64,
+    /// The later figure.
+    pub after: u64,
+}
+
+impl Story {
+    /// Reads a unit's story with all its contests, whether or not the unit is published.
+    pub fn read<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Self, Fault> {
+        let view = &view.of_contest(None);
+        let trail = view.own_trail(&recorded.unit.id)?;
+        let mut events = match view.shared_rules()? {
+            Some(rules) => events(view, rules.of_unit(&recorded.unit), &trail)?,
+            None => Vec::new(),
+        };
+        events.drain(..events.len().saturating_sub(MOST_EVENTS));
+        Ok(Self {
+            events,
+            certification: certification(view, &trail)?,
+        })
+    }
+}
+
+fn events<T: Tables>(
+    view: &View<'_, T>,
+    rules: &Rules,
+    trail: &[LeafChange],
+) -> Result<Vec<StoryEvent>, Fault> {
+    let current = figures_after(view, trail)?;
+    // A second entry may come before the report, and is then compared with that.
+    let has_head = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
+    let mut counted = figures_after(
+        view,
+        trail.iter().find(has_head).map_or(&[], slice::from_ref),
+    )?;
+    let mut events = Vec::new();
+    for change in trail {
+        let Some(leaf) = leaf_of(view, change)? else {
+            continue;
+        };
+        if view.is_certification(change.leaf.index)? {
+            let event = StoryEvent::new("certified", change, &leaf);
+            // Its reason is a hash.
+            events.push(StoryEvent {
+                reason: String::new(),
+                ..event
+            });
+            continue;
+        }
+        let is_new = change
+            .units
+            .iter()
+            .any(|it| it.after.head != it.before.head);
+        let new = is_new.then(|| figures_after(view, slice::from_ref(change)));
+        let new = new.transpose()?.flatten();
+        // A review that takes another record states no figures itself.
+        let compared_with = |figures: &Option<Worksheet>| match (figures, &new) {
+            (Some(figures), Some(new)) => caucus::differences(rules, figures, new),
+            (Some(figures), None) => differences(rules, figures, &leaf),
+            (None, _) => Vec::new(),
+        };
+        let (cells, outdated) = (compared_with(&counted), compared_with(&current));
+        let is_equal = counted.as_ref().map(|_| cells.is_empty());
+        counted = new.or(counted);
+        if let Some(kind) = kind_of(change, &leaf, is_equal) {
+            let outdated = outdated.into_iter().map(|it| Difference {
+                head: it.other,
+                other: it.head,
+                ..it
+            });
+            events.push(StoryEvent {
+                cells: story_cells(rules, cells),
+                outdated: story_cells(rules, outdated.collect()),
+                ..StoryEvent::new(kind, change, &leaf)
+            });
+        }
+    }
+    Ok(events)
+}
+
+fn certification<T: Tables>(
+    view: &View<'_, T>,
+    trail: &[LeafChange],
+) -> Result<&'static str, Fault> {
+    if view.revoked_certification()?.is_some() {
+        return Ok("none");
+    }
+    for change in trail.iter().rev() {
+        if view.is_certification(change.leaf.index)?
+            && let Some(Leaf::Close(close)) = leaf_of(view, change)?
+            && let Some(totals) = close.certified()
+        {
+            let until = trail.partition_point(|it| it.leaf.index < totals.index);
+            let certified = figures_after(view, trail.get(..until).unwrap_or_default())?;
+            let is_same = certified == figures_after(view, trail)?;
+            return Ok(if is_same { "included" } else { "changed" });
+        }
+    }
+    Ok("none")
+}
+
+fn leaf_of<T: Tables>(view: &View<'_, T>, change: &LeafChange) -> Result<Option<Leaf>, Fault> {
+    let entry = view.leaf(change.leaf.index)?.unwrap_or_default();
+    Ok(Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf))
+}
+
+impl StoryEvent {
+    fn new(kind: &'static str, change: &LeafChange, leaf: &Leaf) -> Self {
+        Self {
+            leaf_index: change.leaf.index.get(),
+            leaf_hash: change.leaf.hash.to_hex(),
+            time: change.claimed.unwrap_or_default().get(),
+            kind,
+            by: author_of(leaf),
+            signers: change.signers.len().try_into().unwrap_or(u32::MAX),
+            reason: leaf.reason().map(ToString::to_string).unwrap_or_default(),
+            cells: Vec::new(),
+            outdated: Vec::new(),
+        }
+    }
+}
+
+/// The figures that count after these leaves of a unit's trail.
+fn figures_after<T: Tables>(
+    view: &View<'_, T>,
+    trail: &[LeafChange],
+) -> Result<Option<Worksheet>, Fault> {
+    let last = trail.iter().rev().find_map(|it| it.units.first());
+    let head = last.and_then(|it| it.after.head);
+    head.map_or(Ok(None), |head| view.figures_of(&head))
+}
+
+/// The cells that a leaf states with other figures. Empty for a leaf without figures.
+fn differences(rules: &Rules, figures: &Worksheet, leaf: &Leaf) -> Vec<Difference> {
+    if let Leaf::Attest(attest) = leaf {
+        return caucus::differences(rules, figures, &attest.figures.worksheet);
+    }
+    let stated = leaf.worksheet();
+    stated.map_or_else(Vec::new, |it| caucus::differences(rules, figures, &it))
+}
+
+fn story_cells(rules: &Rules, differences: Vec<Difference>) -> Vec<StoryCell> {
+    let ordered = in_order_of_paper(rules, differences).into_iter();
+    let cells = ordered.map(|Difference { cell, head, other }| StoryCell {
+        column: cell.column.to_string(),
+        group: cell.group.map(|it| it.to_string()).unwrap_or_default(),
+        before: head,
+        after: other,
+    });
+    cells.collect()
+}
+
+/// `None` for a leaf that is no news about the figures. `is_equal` is `None` if the unit never had any.
+fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&'static str> {
+    let unit = change.units.first()?;
+    let is_adopted = unit.deeds.contains(&UnitEvent::Adopted);
+    unit.deeds.iter().find_map(|event| {
+        Some(match (event, is_equal) {
+            (UnitEvent::Reported, _) => "reported",
+            (UnitEvent::Rival, _) if unit.after.head.is_none() => "uncounted",
+            (UnitEvent::Corrected | UnitEvent::Rival, Some(true)) => "repeated",
+            (UnitEvent::Corrected, _) => "corrected",
+            (UnitEvent::Rival, _) => "rival",
+            (UnitEvent::Superseded | UnitEvent::Stray, _) => "uncounted",
+            (UnitEvent::Attested, None) => "entered",
+            (UnitEvent::Attested, Some(false)) => "differs",
+            (UnitEvent::Attested, _) if leaf.worksheet().is_none() => "agrees_in_part",
+            (UnitEvent::Attested, _) => "agrees",
+            (UnitEvent::Accepted, _) if unit.after.head == unit.before.head => "accepted",
+            (UnitEvent::Recounted, _) if is_adopted => "recounted",
+            (UnitEvent::Recanvassed, _) if is_adopted => "changed",
+            (UnitEvent::Taken, _) => "changed",
+            (UnitEvent::Recanvassed | UnitEvent::Recounted, _) => "not_adopted",
+            (UnitEvent::Asked, _) => "asked",
+            (UnitEvent::HeldByReview, _) => "held",
+            (UnitEvent::Voided, _) => "voided",
+            (UnitEvent::Disputed, _) => "disputed",
+            (UnitEvent::Answered, _) if is_upheld(leaf) => "upheld",
+            (UnitEvent::Answered, _) => "rejected",
+            (UnitEvent::Doubted, _) => "doubted",
+            (UnitEvent::Closed | UnitEvent::Merged, _) => "closed",
+            _ => return None,
+        })
+    })
+}
+
+const fn is_upheld(leaf: &Leaf) -> bool {
+    matches!(leaf, Leaf::Answer(answer) if matches!(answer.upheld, Answered::Yes))
+}
+
+fn author_of(leaf: &Leaf) -> &'static str {
+    if let Leaf::Submission(report) = leaf {
+        report.channel.map_or("chair", |_| "operators")
+    } else if let Leaf::Attest(attest) = leaf {
+        match attest.channel {
+            Channel::Room => "secretary",
+            Channel::Phone => "operators",
+            Channel::Paper | Channel::Photo => attest.channel.as_str(),
+        }
+    } else if matches!(
+        leaf,
+        Leaf::Review(_) | Leaf::Answer(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+    ) {
+        "reviewers"
+    } else {
+        ""
+    }
+}
