@@ -29,7 +29,10 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         carry_out(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
     let refused = |refusal| (Answer::Refused(refusal), Changes::default());
-    Ok(Stop::separate(done)?.unwrap_or_else(refused))
+    let (answer, changes) = Stop::separate(done)?.unwrap_or_else(refused);
+    let mut rows = Rows::new(tables, now);
+    rows.count_change(changes)?;
+    Ok((answer, rows.into_changes()))
 }
 
 /// Returns the refusal if this state refuses the command in `bytes` without any change. Such a command need not become

@@ -18,7 +18,8 @@ use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    CARD_KEYS, CARDS, DOORS, FORGOTTEN, Forgotten, IMAGES, KnownImage, OPEN, PEOPLE, Rows, SESSIONS,
+    CARD_KEYS, CARDS, CHANGES, DOORS, FORGOTTEN, Forgotten, IMAGES, KnownImage, PEOPLE, Rows,
+    SESSIONS,
 };
 use crate::state::secret::SecretHash;
 use crate::stop::Stop;
@@ -249,9 +250,23 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         self.rows.all(PEOPLE)
     }
 
+    /// A text that changes whenever the log or headquarters' work does. `None` while the rule level counts no changes.
+    pub fn version(&self) -> Result<Option<String>, Fault> {
+        let (leaves, changes) = (self.rows.ledger().tree_size()?, self.rows.get(CHANGES, "")?);
+        Ok(changes.map(|changes| format!("{leaves}.{changes}")))
+    }
+
+    /// The names of the precincts that have a dispute without an answer, by their ids.
+    pub fn disputed(&self) -> Result<BTreeMap<String, String>, Fault> {
+        let units = self.rows.disputed_units()?.into_iter();
+        Ok(units
+            .map(|open| (open.unit.id.to_string(), open.unit.name))
+            .collect())
+    }
+
     /// The queues.
     pub fn queues(&self) -> Result<Vec<QueueView>, Fault> {
-        let items = self.rows.all(OPEN)?;
+        let items = self.rows.open_items()?;
         let present = self.rows.present()?;
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
@@ -377,7 +392,12 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// The state of the chairs' calls, by unit.
     pub fn calls(&self) -> Result<BTreeMap<String, CallProgress>, Fault> {
-        let items = self.rows.open_in(Queue::Calls)?;
+        let mut items = self.rows.open_in(Queue::Calls)?;
+        for call in &mut items {
+            if self.rows.is_answered_by_report(call)? {
+                call.remarks.clear();
+            }
+        }
         let present = self.rows.present()?;
         let queue = call_order::queue(&items, &self.rows.counts()?, &present);
         let now = Duration::from_millis(self.rows.now);

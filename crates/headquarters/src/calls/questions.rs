@@ -3,13 +3,14 @@
 
 use std::collections::BTreeMap;
 
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleChange, RuleLevel, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
 use crate::items::lifecycle::remark;
 use crate::items::work::bounded;
 use crate::people::staff::Author;
+use crate::queue::Queue;
 use crate::state::item::{Caller, Ending, Item, ItemContent, Question, Remark, UNREAD};
 use crate::state::rows::{ENDED, Rows};
 use crate::stop::Stop;
@@ -34,6 +35,17 @@ impl<T: Tables> Author<'_, '_, T> {
             Some(call) => call,
             None => self.rows.question_call(unit, waits)?,
         };
+        if self.rows.is_answered_by_report(&call)? {
+            call.remarks.retain(|remark| !remark.is_question);
+        }
+        let is_of_review = waits
+            && about.queue() == Queue::Review
+            && self.rows.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
+        about.questioned_report = is_of_review.then_some(self.rows.report_of(&about)?);
+        // A new report does not answer a question about a photograph.
+        let has_others = call.questioned_report.is_none()
+            && call.remarks.iter().any(|remark| remark.is_question);
+        call.questioned_report = about.questioned_report.filter(|_| !has_others);
         remark(&mut call, Some(self.person.number), question)?;
         if let Some(asked) = call.remarks.last_mut() {
             asked.is_question = true;

@@ -8,7 +8,7 @@
 //! that she has practised, and which message she has read last. Each precinct has one row for all of this.
 
 use caucus::UnitId;
-use ledger::{Fault, RuleChange, Tables};
+use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
@@ -81,6 +81,9 @@ pub(crate) struct Chair {
     listed: u64,
     /// When her card was opened first, in Unix milliseconds.
     pub(crate) opened: Option<u64>,
+    /// When her page last reported that it was open, in Unix milliseconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_opened: Option<u64>,
     /// When her page first reported that she had practised, in Unix milliseconds.
     pub(crate) practised: Option<u64>,
     /// The number of the last message that she has read.
@@ -105,6 +108,9 @@ pub struct ChairView {
     pub ends: Option<u64>,
     /// When her card was opened first, in Unix milliseconds.
     pub opened: Option<u64>,
+    /// When her card was opened last, in Unix milliseconds. Pages report that at most once an hour.
+    #[serde(default)]
+    pub last_opened: Option<u64>,
     /// When her page reported that she had practised, in Unix milliseconds.
     pub practised: Option<u64>,
     /// Whether a report of the precinct is on record.
@@ -189,6 +195,9 @@ impl<T: Tables> Rows<'_, T> {
         let mut chair = before.clone();
         let now = self.now;
         chair.opened.get_or_insert(now);
+        if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+            chair.last_opened = Some(now);
+        }
         if practised {
             chair.practised.get_or_insert(now);
         }
@@ -210,6 +219,7 @@ impl<T: Tables> Rows<'_, T> {
             people: chair.people,
             ends: chair.ends,
             opened: chair.opened,
+            last_opened: chair.last_opened,
             practised: chair.practised,
             reported,
             late: !reported && chair.ends.is_some_and(is_over),

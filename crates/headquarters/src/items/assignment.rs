@@ -13,7 +13,7 @@ use crate::queue::Queue;
 use crate::state::call_order;
 use crate::state::item::{End, Ending, Holder, Item, ItemContent};
 use crate::state::person::{PersonNumber, Role};
-use crate::state::rows::{OPEN, Rows, SESSIONS};
+use crate::state::rows::{Rows, SESSIONS};
 use crate::stop::Stop;
 
 impl<T: Tables> Author<'_, '_, T> {
@@ -26,7 +26,7 @@ impl<T: Tables> Author<'_, '_, T> {
         if let Some(mut given) = self.rows.given_to(me.number)? {
             return self.take(&mut given);
         }
-        let items = self.rows.all(OPEN)?;
+        let items = self.rows.close_answered()?;
         let queue = queue.unwrap_or_else(|| me.serves());
         let (now, present) = (self.rows.now, self.rows.present()?);
         let separate = self.rows.follows(RuleChange::SeparateEntries)?;
@@ -99,10 +99,9 @@ impl<T: Tables> Author<'_, '_, T> {
         let id = self.rows.known_unit(&unit)?;
         let me = self.person.number;
         let present = self.rows.present()?;
-        let items = self.rows.open_in(Queue::Review)?;
-        let same = items
-            .into_iter()
-            .find(|item| item.unit.as_ref() == Some(&unit));
+        let mut items = self.rows.close_answered()?.into_iter();
+        let same =
+            items.find(|item| item.queue() == Queue::Review && item.unit.as_ref() == Some(&unit));
         let mut item = if let Some(item) = same {
             item
         } else {

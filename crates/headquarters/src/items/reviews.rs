@@ -1,11 +1,11 @@
-//! Reviews: the units that are under review in the ledger, the photographs of their sheets, and the decisions of two
+//! Reviews: the units that are under review or disputed, the photographs of their sheets, and the decisions of two
 //! reviewers.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{FindingCode, Standing, UnitId};
-use ledger::{Fault, OpenUnit, RuleChange, Tables};
+use ledger::{Fault, OpenUnit, RuleChange, RuleLevel, Tables};
 use merkle::LeafIndex;
 use note::b64;
 use receipt::Leaf;
@@ -67,8 +67,10 @@ impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
     pub(crate) fn next_held(&self, items: &[Item]) -> Result<Option<String>, Fault> {
         let (known, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
+        let takes_disputes = self.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
         let held = self.ledger().open_questions()?.into_iter().filter(|open| {
-            (open.standing == Standing::Held || uncounted.contains(&open.unit.id))
+            let is_disputed = takes_disputes && open.disputes > 0;
+            (open.standing == Standing::Held || is_disputed || uncounted.contains(&open.unit.id))
                 && !known.contains(open.unit.id.as_str())
         });
         let order = |open: &OpenUnit| {
@@ -86,9 +88,15 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(0);
         }
         let ledger = self.ledger();
-        let (known, mut uncounted) = (units_in_review(items), ledger.uncounted_units()?);
-        uncounted.retain(|unit| !known.contains(unit.as_str()));
-        let mut held = ledger.counts()?.held.saturating_add(count(uncounted.len()));
+        let known = units_in_review(items);
+        let mut others = BTreeSet::from_iter(ledger.uncounted_units()?);
+        if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+            let disputed = self.disputed_units()?.into_iter();
+            let disputed = disputed.filter(|open| open.standing != Standing::Held);
+            others.extend(disputed.map(|open| open.unit.id));
+        }
+        others.retain(|unit| !known.contains(unit.as_str()));
+        let mut held = ledger.counts()?.held.saturating_add(count(others.len()));
         for unit in known {
             let id = UnitId::parse(unit).ok();
             let standing = match id {
@@ -98,6 +106,17 @@ impl<T: Tables> Rows<'_, T> {
             held = held.saturating_sub(u64::from(standing == Standing::Held));
         }
         Ok(held)
+    }
+
+    /// The units that have a dispute without an answer.
+    pub(crate) fn disputed_units(&self) -> Result<Vec<OpenUnit>, Fault> {
+        // The list takes a pass over all units, and most nights have no dispute.
+        if self.ledger().counts()?.disputed == 0 {
+            return Ok(Vec::new());
+        }
+        let mut units = self.ledger().open_questions()?;
+        units.retain(|open| open.disputes > 0);
+        Ok(units)
     }
 
     /// The photographs that a unit's reports and second entries refer to.

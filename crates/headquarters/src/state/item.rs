@@ -62,6 +62,9 @@ pub struct Item {
     /// Whether the call consists only of questions to the chair. It then ends with the last answer.
     #[serde(default)]
     pub only_asks: bool,
+    /// The leaf of the report about which a reviewer has asked the chair; 0 if the precinct had none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub questioned_report: Option<u64>,
     /// Questions that the chair has sent from her page.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub asked: Vec<String>,
@@ -344,6 +347,7 @@ impl Item {
             waits_for: None,
             answers: BTreeMap::new(),
             only_asks: false,
+            questioned_report: None,
             asked: Vec::new(),
             end: None,
         }

@@ -8,7 +8,6 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::item_id::ItemId;
-use crate::queue::Queue;
 use crate::state::counts::Counts;
 use crate::state::item::{DisplaySettings, Holder, Item};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Session};
@@ -57,6 +56,8 @@ pub(crate) const IMAGES: Kind<KnownImage> = Kind::new("work/image/");
 /// Addresses whose earlier message became a report.
 pub(crate) const SENDERS: Kind<bool> = Kind::new("work/sender/");
 pub(crate) const COUNTS: Kind<Counts> = Kind::new("work/counts");
+/// The number of commands that have changed what desks show.
+pub(crate) const CHANGES: Kind<u64> = Kind::new("work/changes");
 pub(crate) const FORGOTTEN: Kind<Forgotten> = Kind::new("work/forgotten");
 
 /// The prefix of every key of this crate.
@@ -244,11 +245,18 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(item)
     }
 
-    /// All open items of one queue.
-    pub(crate) fn open_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
-        let mut items = self.all(OPEN)?;
-        items.retain(|item| item.queue() == queue);
-        Ok(items)
+    /// Adds a command's changes, and counts it unless it has only kept a session alive.
+    pub(crate) fn count_change(&mut self, changes: Changes) -> Result<(), Fault> {
+        let (before, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.row(""));
+        let is_news = changes
+            .rows
+            .iter()
+            .any(|row| !row.key.starts_with(sessions.as_bytes()));
+        self.overlay.absorb(changes);
+        if is_news && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+            self.put(CHANGES, "", &before.wrapping_add(1));
+        }
+        Ok(())
     }
 
     /// Removes every row of this crate except `kept`.

@@ -64,6 +64,12 @@ pub struct Desk {
     /// waits for a decision, by their ids.
     #[serde(default)]
     pub uncounted: std::collections::BTreeMap<String, String>,
+    /// For the same people: the names of the precincts that have a dispute without an answer.
+    #[serde(default)]
+    pub disputed: std::collections::BTreeMap<String, String>,
+    /// For signed-in people: a text that changes whenever the log or headquarters' work does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
     /// When all personal data was deleted, if it was.
     #[serde(default)]
     pub forgotten: Option<ForgottenHere>,

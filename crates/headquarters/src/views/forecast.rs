@@ -10,7 +10,7 @@ use crate::state::call_order;
 use crate::state::counts::EndedItems;
 use crate::state::item::ItemContent;
 use crate::state::person::Role;
-use crate::state::rows::{OPEN, PEOPLE};
+use crate::state::rows::PEOPLE;
 use crate::view::{Headquarters, count, sum};
 
 /// A shorter time without a report is chance, at any pace.
@@ -85,7 +85,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The number of operators who work on nothing, or the number of waiting calls if that is lower.
     fn free_for_calls(&self) -> Result<u32, Fault> {
         let present = self.rows.present()?;
-        let items = self.rows.all(OPEN)?;
+        let items = self.rows.open_items()?;
         let waiting = items.iter().filter(|item| {
             let is_call = matches!(item.matter, ItemContent::Call { .. });
             is_call && !item.is_held(&present) && item.not_before <= self.rows.now

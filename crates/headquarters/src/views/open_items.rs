@@ -7,7 +7,6 @@ use crate::item_id::ItemId;
 use crate::queue::Queue;
 use crate::state::item::{Item, ItemContent};
 use crate::state::person::PersonNumber;
-use crate::state::rows::OPEN;
 use crate::view::Headquarters;
 use crate::views::item_view::RemarkView;
 
@@ -80,7 +79,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// All open items, the oldest first.
     pub fn open_items(&self) -> Result<Vec<OpenItem>, Fault> {
         let present = self.rows.present()?;
-        let items = self.rows.all(OPEN)?.into_iter();
+        let items = self.rows.open_items()?.into_iter();
         let items = items.map(|mut item| {
             // The items of people who have left are waiting again.
             item.holder = item.holder.filter(|_| item.is_held(&present));

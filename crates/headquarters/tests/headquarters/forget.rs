@@ -101,7 +101,11 @@ fn two_registrars_delete_what_is_known_of_people_once() {
         .lines()
         .filter_map(|row| row.split(' ').next())
         .collect();
-    assert_eq!(keys, ["work/counts", "work/forgotten"], "{after}");
+    assert_eq!(
+        keys,
+        ["work/changes", "work/counts", "work/forgotten"],
+        "{after}"
+    );
 
     // The answer may be lost, so the request can be sent again. It does not delete data that came
     // later.

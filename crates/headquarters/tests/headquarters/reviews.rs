@@ -1,6 +1,7 @@
 //! Reviews: units under review, and two reviewers who may disagree.
 
 use headquarters::{Act, Answer, ItemContent, Queue, Role};
+use ledger::View;
 use receipt::Leaf;
 use receipt::leaf::{self, Decision, Review, StatedReason};
 use testkit::Person;
@@ -69,4 +70,106 @@ fn a_second_reviewer_disagrees_and_the_first_is_told_why() {
         seen.matter,
         ItemContent::Review { note: None, .. }
     ));
+}
+
+/// The chair of the first precinct replaces her report.
+fn correct(room: &mut Room) {
+    let report = room.fixture.night.reports[0].clone();
+    let head = View::new(&room.state).head(&report.unit).unwrap().unwrap();
+    let note = room
+        .fixture
+        .report(&report.unit, report.worksheet, 2, Some(head.hash));
+    let chair = Person::For(report.unit, caucus::Slot::A);
+    room.record(&Leaf::parse(&note).unwrap(), &[chair]);
+}
+
+/// A reviewer asks the chair of a precinct under review.
+fn ask(room: &mut Room) -> String {
+    let unit = hold(room);
+    let item = room.next(1, Queue::Review).unwrap().id;
+    let question = "read the second row again".to_owned();
+    room.act(
+        1,
+        Act::Ask {
+            item,
+            question,
+            cells: Vec::new(),
+            waits: true,
+        },
+    );
+    assert_eq!(room.view().calls().unwrap()[&unit].questions.len(), 1);
+    unit
+}
+
+#[test]
+fn a_correction_ends_its_question_call_and_review() {
+    let mut room = room();
+    ask(&mut room);
+    assert_eq!(room.view().open_items().unwrap().len(), 2);
+    correct(&mut room);
+    assert!(room.view().calls().unwrap().is_empty());
+    assert!(room.view().open_items().unwrap().is_empty());
+    assert_eq!(room.next(2, Queue::Calls), None);
+    assert_eq!(room.ended().len(), 2);
+}
+
+#[test]
+fn a_correction_leaves_the_call_that_the_chair_wants() {
+    let mut room = room();
+    let unit = ask(&mut room);
+    room.wants_a_call(0);
+    correct(&mut room);
+    assert!(room.view().calls().unwrap()[&unit].questions.is_empty());
+}
+
+#[test]
+fn a_dispute_waits_for_reviewers_until_it_is_answered() {
+    let mut room = room();
+    room.reports(0);
+    let unit = room.unit(0);
+    let dispute = leaf::Dispute {
+        header: room.fixture.header("dispute"),
+        of: View::new(&room.state).head(&unit).unwrap().unwrap().hash,
+        unit: unit.clone(),
+        cells: vec![leaf::ClaimedCell {
+            cell: room.fixture.night.rules.cells().last().unwrap(),
+            claimed: 9,
+        }],
+        reason: StatedReason::parse("our captain counted nine").unwrap(),
+    };
+    let to = room.record(
+        &Leaf::Dispute(dispute),
+        &[Person::Of(leaf::Role::Observer, 1)],
+    );
+    assert_eq!(waiting(&room), 1);
+    let review = room.next(1, Queue::Review).unwrap();
+    assert_eq!((review.unit, waiting(&room)), (Some(unit.to_string()), 0));
+    let (item, ending) = (review.id, headquarters::Ending::Settled);
+    room.act(1, Act::End { item, ending });
+    assert_eq!(waiting(&room), 1);
+    let answer = leaf::Answer {
+        header: room.fixture.header("answer"),
+        to,
+        upheld: leaf::Answered::No,
+        reason: StatedReason::parse("the sheet is right").unwrap(),
+    };
+    room.record(
+        &Leaf::Answer(answer),
+        &[Person::Of(leaf::Role::Reviewer, 1)],
+    );
+    assert_eq!((waiting(&room), room.next(1, Queue::Review)), (0, None));
+}
+
+#[test]
+fn version_follows_the_log_and_the_work_but_no_heartbeat() {
+    let mut room = room();
+    let version = |room: &Room| room.view().version().unwrap().unwrap();
+    let idle = version(&room);
+    room.passes(45);
+    room.act(1, Act::Stay);
+    assert_eq!(version(&room), idle);
+    room.reports(0);
+    let reported = version(&room);
+    room.wants_a_call(1);
+    assert!(reported != idle && version(&room) != reported);
 }

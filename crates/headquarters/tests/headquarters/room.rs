@@ -18,7 +18,7 @@ const BEGINS: u64 = 1_580_774_400_000;
 
 pub(crate) struct Room {
     pub(crate) fixture: Fixture,
-    state: Memory,
+    pub(crate) state: Memory,
     pub(crate) now: u64,
 }
 

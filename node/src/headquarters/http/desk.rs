@@ -102,11 +102,12 @@ pub(super) async fn shown(
                 desk.doors = work.doors()?;
             }
             if person.role.works_on(Queue::Review) {
-                desk.uncounted = uncounted(&view)?;
+                (desk.uncounted, desk.disputed) = (uncounted(&view)?, work.disputed()?);
             }
             if person.role == Role::Publisher {
                 desk.proposals = work.proposals()?;
             }
+            desk.version = work.version()?;
             let sent = work.decision(person.sent)?;
             desk.me = Some(me(&view, person, sent, session)?);
         } else {

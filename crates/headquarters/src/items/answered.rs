@@ -1,0 +1,63 @@
+//! A new report answers a reviewer's question about the old one. The call and the review then end without anybody's act.
+//!
+//! Reports do not pass through this crate. So readers skip such items at once, and a later command moves them.
+
+use ledger::{Fault, Tables};
+
+use crate::queue::Queue;
+use crate::state::item::{Ending, Item};
+use crate::state::rows::{OPEN, Rows};
+
+impl<T: Tables> Rows<'_, T> {
+    /// The open items, without those that a new report has ended.
+    pub(crate) fn open_items(&self) -> Result<Vec<Item>, Fault> {
+        let mut open = Vec::new();
+        for item in self.all(OPEN)? {
+            if !self.is_ended_by_report(&item)? {
+                open.push(item);
+            }
+        }
+        Ok(open)
+    }
+
+    /// The open items of one queue.
+    pub(crate) fn open_in(&self, queue: Queue) -> Result<Vec<Item>, Fault> {
+        let mut items = self.open_items()?;
+        items.retain(|item| item.queue() == queue);
+        Ok(items)
+    }
+
+    /// Moves the items that a new report has ended to the ended ones, and returns the others.
+    pub(crate) fn close_answered(&mut self) -> Result<Vec<Item>, Fault> {
+        let mut open = Vec::new();
+        for item in self.all(OPEN)? {
+            if self.is_ended_by_report(&item)? {
+                self.close(item, None, Ending::Settled);
+            } else {
+                open.push(item);
+            }
+        }
+        Ok(open)
+    }
+
+    /// The leaf of the current report of an item's precinct; 0 if there is none.
+    pub(crate) fn report_of(&self, item: &Item) -> Result<u64, Fault> {
+        let head = item
+            .unit_id()
+            .map_or(Ok(None), |unit| self.ledger().head(&unit))?;
+        Ok(head.map_or(0, |head| head.index.get()))
+    }
+
+    /// Whether another report counts than the one that an item's questions are about.
+    pub(crate) fn is_answered_by_report(&self, item: &Item) -> Result<bool, Fault> {
+        item.questioned_report
+            .map_or(Ok(false), |leaf| Ok(self.report_of(item)? != leaf))
+    }
+
+    /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.
+    fn is_ended_by_report(&self, item: &Item) -> Result<bool, Fault> {
+        let is_untouched = item.holder.is_none() && item.readings.is_empty();
+        let only_waits = item.queue() == Queue::Review || (item.only_asks && item.asked.is_empty());
+        Ok(is_untouched && only_waits && self.is_answered_by_report(item)?)
+    }
+}
