@@ -153,6 +153,7 @@ fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f
         county: roster.counties().next(),
         figures: Some(&figures),
         blot: None,
+        pages: None,
     };
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
@@ -443,5 +444,8 @@ fn sheets_state_musts_and_show_the_id_of_an_unprintable_name() {
     ] {
         assert!(page.contains(words), "{words}: {page}");
     }
-    assert_eq!(page.matches("Check").count(), 2);
+    assert_eq!(
+        page.replace("Check a receipt", "").matches("Check").count(),
+        2
+    );
 }

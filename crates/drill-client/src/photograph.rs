@@ -78,6 +78,7 @@ pub fn photograph(
         county: area.and_then(|area| election.latest().roster().county(&area.parse().ok()?)),
         figures: Some(figures),
         blot,
+        pages: None,
     };
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
     let header = format!("P6\n{} {}\n255\n", PAGE.0, PAGE.1);

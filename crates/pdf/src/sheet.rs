@@ -33,6 +33,8 @@ pub struct ReportingSheet<'s> {
     pub figures: Option<&'s Worksheet>,
     /// A candidate's cell that an ink blot covers, for a drill. The total of its column stays empty.
     pub blot: Option<&'s Cell>,
+    /// The address of the pages, such as `https://report.example`, for the stub that the chair keeps.
+    pub pages: Option<&'s str>,
 }
 
 impl ReportingSheet<'_> {

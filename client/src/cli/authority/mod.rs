@@ -54,7 +54,7 @@ pub(crate) enum ElectionCommand {
     Amend(Box<SignedAct<amend::AmendElection>>),
     Promote(promote::PromoteRehearsal),
     Guide(guide::Guide),
-    Sheets(sheets::PrintSheets),
+    Sheets(Box<sheets::PrintSheets>),
     Bundle(FetchBundle),
     Fingerprint(ShowFingerprint),
     Show(ShowElection),

@@ -11,6 +11,7 @@ use receipt::{Election, Leaf};
 
 use crate::cli::headquarters::publish;
 use crate::cli::on_network;
+use crate::cli::shared::card_addresses::web_address;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Progress, ReadKeyFlag, Remote, amended, files,
@@ -46,6 +47,9 @@ pub(crate) struct PrintSheets {
     /// Print this many spares that name no precinct. Without --county or --unit, print only these.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
+    /// The address of the pages, such as `https://report.example`. The stub tells chairs to check their code there.
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    pages: Option<String>,
     /// The paper size.
     #[arg(long, value_enum, default_value_t = PaperSize::Letter)]
     paper: PaperSize,
@@ -61,7 +65,10 @@ impl PrintSheets {
         let election = amended::open(&self.remote)?;
         let roster = election.latest().roster();
         let units = roster_changes::meeting_units(roster, &self.leaves(output, &election)?);
-        let sheets = self.sheets(roster, &units)?;
+        let mut sheets = self.sheets(roster, &units)?;
+        for sheet in &mut sheets {
+            sheet.pages = self.pages.as_deref();
+        }
         let rules = election.latest().rules();
         let kinds = kinds_of_spares(rules, &sheets);
         warn_of_missing_letters(rules, &sheets);

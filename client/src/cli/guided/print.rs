@@ -58,6 +58,7 @@ pub(super) fn sheets(
     folder: &Folder,
     cluster: Option<&Cluster>,
     read_key: Option<&Path>,
+    pages: &CardAddresses,
     paper: PaperSize,
 ) -> Outcome<()> {
     const COMMAND: &str = "election sheets";
@@ -72,6 +73,7 @@ pub(super) fn sheets(
         step()
             .options("--blank", blank)
             .options("--read-key", read_key)
+            .option("--pages", &pages.first)
             .option("--paper", Paper::from(paper).name())
             .option("--out", folder.path(file))
             .run(output)?;

@@ -61,7 +61,7 @@ impl Network {
         }
         self.ca.as_deref().ok_or_else(|| {
             Failure::new(Exit::Usage, "no certificate to verify the nodes")
-                .now("give --ca FILE or set TALLY_CA; `election new` writes ca.crt")
+                .now("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
     }
 }

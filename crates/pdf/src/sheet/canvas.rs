@@ -55,6 +55,15 @@ impl<'f> Canvas<'f> {
             .set_fill_gray(BLACK);
     }
 
+    /// Draws a dashed line around an area.
+    pub(super) fn cutting_line(&mut self, area: Area) {
+        self.content
+            .save_state()
+            .set_stroke_gray(BLACK)
+            .set_dash_pattern([4.0, 3.0], 0.0);
+        self.trace([area]).stroke().restore_state();
+    }
+
     /// Draws the lower edge of an area.
     pub(super) fn underline(&mut self, shade: f32, area: Area) {
         let y = -area.y - area.height;

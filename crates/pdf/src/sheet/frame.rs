@@ -1,4 +1,5 @@
-//! The parts of a sheet above and below its figures: the heading, the notes, the receipt's code and the signatures.
+//! The parts of a sheet above and below its figures: the heading, the notes, the receipt's code, the signatures
+//! and the stub.
 
 use caucus::{AwardRules, Kind, Unit};
 
@@ -16,6 +17,8 @@ const BESIDE_MARK: f32 = 22.0;
 
 /// The symbols in each group of a receipt's code.
 const RECEIPT: [u16; 5] = [4, 4, 4, 4, 2];
+
+const STUB_WIDTH: f32 = 284.0;
 
 /// The height that the notes take.
 pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
@@ -127,7 +130,33 @@ impl SheetPage<'_> {
         } else {
             canvas.text(Type::Bold, 9.0, last_line, words::CONTINUES);
         }
-        draw_signatures(canvas);
+        let (officers, rest) =
+            Area::new(0.0, SIGNATURES + 1.0, WIDTH.into(), 107.0).split_top(40.0);
+        let mut others = rest.inset(BESIDE_MARK, 3.0);
+        if self.grid.is_last() {
+            let stub;
+            (others, stub) = others.split_left(others.width - STUB_WIDTH);
+            self.draw_stub(canvas, stub.split_left(6.0).1);
+        }
+        draw_signatures(canvas, officers.columns(2).chain([others]));
+    }
+
+    /// The stub lies between the lower marks, so that a sheet without it can still be photographed.
+    fn draw_stub(&self, canvas: &mut Canvas<'_>, area: Area) {
+        canvas.cutting_line(area);
+        let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
+        let (address, code) = rest.split_top(14.0);
+        canvas.text(Type::Plain, SMALL, advice, words::STUB);
+        let host = self
+            .sheet
+            .pages
+            .map(|pages| pages.strip_prefix("https://").unwrap_or(pages));
+        let check = host.map_or_else(
+            || words::CHECK_WITHOUT_HOST.to_owned(),
+            |host| format!("{host}/check"),
+        );
+        canvas.text(Type::Bold, 10.0, address, &check);
+        draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
 }
 
@@ -162,29 +191,34 @@ fn draw_chance(canvas: &mut Canvas<'_>, area: Area, award: &AwardRules) {
 }
 
 fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
-    let (label, mut rest) = area.split_left(156.0);
+    let (label, boxes) = area.split_left(164.0);
     canvas.text(
         Type::Plain,
         SMALL,
         label,
         "After you report: the receipt's code\nTras reportar: el código del recibo",
     );
+    draw_code_boxes(canvas, boxes, 18.0, 8.0);
+}
+
+/// One box of this width for each symbol of a receipt's code, with gaps between the groups.
+fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Area, width: f32, gap: f32) {
     for symbols in RECEIPT {
         let group;
-        (group, rest) = rest.split_left(8.0).1.split_left(18.0 * f32::from(symbols));
+        (group, rest) = rest.split_left(width * f32::from(symbols));
+        rest = rest.split_left(gap).1;
         canvas.boxes(group.columns(symbols));
     }
 }
 
-fn draw_signatures(canvas: &mut Canvas<'_>) {
-    let (officers, rest) = Area::new(0.0, SIGNATURES + 1.0, WIDTH.into(), 107.0).split_top(44.0);
-    let areas = officers.columns(2).chain([rest.inset(BESIDE_MARK, 4.0)]);
+fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Area>) {
     for (area, label) in areas.zip(words::SIGNERS) {
         canvas.boxes([area]);
+        let height = if label.contains('\n') { 20.0 } else { 10.0 };
         canvas.text(
             Type::Plain,
             7.5,
-            area.inset(4.0, 2.0).split_top(10.0).0,
+            area.inset(4.0, 2.0).split_top(height).0,
             label,
         );
     }

@@ -32,8 +32,14 @@ pub(super) const SPARE_OF_KIND: &str = "\
 pub(super) const SIGNERS: [&str; 3] = [
     "Chair: name and signature / Presidente: nombre y firma",
     "Secretary: name and signature / Secretario: nombre y firma",
-    "Campaigns and observers: names and signatures / Campañas y observadores: nombres y firmas",
+    "Campaigns and observers: names and signatures\nCampañas y observadores: nombres y firmas",
 ];
+
+pub(super) const STUB: &str = "Cut out and keep. Copy the receipt's code, and check it at\n\
+    Recorte y guarde. Copie el código y compruébelo en";
+
+/// Stands in place of the address if the command was not given one.
+pub(super) const CHECK_WITHOUT_HOST: &str = "Results page: Check a receipt / Comprobar un recibo";
 
 /// The columns of the built-in kinds of night. A party's own column has only the name in its rule file.
 const COLUMNS: [[&str; 2]; 19] = [

@@ -28,18 +28,21 @@ fn english(places: &Places) -> Sheet {
                 "Before the evening",
                 [
                     "Pack the paper “Reporting sheet”. You and the secretary sign it after the count.",
-                    "Open the page and practise: no number is sent.",
-                    "Scan each code on your card once while you have a network. The page says when it is ready without one.",
+                    "Scan each code on your card while you have a network, and practise: no number is sent.",
+                    "Scan them again on the day, with a network. iPhones forget the page after a week.",
                 ],
             ),
             steps(
                 "When the paper sheet is finished",
                 [
-                    "Scan the first code on your card with your phone's camera. Or open the page and type the groups on the card.",
-                    "Check that the page names your precinct.",
+                    "Scan the first code on your card, or open the page and type the card's groups. Check the precinct's name.",
                     "Copy the numbers from the paper sheet. Compare them, then press “Sign and send”.",
-                    "Wait for “Received”. Write the code from the page on the paper sheet.",
+                    "Wait for “Received”. Write the code from the page on the paper sheet and on its stub.",
                     "Photograph the paper sheet with the same page, with all four black corners. Keep the sheet for headquarters.",
+                    &format!(
+                        "Cut out the stub. Tomorrow, type its code at {}/check to see whether your numbers count.",
+                        places.results
+                    ),
                 ],
             ),
             answers_in_english(),
@@ -49,7 +52,7 @@ fn english(places: &Places) -> Sheet {
                     "Fill in the page all the same. Your phone keeps the numbers.",
                     "Find a place with a signal and open the page there. It sends the numbers by itself.",
                     "If there is no signal, call headquarters from any telephone. Read one code from the sheet “Telephone \
-                     codes”, then your numbers.",
+                     codes”, then your numbers. Wait for a second call: you have reported only when it gives you a code.",
                 ],
             ),
             secretary_in_english(),
@@ -79,19 +82,21 @@ fn spanish(places: &Places) -> Sheet {
                 "Antes de la noche",
                 [
                     "Lleve la «Hoja de resultados» de papel. Usted y el secretario la firman después del conteo.",
-                    "Abra la página y practique: no se envían números.",
-                    "Escanee cada código de su tarjeta una vez con conexión. La página avisa cuando funciona sin red.",
+                    "Escanee cada código de su tarjeta con conexión y practique: no se envían números.",
+                    "Escanéelos otra vez ese día, con conexión. Un iPhone olvida la página tras una semana.",
                 ],
             ),
             steps(
                 "Cuando la hoja de papel esté lista",
                 [
-                    "Escanee el primer código de su tarjeta con la cámara del teléfono. O abra la página y escriba los grupos de la \
-                     tarjeta.",
-                    "Compruebe que la página muestra su precinto.",
+                    "Escanee el primer código de su tarjeta, o abra la página y escriba los grupos. Compruebe el precinto.",
                     "Copie los números de la hoja de papel. Compárelos y pulse «Firmar y enviar».",
-                    "Espere hasta que diga «Recibido». Escriba en la hoja de papel el código que muestra la página.",
+                    "Espere hasta que diga «Recibido». Escriba el código de la página en la hoja de papel y en su talón.",
                     "Tome una foto de la hoja con la misma página, con las cuatro esquinas negras. Guarde la hoja para la sede.",
+                    &format!(
+                        "Recorte el talón. Mañana escriba su código en {}/check para ver si sus números cuentan.",
+                        places.results
+                    ),
                 ],
             ),
             answers_in_spanish(),
@@ -101,7 +106,7 @@ fn spanish(places: &Places) -> Sheet {
                     "Llene la página de todos modos. Su teléfono guarda los números.",
                     "Busque un lugar con señal y abra allí la página. Envía los números sola.",
                     "Si no hay señal, llame a la sede desde cualquier teléfono. Lea un código de la hoja «Códigos para el \
-                     teléfono» y después sus números.",
+                     teléfono» y sus números. Espere una segunda llamada: solo ha reportado cuando le den un código.",
                 ],
             ),
             secretary_in_spanish(),

@@ -41,15 +41,23 @@ fn english(places: &Places) -> Sheet {
                      Ask her for the sheet “Telephone codes”.",
                     "Ask for each figure that the page names, and type what you hear.",
                     "Read all figures back, then sign.",
-                    "If nobody is free to listen, say: “Not recorded yet. We will call you back.” Then take the next call.",
+                    "If you are the first operator, say: “Not recorded yet. Wait for a second call.” Then take the next call.",
+                    "A second operator calls her back and types all figures again, without seeing the first entry.",
                     "When the page shows a code for the report, read it to the caller. She writes it on the paper sheet.",
                 ],
             ),
             steps(
-                "A photograph",
+                "A photograph or a paper sheet",
                 [
                     "Type what the sheet says, even if it looks wrong. The page finds mistakes.",
                     "If you cannot read a figure, say so on the page. Never guess.",
+                ],
+            ),
+            steps(
+                "A review",
+                [
+                    "Compare the records with the signed paper. If you cannot tell which is right, ask the chair.",
+                    "Give a reason: the chair and the public read it. A change of figures needs a second reviewer.",
                 ],
             ),
             steps(
@@ -92,17 +100,25 @@ fn spanish(places: &Places) -> Sheet {
                      «Códigos para el teléfono».",
                     "Pregunte cada cifra que indica la página y escriba lo que oye.",
                     "Lea todas las cifras en voz alta y después firme.",
-                    "Si nadie está libre para escuchar, diga: «Todavía no está registrado. Le llamaremos.» Luego tome la \
-                     siguiente llamada.",
+                    "Si usted atiende primero, diga: «Todavía no está registrado. Espere una segunda llamada.» Luego tome \
+                     la siguiente llamada.",
+                    "Otra persona le devuelve la llamada y escribe todas las cifras otra vez, sin ver las primeras.",
                     "Cuando la página muestre un código del reporte, léalo a quien llama, para que lo escriba en la hoja de \
                      papel.",
                 ],
             ),
             steps(
-                "Una foto",
+                "Una foto o una hoja de papel",
                 [
                     "Escriba lo que dice la hoja, aunque parezca un error. La página encuentra los errores.",
                     "Si no puede leer una cifra, márquelo en la página. Nunca adivine.",
+                ],
+            ),
+            steps(
+                "Una revisión",
+                [
+                    "Compare los registros con la hoja firmada. Si no sabe cuál es correcto, pregunte al presidente.",
+                    "Dé un motivo: lo leen el presidente y el público. Cambiar cifras requiere un segundo revisor.",
                 ],
             ),
             steps(

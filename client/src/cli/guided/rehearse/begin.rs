@@ -32,6 +32,7 @@ impl Rehearsal {
             &self.folder,
             Some(&cluster),
             self.read_key().as_deref(),
+            pages,
             self.saved.paper,
         )?;
         Ok(problems)

@@ -174,7 +174,8 @@ impl Run<'_> {
             folder.undo("sheets")?;
         }
         folder.once("sheets", &folder.list("bundle").join(" "), || {
-            print::sheets(self.output, folder, None, None, self.answers.paper)
+            let (pages, paper) = (self.answers.addresses(), self.answers.paper);
+            print::sheets(self.output, folder, None, None, &pages, paper)
         })
     }
 

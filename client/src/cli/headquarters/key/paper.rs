@@ -126,8 +126,8 @@ fn key_card(
     let notice = Notice {
         kind: NoticeKind::Secret,
         lines: vec![
-            "TYPE THIS YOURSELF. NEVER SAY IT TO ANYBODY.".to_owned(),
-            "ESCRÍBALO USTED. NO SE LO DIGA A NADIE.".to_owned(),
+            "SCAN OR TYPE THIS. NEVER SAY IT TO ANYBODY.".to_owned(),
+            "ESCANEE O ESCRIBA ESTO. NO SE LO DIGA A NADIE.".to_owned(),
         ],
     };
     Card {
