@@ -18,7 +18,7 @@ const CLUSTER: &str = "runs with ./ops/test --only cluster";
 const NIGHTLY: &str = "runs with ./ops/test --nightly";
 
 /// The tools that `ops/dev/install.sh` looks for. A test that uses one has the reason `needs TOOL`.
-const TOOLS: [&str; 10] = [
+const TOOLS: [&str; 11] = [
     "Chromium",
     "Dovecot",
     "faketime",
@@ -29,6 +29,7 @@ const TOOLS: [&str; 10] = [
     "Poppler",
     "Prometheus",
     "systemd",
+    "WebKit",
 ];
 
 /// Something else outside the checkout that a test needs.
