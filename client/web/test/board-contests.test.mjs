@@ -69,7 +69,7 @@ async function linksKeepTheContest(page) {
   assert.match(await page.locator(".places li", { hasText: "South" }).innerText(), /Yew\s+38 of 40 votes/);
   assert.equal(await page.getByText("North").count(), 0);
   await follow(page, "South");
-  await heading(page, "Everything on record");
+  await heading(page, "What happened");
   assert.deepEqual(await page.locator("main h2 a").allTextContents(), ["Governor", LEVY, "Southside"]);
   await picture(page, "precinct-with-contests");
   await follow(page, LEVY);

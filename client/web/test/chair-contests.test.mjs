@@ -63,7 +63,7 @@ async function reportWithMistake() {
   const page = await begin("night/chairs/P-1.key");
   await answer(page, [[say.roomTitle, 50]]);
   await type(page, "Governor", [20, 25, 1]);
-  await page.getByText("Votes + Blank or rejected 46, Ballots cast 50: they must be equal.").waitFor();
+  await page.getByText("These add up to 46, but 50 ballots were cast.").waitFor();
   assert.equal(await page.locator(".sum[data-contest=Governor]").textContent(), "46 of 50");
   await hold(page, "contests-step");
   tally(`election amend --contest governor --add-candidate 'Zoë Box' --reason late ${night.both("authority")}`);
@@ -77,12 +77,12 @@ async function reportWithMistake() {
     [LEVY, 8, 40, 2],
     ["House district 1", 22, 26, 3],
   ]);
-  await page.getByText("House district 1: Votes + Blank or rejected 51, Ballots cast 50").waitFor();
-  assert.equal(await page.getByText("they must be equal").count(), 1);
+  await page.getByText("House district 1: These add up to 51, but 50 ballots were cast.").waitFor();
+  assert.equal(await page.getByText("ballots were cast").count(), 1);
   await hold(page, "contests-check");
   await press(page, say.send);
   await page.getByText(say.states.review[0]).waitFor();
-  await page.getByText("House district 1: Votes + Blank or rejected 51").waitFor();
+  await page.getByText("House district 1: These add up to 51").waitFor();
   await page.getByText(chair.reviewOfOwn).waitFor();
   assert.deepEqual(await page.locator("mark").allTextContents(), ["! 48"]);
   await picture(page, "contests-review");

@@ -37,9 +37,9 @@ test("a chair reports a count, and is told what does not add up", async () => {
   await page.getByRole("heading", { name: "Votes in the room" }).waitFor();
   const last = page.locator("input.count").nth(6);
   await last.fill("8");
-  await page.getByText(`Early votes + Votes in the room 29, Ballots cast ${BALLOTS}: they must be equal.`).waitFor();
+  await page.getByText(`These add up to 29, but ${BALLOTS} ballots were cast.`).waitFor();
   await last.fill("7");
-  await page.getByText("they must be equal").waitFor({ state: "detached" });
+  await page.getByText("ballots were cast").waitFor({ state: "detached" });
   await hold(page, "count-votes");
   await page.getByRole("button", { name: say.next }).click();
   await page.getByRole("heading", { name: say.checkTitle }).waitFor();

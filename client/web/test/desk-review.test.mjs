@@ -147,7 +147,7 @@ async function leaveOvertaken(page, choice, outcome) {
 /** Lets the nodes say that another precinct has the same counts. */
 async function showsTwin(page, unit) {
   const { name } = (await unitSeen(TIED)).result;
-  const finding = { code: "E_duplicate_row", cells: [], state: "open", for_headquarters: `same votes as ${TIED}` };
+  const finding = { code: "E_duplicate_row", cells: [], state: "open", units: [TIED] };
   const seen = await unitSeen(unit);
   const routes = { [unit]: { ...seen, findings: [finding] }, [TIED]: seen };
   for (const [id, json] of Object.entries(routes))
@@ -374,11 +374,11 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await cluster.settle();
   const phone = await open(browser, kept.chair);
   await phone.getByText(chair.othersCount).waitFor();
-  await phone.getByText(/replaces it only if reviewers agree/).waitFor();
+  await phone.getByText(chair.needsReviewers).waitFor();
   assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
   await hold(phone, "report-entered-beside");
   await phone.getByRole("link", { name: chair.checkEntered }).click();
-  await phone.getByRole("heading", { name: "Does not count now" }).waitFor();
+  await phone.getByRole("heading", { name: /Reviewers changed \d+ of your numbers/ }).waitFor();
 
   // A rival changes no figure, but an acceptance would settle it.
   await openSheet(rita, own);
@@ -389,7 +389,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   await fill(phone);
   await button(phone, en.report.send).click();
   await phone.getByText(en.report.states.rival[0]).waitFor();
-  await phone.getByText(new RegExp(`: ${attendees + 1}\\. You sent \\d`)).waitFor();
+  await phone.locator(".changed-numbers td:last-child", { hasText: `${attendees + 1}` }).waitFor();
   await hold(phone, "report-overruled");
   await cluster.settle();
   await next(ruth, "review");
@@ -634,7 +634,7 @@ test("a publisher is told of a correction that waits for its second signature", 
   await paula.getByText(warning("decisions_waiting", { count: 1 })).waitFor();
   await paula
     .locator(".signing-page")
-    .getByText(/could change the outcome|cannot change who leads/)
+    .getByText(/can still change the outcome/)
     .waitFor();
   await hold(paula, "desk-close-waiting");
 });

@@ -206,6 +206,7 @@ test("everybody at headquarters finds a sheet, its history and what was said of 
   const all = rita.getByRole("region", { name: say.sheets.title });
   await all.getByRole("rowheader").first().waitFor();
   const number = await all.getByRole("rowheader").count();
+  await rita.getByText(say.sheets.moreFilters).click();
   await rita.getByLabel(say.sheets.channel).selectOption("phone");
   await rita.waitForFunction((before) => document.querySelectorAll("table.sorted tbody tr").length < before, number);
   assert.match(rita.url(), /\?sheets&channel=phone/);

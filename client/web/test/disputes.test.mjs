@@ -80,7 +80,7 @@ test("the list of disputes shows each state and answer, and no figure of a withh
   const desk = await signIn(browser, kept.headquarters.reviewers[0], "desk");
   await openPaper(desk);
   await scan(desk, await codeOfSheet(units[2]));
-  await desk.getByText(new RegExp(`9002.*captain counted.*tally answer ${leaves[2]}$`)).waitFor();
+  await desk.getByText(/9002.*captain counted/).waitFor();
   await picture(desk, "desk-dispute");
 
   const publisher = await signIn(browser, kept.headquarters.publishers[0], "desk 7");

@@ -25,6 +25,6 @@ test("Firefox sends a report, gets its receipt, and shows the results", ONLY_PAG
   await picture(page, "firefox-results");
   await page.locator(".counties a").click();
   await page.locator(".places a").click();
-  await withText(page, "h2", en.record).wait();
+  await withText(page, "summary", en.record).wait();
   assert.deepEqual(faults, []);
 });

@@ -170,7 +170,7 @@ isolatedTest("the board tells of a correction with the figures before and after 
   await hold(page, "board-corrected");
   const { trail } = await (await fetch(new URL(`/v1/units/${unit}`, kept.board))).json();
   await page.goto(`${kept.verifier}#leaf=${trail.find(({ type }) => type === "submission").leaf_hash}`);
-  await page.getByRole("heading", { level: 1, name: "Does not count now" }).waitFor();
+  await page.getByRole("heading", { level: 1, name: /A later report changed \d+ of your numbers/ }).waitFor();
   await hold(page, "check-replaced");
   await page.context().close();
 });

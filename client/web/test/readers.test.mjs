@@ -300,7 +300,7 @@ isolatedTest("an archive shows the published results from a folder of any web se
   assert.match(await file.text(), /^Level,County,Precinct/);
   await page.locator(".counties a").first().click();
   await page.locator(".places li", { hasText: "Reported once" }).getByRole("link").first().click();
-  await page.getByRole("heading", { name: "Everything on record" }).waitFor();
+  await page.getByRole("heading", { name: "What happened" }).waitFor();
   await page.goto(`${address}#unit=${unit}`);
   await page.getByText("it is counted again").waitFor();
   assert.equal(await page.getByRole("table").count(), 0);

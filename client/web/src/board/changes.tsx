@@ -58,7 +58,8 @@ export function AllChanges({ totals }: { totals: Totals }) {
 function List({ totals, changes, cells: most }: { totals: Totals; changes: readonly Change[]; cells: number }) {
   const columnOf = (id: string): string => label(totals.columns[id] ?? words.column[id] ?? id);
   // In the list of a whole election, the name of the contest comes before the candidate's.
-  const groupOf = (name: string | null | undefined): string => (name ?? "").split(": ").map(label).join(": ");
+  const groupOf = (name: string | null | undefined): string =>
+    (name ?? "").split(": ").map(label).join(": ").replace("?: ", "? ");
   return (
     <ul class="changes">
       {changes.map(({ leaf, time, unit, name, county, kind, recount, first, settled, reason, cells }) => {

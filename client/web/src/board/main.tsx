@@ -21,6 +21,7 @@ import { contestWords } from "../shared/words/contests.ts";
 import { disputeWords } from "../shared/words/disputes.ts";
 import { words } from "../shared/words/index.ts";
 import { AllChanges } from "./changes.tsx";
+import { FindCode } from "./codes.tsx";
 import { CountyPage } from "./county.tsx";
 import { DisputesPage } from "./disputes.tsx";
 import { Front, Method, Waiting } from "./front.tsx";
@@ -48,6 +49,7 @@ function linksOf(totals: Totals | null): [address: string, name: string][] {
   }
   const links: ReturnType<typeof linksOf> = [
     [CONTEST === null ? "#" : addressOfContest(null), words.board],
+    ["#check", words.checkReceipt],
     ["README.txt", words.checkLog],
   ];
   return hasTable(totals) ? [...links, [PRESS_FILE, words.download]] : links;
@@ -118,7 +120,9 @@ function Part({ totals, state }: { totals: Totals; state: ComponentChildren }) {
       {page}
     </div>
   );
-  if (unit !== null) return inner("column", <PrecinctPage id={unit} totals={totals} />);
+  const own = ARCHIVED_AT !== null && place.has("leaf") ? Number(place.get("leaf")) : undefined;
+  if (unit !== null) return inner("column", <PrecinctPage id={unit} own={own} totals={totals} />);
+  if (place.has("check") && ARCHIVED_AT !== null) return inner("column", <FindCode />);
   if (area !== undefined) return inner("", <CountyPage totals={totals} area={area} choice={{ set, choose }} />);
   if (place.has("county") && counties === null) return inner("", <Loading isHeading />);
   if (place.has("open")) return inner("column", <OpenUnits totals={totals} areas={areas} />);
@@ -161,7 +165,10 @@ const Footer = ({ totals }: { totals: Totals }) => (
           <a href={FEEDS}>{words.feeds}</a>
         </>
       ) : (
-        <a href="README.txt">{words.checkLog}</a>
+        <>
+          <a href="#check">{words.checkReceipt}</a>
+          <a href="README.txt">{words.checkLog}</a>
+        </>
       )}
       {!totals.embargoed && hasTable(totals) && (
         <a href={PRESS_FILE} download>

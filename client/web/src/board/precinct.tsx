@@ -16,17 +16,21 @@ import {
   useDocument,
 } from "../shared/results/documents.ts";
 import { count, oneDecimal } from "../shared/results/numbers.ts";
+import { Events } from "../shared/story/events.tsx";
 import { contestWords } from "../shared/words/contests.ts";
 import { findings as meanings } from "../shared/words/findings.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
+import { storyWords } from "../shared/words/story.ts";
 import { Award } from "./award.tsx";
+import { FateOfCode } from "./codes.tsx";
 import { Loading } from "./loading.tsx";
 import { PaperOfPrecinct } from "./paper.tsx";
 import { stateInWords } from "./precinct-state.ts";
 import { EmbargoLine } from "./state.tsx";
 
-export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
+/** `own` is the leaf of a code that the reader has looked up in an archive. */
+export function PrecinctPage({ id, own, totals }: { id: string; own: number | undefined; totals: Totals }) {
   const precinct = useDocument<Precinct>(pathOf(`precinct/${encodeURIComponent(id)}`, null), totals);
   const title = precinct === null || precinct === "unknown" ? totals.title : precinct.name;
   useEffect(() => {
@@ -59,6 +63,7 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
           </p>
         ))}
       <EmbargoLine totals={totals} />
+      {own !== undefined && sheet !== null && <FateOfCode own={own} sheet={sheet} />}
       {sheet === null && precinct.contests !== undefined && (
         <p>
           {contestWords.onSheet}: <span translate={false}>{precinct.contests.join(" · ")}</span>
@@ -66,6 +71,12 @@ export function PrecinctPage({ id, totals }: { id: string; totals: Totals }) {
       )}
       {sheet === null && <PaperOfPrecinct precinct={precinct} totals={totals} />}
       {sheet !== null && <Published precinct={precinct} sheet={sheet} totals={totals} />}
+      {sheet?.story !== undefined && (
+        <>
+          <h2>{storyWords.title}</h2>
+          <Events story={sheet.story} rules={parseRules(sheet.rules)} own={own} />
+        </>
+      )}
       {sheet !== null && ARCHIVED_AT === null && (
         <p>
           <a class="button second" href={`/check#leaf=${leaf}`}>
@@ -90,7 +101,7 @@ function Published({ precinct, sheet, totals }: { precinct: Precinct; sheet: Pre
   const checks = (
     <>
       <PaperOfPrecinct precinct={precinct} totals={totals} />
-      <Checks rules={rules} sheet={sheet} isPaperNamed={precinct.paper === "agrees"} />
+      <Checks rules={rules} sheet={sheet} />
     </>
   );
   return (
@@ -148,7 +159,12 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
     contest === null
       ? totals.groups.some((group) => group.id === id && group.withdrawn)
       : sheet.withdrawn?.includes(wholeGroup(rules, id)) === true;
-  const rows = groups.filter(({ id }) => contest !== null || form.columns.some((column) => number(id, column.id) > 0));
+  const changed = sheet.story?.events.find(({ kind }) => kind === "reported")?.outdated ?? [];
+  const earlier = (group: string, column: string): number | undefined =>
+    changed.find((cell) => cell.group === wholeGroup(rules, group) && cell.column === column)?.before;
+  const hasFigures = (id: string): boolean =>
+    form.columns.some((column) => number(id, column.id) > 0 || earlier(id, column.id) !== undefined);
+  const rows = groups.filter(({ id }) => contest !== null || hasFigures(id));
   const isQuestion = groups.some(({ id }) => sheet.answers?.includes(wholeGroup(rules, id)));
   return (
     <section class="scroll" tabIndex={0} aria-label={contest?.name ?? words.sheet}>
@@ -181,8 +197,10 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
                   byRules !== undefined &&
                   byRules !== number(id, column) &&
                   sheet.findings.some(({ code }) => code.startsWith("E_"));
+                const was = earlier(id, column);
                 return (
                   <td key={column} class={differs ? "differs" : ""}>
+                    {was !== undefined && <small class="was">{`${storyWords.was} ${count(was)}`}</small>}
                     {count(number(id, column))}
                     {differs && <small>{words.byRules(count(byRules))}</small>}
                   </td>
@@ -197,16 +215,8 @@ function Figures({ rules, sheet, totals }: { rules: Rules; sheet: PrecinctSheet;
   );
 }
 
-/** The findings, the records that agree with the figures, and the disputes. */
-function Checks({
-  rules,
-  sheet: { findings, agreeing, notes },
-  isPaperNamed,
-}: {
-  rules: Rules;
-  sheet: PrecinctSheet;
-  isPaperNamed: boolean;
-}) {
+/** The findings, and the reviews that have accepted them. */
+function Checks({ rules, sheet: { findings, notes } }: { rules: Rules; sheet: PrecinctSheet }) {
   const noteAt = (leaf: number | null): PrecinctSheet["notes"][number] | undefined =>
     notes.find((note) => note.leaf === leaf);
   const lineOf = (text: string | undefined, word: string): string => valueIn(text ?? "", word) ?? "";
@@ -228,16 +238,6 @@ function Checks({
       if (finding.settled_by === null) return [sentenceOf(finding), "notes"];
       return [`✓ ${words.accepted(review?.signers ?? 1, sentenceOf(finding), lineOf(review?.text, "reason"))}`, "done"];
     });
-  const agree = agreeing
-    .map(noteAt)
-    .filter((note) => !isPaperNamed || lineOf(note?.text, "channel") !== "paper")
-    .map((note): [string, string] => [
-      `✓ ${words.agrees[`${note?.kind} ${lineOf(note?.text, "channel")}`.trim()] ?? words.agreesElse}`,
-      "done",
-    ]);
-  const disputed = notes
-    .filter(({ kind }) => kind === "dispute")
-    .map(({ text }): [string, string] => [words.disputedBecause(lineOf(text, "reason")), "notes"]);
   return (
     <>
       {open.length > 0 && (
@@ -250,7 +250,7 @@ function Checks({
           </ul>
         </div>
       )}
-      {[...new Map([...agree, ...found, ...disputed])].map(([sentence, look]) => (
+      {[...new Map(found)].map(([sentence, look]) => (
         <p key={sentence} class={look}>
           {sentence}
         </p>
@@ -265,8 +265,8 @@ function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; 
   );
   const photographs = [...new Set(named)].filter((hash) => scans.every(({ original }) => original !== hash));
   return (
-    <>
-      <h2>{words.record}</h2>
+    <details>
+      <summary>{words.record}</summary>
       {photographs.length > 0 && (
         <div class="notes">
           <p>{words.photographs}</p>
@@ -283,7 +283,7 @@ function Notes({ precinct: { scans }, sheet: { notes } }: { precinct: Precinct; 
           </pre>
         </details>
       ))}
-    </>
+    </details>
   );
 }
 

@@ -4,17 +4,30 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { fingerprintOf, isShort, parseFingerprint, pins } from "../../../verifier/src/code.ts";
 import type { Figures } from "../../../verifier/src/figures.ts";
 import type { Unit } from "../shared/api.ts";
+import { Calling } from "../shared/calling.tsx";
 import { ownNumbers, partGroup, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Column, Rules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
+import { ChangedNumbers, Events } from "../shared/story/events.tsx";
+import { type Fate, fateOf } from "../shared/story/fate.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, day, time } from "../shared/words/language.ts";
 import { words } from "../shared/words/report/index.ts";
+import { storyWords } from "../shared/words/story.ts";
 import { Certified } from "./certification.tsx";
 import { ByContest } from "./contests.tsx";
 import type { Told } from "./en.ts";
 import type { Checked, Judgement } from "./judge.ts";
-import { type Presence, type UnderEmbargo, type UnitNow, countingIn, useNow, usePresence, whichCounts } from "./now.ts";
+import {
+  countingIn,
+  type Presence,
+  type UnderEmbargo,
+  type UnitNow,
+  useIsConfirmed,
+  useNow,
+  usePresence,
+  whichCounts,
+} from "./now.ts";
 import { say } from "./words.ts";
 
 type Look = "done" | "again" | "wrong";
@@ -26,28 +39,95 @@ function Panel({ look, told: [title, sentence, advice] }: { look: Look; told: To
   useEffect(() => heading.current?.focus({ preventScroll: true }), [title, sentence]);
   return (
     <div class={`panel answer ${look}`}>
-      <h1 ref={heading} tabIndex={-1}>{SHAPES[look]} {title}</h1>
-      <p><strong>{sentence}</strong></p>
+      <h1 ref={heading} tabIndex={-1}>
+        {SHAPES[look]} {title}
+      </h1>
+      <p>
+        <strong>{sentence}</strong>
+      </p>
       {advice !== "" && <p>{advice}</p>}
     </div>
   );
 }
 
 /** Why there is no answer, and what to do next. */
-export function Problem({ judgement, check }: { judgement: Exclude<Judgement, Checked>; check: (code: string) => void }) {
+export function Problem({
+  judgement,
+  check,
+}: {
+  judgement: Exclude<Judgement, Checked>;
+  check: (code: string) => void;
+}) {
   if (judgement.kind === "slip") {
     const { slip, code } = judgement;
-    const sentence = slip.kind === "letter" ? say.slip.letter(slip.typed, slip.letter, slip.group, slip.right) : say.slip[slip.kind](slip.group, slip.right);
-    return <><Panel look="again" told={[say.slipTitle, sentence, ""]} /><p class="row"><button type="button" onClick={() => check(code)}>{say.checkRight}</button></p></>;
+    const sentence =
+      slip.kind === "letter"
+        ? say.slip.letter(slip.typed, slip.letter, slip.group, slip.right)
+        : say.slip[slip.kind](slip.group, slip.right);
+    return (
+      <>
+        <Panel look="again" told={[say.slipTitle, sentence, ""]} />
+        <p class="row">
+          <button type="button" onClick={() => check(code)}>
+            {say.checkRight}
+          </button>
+        </p>
+      </>
+    );
   }
   if (judgement.kind === "embargoed") {
     const { leafIndex, expected } = judgement.embargo;
     const sentence = leafIndex === null ? say.embargo.closed : say.embargo.hasEntry(count(leafIndex));
-    return <Panel look="again" told={[say.embargo.title, sentence, say.embargo.later(time(expected), day(expected))]} />;
+    return (
+      <Panel look="again" told={[say.embargo.title, sentence, say.embargo.later(time(expected), day(expected))]} />
+    );
   }
+  if (judgement.kind === "sheet") return <OfSheet {...judgement} />;
   const { problem } = judgement;
-  const told = problem.kind === "length" ? say.wrongLength(problem.symbols.length) : problem.kind === "word" ? say.wrongWord(problem.word, problem.place) : say.problems[problem.kind];
-  return <Panel look={["changed", "untrue", "election", "card"].includes(problem.kind) ? "wrong" : "again"} told={told ?? ["", "", ""]} />;
+  const told =
+    problem.kind === "length"
+      ? say.wrongLength(problem.symbols.length)
+      : problem.kind === "word"
+        ? say.wrongWord(problem.word, problem.place)
+        : say.problems[problem.kind];
+  return (
+    <Panel
+      look={["changed", "untrue", "election", "card"].includes(problem.kind) ? "wrong" : "again"}
+      told={told ?? ["", "", ""]}
+    />
+  );
+}
+
+/** A sheet's square code names only its precinct, so the answer is the precinct's story. */
+function OfSheet({ unit, opened }: Extract<Judgement, { kind: "sheet" }>) {
+  const [name, now] = [opened.names.get(unit) ?? unit, useNow(unit, "")];
+  const story = typeof now === "string" || "current" in now ? null : now.story;
+  return (
+    <>
+      <Panel look="again" told={say.sheet(name)} />
+      {story != null && (
+        <>
+          <h2>{storyWords.title}</h2>
+          {story.events.length === 0 ? <p>{say.nothingCounts(name)}</p> : <Events story={story} rules={opened.rules} />}
+        </>
+      )}
+      <p>
+        <a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a>
+      </p>
+    </>
+  );
+}
+
+/** The answer if there is more to say than that the receipt is genuine. `genuine` is the sentence about the receipt. */
+function answerFor(fate: Fate | null, name: string, genuine: string, isConfirmed: boolean): [Look, Told] | null {
+  if (fate?.kind === "certified" && isConfirmed)
+    return ["done", [fate.title, `${name}. ${storyWords.unchanged}`, genuine]];
+  if (fate?.kind === "byReviewers" || fate?.kind === "byReport")
+    return [
+      "again",
+      [fate.title, fate.reason === "" ? `${name}.` : `${name}. ${storyWords.reason} “${fate.reason}”`, genuine],
+    ];
+  return null;
 }
 
 export function Answer({ judgement }: { judgement: Checked }) {
@@ -57,32 +137,95 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const name = unit === null ? null : (opened.names.get(unit) ?? unit);
   const isGood = verdict.kind === "recorded";
   // A second entry may mark a number as unreadable.
-  const figures = isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
+  const figures =
+    isGood && leaf !== null && !/^(attendees|votes|delegates|cell) (.* )?-$/m.test(leaf.text) ? leaf.figures : null;
   const mayCount = isGood && (leaf?.report !== null || figures !== null);
   const now = useNow(mayCount ? unit : null, hash);
   const presence = usePresence(judgement, now);
   const [look, told] = answerOf(judgement, name, presence);
+  const isConfirmed = useIsConfirmed(judgement, now);
+  const traced = typeof now === "string" || "current" in now || presence !== "kept" ? null : now;
+  const story = traced?.story ?? null;
+  const own = story?.events.find(({ leaf_hash: other }) => other === hash);
+  const fate = story === null || own === undefined || look !== "done" ? null : fateOf(story, own, traced?.head != null);
+  const fateful = answerFor(fate, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true);
+  const hasSameNumbers = fate?.kind === "counts" || fate?.kind === "certified";
   // A reader may see only the first screen, so it must say if a genuine report does not count.
-  const isOutdated = look === "done" && presence === "kept" && leaf?.type !== "attest" && typeof now !== "string" && whichCounts(now, judgement) !== "this";
-  const outdated = (one: Unit | UnderEmbargo): Told => [say.outdated, (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""), `${say.genuine}: ${told[1]}`];
+  const isOutdated =
+    look === "done" &&
+    presence === "kept" &&
+    leaf?.type !== "attest" &&
+    typeof now !== "string" &&
+    !hasSameNumbers &&
+    whichCounts(now, judgement) !== "this";
+  const outdated = (one: Unit | UnderEmbargo): Told => [
+    say.outdated,
+    (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""),
+    `${say.genuine}: ${told[1]}`,
+  ];
   const mayBeEmbargoed = typeof now === "string" ? now === "offline" && opened.rules.hasEmbargo : "current" in now;
   return (
     <>
-      {isOutdated ? <Panel look="again" told={outdated(now)} /> : <Panel look={look} told={told} />}
+      {fateful !== null ? (
+        <Panel look={fateful[0]} told={fateful[1]} />
+      ) : isOutdated ? (
+        <Panel look="again" told={outdated(now)} />
+      ) : (
+        <Panel look={look} told={told} />
+      )}
       {presence === "unchecked" && <Notice>{say.unchecked}</Notice>}
+      {isConfirmed === false && presence === "kept" && <Notice>{say.unconfirmed}</Notice>}
       {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
-      {figures !== null && <Numbers figures={figures} rules={opened.rules} />}
-      {isGood && unit !== null && name !== null && <Now unit={unit} name={name} judgement={judgement} now={mayCount && (presence === "kept" || typeof now === "string") ? now : null} />}
+      {fate !== null && <ChangedNumbers fate={fate} rules={opened.rules} />}
+      {isGood && unit !== null && name !== null && (
+        <Now
+          unit={unit}
+          name={name}
+          judgement={judgement}
+          hasSameNumbers={hasSameNumbers}
+          now={mayCount && (presence === "kept" || typeof now === "string") ? now : null}
+        />
+      )}
+      {story !== null && (
+        <>
+          <h2>{storyWords.title}</h2>
+          <Events story={story} rules={opened.rules} own={own?.leaf_index} />
+        </>
+      )}
+      {fate !== null && !hasSameNumbers && (
+        <p>
+          <Calling text={say.ifWrong} telephone={opened.rules.telephone} />
+        </p>
+      )}
+      {figures !== null && (
+        <>
+          <h2>{say.onReceipt}</h2>
+          <Numbers figures={figures} rules={opened.rules} />
+        </>
+      )}
       <details>
         <summary>{say.steps}</summary>
         <p>{say.stepsHint}</p>
         <ul class="steps">
-          {checks.map(({ name: step, result, sentence }) => <Step key={step} mark={{ passed: "✓", failed: "✕", not_checked: "–" }[result]} sentence={sentence} />)}
-          {ignored.map((sentence) => <Step key={sentence} mark="–" sentence={sentence} />)}
+          {checks.map(({ name: step, result, sentence }) => (
+            <Step key={step} mark={{ passed: "✓", failed: "✕", not_checked: "–" }[result]} sentence={sentence} />
+          ))}
+          {ignored.map((sentence) => (
+            <Step key={sentence} mark="–" sentence={sentence} />
+          ))}
         </ul>
-        <p class="code" translate={false}>{code}</p>
-        {leaf !== null && <><h2>{say.signed}</h2><pre tabIndex={0} translate={false}>{leaf.text}</pre></>}
+        <p class="code" translate={false}>
+          {code}
+        </p>
+        {leaf !== null && (
+          <>
+            <h2>{say.signed}</h2>
+            <pre tabIndex={0} translate={false}>
+              {leaf.text}
+            </pre>
+          </>
+        )}
       </details>
       <Fingerprint genesis={opened.election.genesis} />
     </>
@@ -90,22 +233,39 @@ export function Answer({ judgement }: { judgement: Checked }) {
 }
 
 /** The verdict in the words of a reader who wants to know whether the numbers are genuine. */
-function answerOf({ found: { verdict, leaf, checks, code }, certification, opened }: Checked, name: string | null, presence: Presence): [Look, Told] {
+function answerOf(
+  { found: { verdict, leaf, checks, code }, certification, opened }: Checked,
+  name: string | null,
+  presence: Presence,
+): [Look, Told] {
   const hasUnknownSigner = checks.some(({ name: step, result }) => step === "author" && result !== "passed");
   switch (verdict.kind) {
-    case "invalid": return ["wrong", say.invalid[verdict.reason]];
-    case "not_yet_witnessed": return ["again", say.fewConfirmed(verdict.got, verdict.need)];
-    case "needs_newer_bundle": return ["again", say.olderElection];
-    case "needs_newer_program": return ["again", say.olderPage];
+    case "invalid":
+      return ["wrong", say.invalid[verdict.reason]];
+    case "not_yet_witnessed":
+      return ["again", say.fewConfirmed(verdict.got, verdict.need)];
+    case "needs_newer_bundle":
+      return ["again", say.olderElection];
+    case "needs_newer_program":
+      return ["again", say.olderPage];
     case "recorded":
     case "recorded_unread":
       if (presence === "lost" || (verdict.lost !== null && presence !== "kept")) return ["again", say.lost];
-      if (leaf === null) return ["done", [say.genuine, say.unread(code), opened.rules.hasEmbargo ? say.embargo.closed : ""]];
-      if (certification !== null) return ["done", hasUnknownSigner ? [say.recorded, say.certification.is, say.admittedSigners] : [say.genuine, say.certification.is, ""]];
+      if (leaf === null)
+        return ["done", [say.genuine, say.unread(code), opened.rules.hasEmbargo ? say.embargo.closed : ""]];
+      if (certification !== null)
+        return [
+          "done",
+          hasUnknownSigner
+            ? [say.recorded, say.certification.is, say.admittedSigners]
+            : [say.genuine, say.certification.is, ""],
+        ];
       if (name === null) return ["done", [say.genuine, say.entry(null), ""]];
       if (hasUnknownSigner) {
         // People at headquarters make their keys during the night, so the election's files never have them.
-        return leaf.signers.who === "role" ? ["done", [say.recorded, sentenceOf(leaf.type, false, name), say.admittedSigners]] : ["again", [say.recorded, say.unknownSigner(name), ""]];
+        return leaf.signers.who === "role"
+          ? ["done", [say.recorded, sentenceOf(leaf.type, false, name), say.admittedSigners]]
+          : ["again", [say.recorded, say.unknownSigner(name), ""]];
       }
       return ["done", [say.genuine, sentenceOf(leaf.type, leaf.signers.who === "chair", name), ""]];
   }
@@ -119,16 +279,27 @@ function sentenceOf(type: string, isChairs: boolean, name: string): string {
 
 /** The figures with the names from the rule file. For the form of Iowa 2020 the page has its own names. */
 function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
-  const numbers = new Map(figures.cells.map(({ column, group, count: number }) => [`${column} ${group}`, Number(number)]));
+  const numbers = new Map(
+    figures.cells.map(({ column, group, count: number }) => [`${column} ${group}`, Number(number)]),
+  );
   const of = (column: string, group: string): number => numbers.get(`${column} ${group}`) ?? 0;
   const rows = [...new Set(figures.cells.map(({ group }) => group))].filter((group) => group !== "-");
-  const lines = (columns: Column[], row: string) => columns.map(({ id, name }) => <p key={id} class="room"><span>{name === "" ? say.people : label(name)}</span> <strong>{count(of(id, row))}</strong></p>);
+  const lines = (columns: Column[], row: string) =>
+    columns.map(({ id, name }) => (
+      <p key={id} class="room">
+        <span>{name === "" ? say.people : label(name)}</span> <strong>{count(of(id, row))}</strong>
+      </p>
+    ));
   return (
     <>
       {lines(rules.form.room, "-")}
       <ByContest rules={rules} rows={rows} as="h2">
         {(part) => (
-          <Groups part={part} listed={rows.flatMap((row) => partGroup(part, row) ?? [])} of={(column, group) => of(column, wholeGroup(part, group))}>
+          <Groups
+            part={part}
+            listed={rows.flatMap((row) => partGroup(part, row) ?? [])}
+            of={(column, group) => of(column, wholeGroup(part, group))}
+          >
             {lines(ownNumbers(part), part.contest?.id ?? "")}
           </Groups>
         )}
@@ -138,19 +309,53 @@ function Numbers({ figures, rules }: { figures: Figures; rules: Rules }) {
 }
 
 /** The groups of one contest, or all if there are no contests. `listed` are those in the signed text. */
-function Groups({ part, listed, of, children }: { part: Rules; listed: string[]; of: (column: string, group: string) => number; children: ComponentChildren }) {
+function Groups({
+  part,
+  listed,
+  of,
+  children,
+}: {
+  part: Rules;
+  listed: string[];
+  of: (column: string, group: string) => number;
+  children: ComponentChildren;
+}) {
   const { columns } = part.form;
   const nameOf = ({ id, name }: Column): string => (name === "" ? (say.columns[id] ?? id) : label(name));
   // A stored election may lack a candidate who was added later. That row has its id as its name.
   const unnamed = listed.filter((group) => !part.groups.some(({ id }) => id === group));
   const groups = [...part.groups, ...unnamed.map((id) => ({ id, name: id }))];
   // A contest without votes would be an empty table.
-  const rows = groups.filter(({ id }) => (part.contest !== null && listed.includes(id)) || columns.some((column) => of(column.id, id) > 0));
+  const rows = groups.filter(
+    ({ id }) => (part.contest !== null && listed.includes(id)) || columns.some((column) => of(column.id, id) > 0),
+  );
   return (
     <>
       <table class={`numbers ${columns.length > 3 ? "many" : ""}`}>
-        <thead><tr><th scope="col">{part.contest === null ? say.group : words.choice}</th>{columns.map((column) => <th key={column.id} scope="col">{nameOf(column)}</th>)}</tr></thead>
-        <tbody>{rows.map(({ id, name }) => <tr key={id}><th scope="row" translate={false}>{label(name)}</th>{columns.map((column) => <td key={column.id} data-column={nameOf(column)}>{count(of(column.id, id))}</td>)}</tr>)}</tbody>
+        <thead>
+          <tr>
+            <th scope="col">{part.contest === null ? say.group : words.choice}</th>
+            {columns.map((column) => (
+              <th key={column.id} scope="col">
+                {nameOf(column)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(({ id, name }) => (
+            <tr key={id}>
+              <th scope="row" translate={false}>
+                {label(name)}
+              </th>
+              {columns.map((column) => (
+                <td key={column.id} data-column={nameOf(column)}>
+                  {count(of(column.id, id))}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
       </table>
       {children}
       {rows.length < groups.length && <p class="soft">{say.othersZero}</p>}
@@ -159,11 +364,44 @@ function Groups({ part, listed, of, children }: { part: Rules; listed: string[];
 }
 
 /** `now` is null for an entry that cannot count, or that the log may lack. */
-function Now({ unit, name, judgement, now }: { unit: string; name: string; judgement: Checked; now: UnitNow | null }) {
-  const see = <p><a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a></p>;
+function Now({
+  unit,
+  name,
+  judgement,
+  hasSameNumbers,
+  now,
+}: {
+  unit: string;
+  name: string;
+  judgement: Checked;
+  hasSameNumbers: boolean;
+  now: UnitNow | null;
+}) {
+  const see = (
+    <p>
+      <a href={`/#unit=${encodeURIComponent(unit)}`}>{say.seeUnit(name)}</a>
+    </p>
+  );
   if (now === null) return see;
-  if (typeof now !== "string" && "current" in now) return <section><h2>{say.now}</h2><p>{standingUnderEmbargo(now, name, judgement)}</p>{see}</section>;
-  return <section><h2>{say.now}</h2>{typeof now === "string" ? <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p> : <Standing unit={now} name={name} hash={judgement.leaf} />}{see}</section>;
+  if (typeof now !== "string" && "current" in now)
+    return (
+      <section>
+        <h2>{say.now}</h2>
+        <p>{standingUnderEmbargo(now, name, judgement)}</p>
+        {see}
+      </section>
+    );
+  return (
+    <section>
+      <h2>{say.now}</h2>
+      {typeof now === "string" ? (
+        <p role="status">{now === "asking" ? say.asking : say.cannotAsk}</p>
+      ) : (
+        <Standing unit={now} name={name} hash={judgement.leaf} hasSameNumbers={hasSameNumbers} />
+      )}
+      {see}
+    </section>
+  );
 }
 
 function standingUnderEmbargo(now: UnderEmbargo, name: string, judgement: Checked): string {
@@ -172,20 +410,58 @@ function standingUnderEmbargo(now: UnderEmbargo, name: string, judgement: Checke
   return judgement.found.leaf?.type === "attest" ? say.embargo.notCompared : say.replaced(name);
 }
 
-function Standing({ unit, name, hash }: { unit: Unit; name: string; hash: string }) {
+function Standing({
+  unit,
+  name,
+  hash,
+  hasSameNumbers,
+}: {
+  unit: Unit;
+  name: string;
+  hash: string;
+  hasSameNumbers: boolean;
+}) {
   const [{ head, result }, counting] = [unit, countingIn(unit)];
   if (head === null) return <Notice>{say.nothingCounts(name)}</Notice>;
-  const agrees = unit.beside.some(({ leaf_hash: other, standing }) => other === hash && standing === "attestation, agrees");
-  if (counting !== hash && !agrees) return <><Notice>{say.replaced(name)}</Notice><p><a class="button second" href={`#leaf=${counting}`}>{say.seeNewer}</a></p></>;
+  if (counting !== hash && !hasSameNumbers)
+    return (
+      <p>
+        {say.replaced(name)} <a href={`#leaf=${counting}`}>{say.seeNewer}</a>
+      </p>
+    );
   const sentence = say.standing[result.standing];
-  return <>{result.standing === "held" ? <Notice>{sentence}</Notice> : <p>{sentence}</p>}{!result.released && <p>{say.notReleased}</p>}</>;
+  return (
+    <>
+      {result.standing === "held" ? <Notice>{sentence}</Notice> : <p>{sentence}</p>}
+      {!result.released && <p>{say.notReleased}</p>}
+    </>
+  );
 }
 
-const Notice = ({ children }: { children: ComponentChildren }) => <p class="again"><b>!</b> {children}</p>;
+const Notice = ({ children }: { children: ComponentChildren }) => (
+  <p class="again">
+    <b>!</b> {children}
+  </p>
+);
 
 /** A step of the verification. Names and keys are between backticks. */
 function Step({ mark, sentence }: { mark: string; sentence: string }) {
-  return <li><b>{mark}</b> <span>{sentence.split("`").map((part, at) => (at % 2 === 1 ? <code key={at} translate={false}>{part}</code> : part))}</span></li>;
+  return (
+    <li>
+      <b>{mark}</b>{" "}
+      <span>
+        {sentence.split("`").map((part, at) =>
+          at % 2 === 1 ? (
+            <code key={at} translate={false}>
+              {part}
+            </code>
+          ) : (
+            part
+          ),
+        )}
+      </span>
+    </li>
+  );
 }
 
 function Fingerprint({ genesis }: { genesis: Uint8Array }) {
@@ -195,13 +471,31 @@ function Fingerprint({ genesis }: { genesis: Uint8Array }) {
     <details>
       <summary>{say.election}</summary>
       <p>{say.fingerprintHint}</p>
-      <p class="code" translate={false}>{fingerprintOf(genesis)}</p>
+      <p class="code" translate={false}>
+        {fingerprintOf(genesis)}
+      </p>
       <label for="fingerprint">{say.fingerprint}</label>
-      <p><input id="fingerprint" autocomplete="off" autocapitalize="characters" spellcheck={false} value={typed} onInput={({ currentTarget }) => setTyped(currentTarget.value)} /></p>
+      <p>
+        <input
+          id="fingerprint"
+          autocomplete="off"
+          autocapitalize="characters"
+          spellcheck={false}
+          value={typed}
+          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        />
+      </p>
       <div aria-live="polite">
-        {typed.trim() !== "" && (published === null ? <p>{say.misreadFingerprint}</p>
-          : !pins(published, genesis) ? <Says what="wrong">{say.otherFingerprint}</Says>
-            : isShort(published) ? <Says what="again">{say.shortFingerprint}</Says> : <Says what="done">{say.fits}</Says>)}
+        {typed.trim() !== "" &&
+          (published === null ? (
+            <p>{say.misreadFingerprint}</p>
+          ) : !pins(published, genesis) ? (
+            <Says what="wrong">{say.otherFingerprint}</Says>
+          ) : isShort(published) ? (
+            <Says what="again">{say.shortFingerprint}</Says>
+          ) : (
+            <Says what="done">{say.fits}</Says>
+          ))}
       </div>
     </details>
   );

@@ -9,7 +9,7 @@ const otherElection: Told = ["Another election", "This receipt is for another el
 
 export const en = {
   title: "Check a receipt",
-  lede: "A receipt proves which numbers a precinct sent. This page checks it on your own device.",
+  lede: "A receipt proves which numbers a precinct sent. This page checks it on your own device, and shows whether the numbers count.",
   code: "Code or link from the receipt",
   codeHint: "The code has 18 letters and digits, such as G2HP-YXPC-V819-BHS9-FA. Did somebody read it to you? Then type the words: golf, two, hotel, papa …",
   check: "Check",
@@ -50,6 +50,10 @@ export const en = {
   unread: (code: string) => `The log has a report with the code ${code}. To see its numbers, connect to a network and check again.`,
   lost: ["Genuine, but lost", "The receipt is valid, but the election's log has lost this entry.", "Keep the receipt, and call headquarters."] as Told,
   unchecked: "This page could not check whether the log still has this entry.",
+  unconfirmed: "This page could not check with a majority of the election's computers whether these numbers count. What follows is the word of one.",
+  onReceipt: "The numbers on this receipt",
+  ifWrong: "If this is wrong, call headquarters ☎.",
+  sheet: (unit: string): Told => [`The sheet of ${unit}`, "Its square code names the precinct, but not the numbers that were sent.", "To check those, type the receipt's code below."],
   fewConfirmed: (got: number, need: number): Told => ["Not proven yet", `${got} of the ${need} computers that are needed have signed for this report.`, "Keep the receipt, and check it again in a minute."],
   olderPage: ["Cannot be checked yet", "The nodes have signed this entry, but this page does not know its kind.", "Update this page: load it again with a network. If the answer stays the same, do not trust the entry, and ask the party."] as Told,
   olderElection: ["Cannot be checked yet", "This receipt is newer than the election's files on this device.", "Connect to a network and check again."] as Told,
@@ -110,6 +114,8 @@ export const en = {
     empty: ["Nothing to check yet", "Type the code from the receipt, or open its file.", ""],
     other: ["Not a receipt", "This is neither a receipt nor its code.", "Type the 18 letters and digits from the receipt, or open the receipt file."],
     practice: ["Only practice", "This receipt is from practice. Nothing was sent.", "On caucus night, use the receipt that you get for your real report."],
+    spare: ["A spare sheet", "The square code of this sheet names no precinct.", "Type the receipt's code that was written on the sheet or on its stub."],
+    foreign: ["Another election", "This sheet was printed for another election or for a rehearsal.", "Open this page at the address on the sheet's stub."],
     card: ["Keep this secret", "This is a chair's card, not a receipt.", "Do not show it to anybody."],
     changed, unknown: ["Not found", "The election's log has no report with this code.", "Compare the code with the receipt. If it is the same, call headquarters."],
     offline: ["No connection", "To find a report by its code, this page needs a network.", "Connect and check again, or open the receipt file, which works without a network."],

@@ -6,7 +6,7 @@ const otherElection: Told = ["Otra elección", "Este recibo es de otra elección
 
 export const es: CheckWords = {
   title: "Comprobar un recibo",
-  lede: "Un recibo demuestra qué números envió un precinto. Esta página lo comprueba en su propio dispositivo.",
+  lede: "Un recibo demuestra qué números envió un precinto. Esta página lo comprueba en su propio dispositivo, y muestra si los números cuentan.",
   code: "Código o enlace del recibo",
   codeHint: "El código tiene 18 letras y cifras, por ejemplo G2HP-YXPC-V819-BHS9-FA. ¿Se lo leyeron en voz alta? Escriba las palabras: golf, dos, hotel, papa…",
   check: "Comprobar",
@@ -47,6 +47,10 @@ export const es: CheckWords = {
   unread: (code) => `El registro tiene un reporte con el código ${code}. Para ver sus números, conéctese a una red y compruebe otra vez.`,
   lost: ["Auténtico, pero perdido", "El recibo es válido, pero el registro de la elección perdió esta entrada.", "Guarde el recibo y llame a la sede."],
   unchecked: "Esta página no pudo comprobar si el registro aún tiene esta entrada.",
+  unconfirmed: "Esta página no pudo comprobar con la mayoría de las computadoras de la elección si estos números cuentan. Lo que sigue lo dice una sola.",
+  onReceipt: "Los números de este recibo",
+  ifWrong: "Si esto está mal, llame a la sede ☎.",
+  sheet: (unit) => [`La hoja de ${unit}`, "Su código cuadrado nombra el precinto, pero no los números que se enviaron.", "Para comprobarlos, escriba abajo el código del recibo."],
   fewConfirmed: (got, need) => ["Aún sin prueba", `Han firmado este reporte ${got} de las ${need} computadoras necesarias.`, "Guarde el recibo y compruébelo otra vez en un minuto."],
   olderPage: ["Aún no se puede comprobar", "Los nodos firmaron esta entrada, pero esta página no conoce su tipo.", "Actualice esta página: cárguela de nuevo con conexión. Si la respuesta no cambia, no confíe en la entrada y consulte al partido."],
   olderElection: ["Aún no se puede comprobar", "Este recibo es más nuevo que los archivos de la elección en este dispositivo.", "Conéctese a una red y compruebe otra vez."],
@@ -107,6 +111,8 @@ export const es: CheckWords = {
     empty: ["Aún no hay nada que comprobar", "Escriba el código del recibo o abra su archivo.", ""],
     other: ["No es un recibo", "Esto no es un recibo ni su código.", "Escriba las 18 letras y cifras del recibo o abra el archivo del recibo."],
     practice: ["Solo una práctica", "Este recibo es de una práctica. No se envió nada.", "La noche del caucus, use el recibo que reciba por su reporte real."],
+    spare: ["Una hoja de reserva", "El código cuadrado de esta hoja no nombra ningún precinto.", "Escriba el código del recibo que se anotó en la hoja o en su talón."],
+    foreign: ["Otra elección", "Esta hoja se imprimió para otra elección o para un ensayo.", "Abra esta página en la dirección del talón de la hoja."],
     card: ["Guárdela en secreto", "Esta es la tarjeta de la persona que preside un caucus, no un recibo.", "No se la muestre a nadie."],
     changed,
     unknown: ["No se encontró", "El registro de la elección no tiene ningún reporte con este código.", "Compare el código con el recibo. Si es igual, llame a la sede."],

@@ -1,8 +1,11 @@
 /** Recognises what a reader enters: a receipt, the text of a square code, or a code that people read to each other. */
 import { asWritten, fromUtf8, utf8, wasReceipt } from "../../../verifier/src/bytes.ts";
 import { parseCode, plain } from "../../../verifier/src/code.ts";
+import { type SheetCode, parseSheetCode } from "../shared/sheet/code.ts";
 
 export type Given =
+  /** The square code of a paper sheet. */
+  | { kind: "sheet"; code: SheetCode }
   /** A receipt file or its JSON, even if it was changed. */
   | { kind: "receipt"; bytes: Uint8Array }
   /** The text of a square code that contains the proof. */
@@ -32,6 +35,8 @@ export function readGiven(given: Uint8Array): Given {
   if (text === "") return { kind: "empty" };
   if (/PRIVATE\+KEY|#card=/.test(text)) return { kind: "card" };
   if (/\bPRACTICE\b/.test(text)) return { kind: "practice" };
+  const sheet = parseSheetCode(text);
+  if (sheet !== null) return { kind: "sheet", code: sheet };
   const linked = /[#&](?:code|leaf|receipt)=([^&\s]+)/.exec(text)?.[1];
   if (linked !== undefined) return readGiven(utf8(unescaped(linked)));
   if (text.startsWith("PT1:")) return { kind: "qr", text };

@@ -1,11 +1,12 @@
 /** Checks what a reader has entered. The result is a verification, or a problem and what to do about it. */
-import { hex, utf8 } from "../../../verifier/src/bytes.ts";
+import { base64, hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { codeOf, nearCodes, parseCode } from "../../../verifier/src/code.ts";
 import { BadBundle, type Election } from "../../../verifier/src/election.ts";
 import { Malformed } from "../../../verifier/src/note.ts";
 import { type Receipt, parseQr, parseReceipt } from "../../../verifier/src/receipt.ts";
 import { type Verification, verify } from "../../../verifier/src/verify.ts";
 import type { Embargo } from "../shared/embargo.ts";
+import { type SheetCode, isOfElection } from "../shared/sheet/code.ts";
 import { type Certification, certificationIn } from "./certified.ts";
 import { Embargoed, type Opened, Pending, fetched, openElection } from "./election.ts";
 import { type Given, type Slip, readGiven, slipIn } from "./given.ts";
@@ -17,9 +18,10 @@ export type Judgement =
   | Checked
   /** One letter was misread. `code` is the code in the log. */
   | { kind: "slip"; slip: Slip; code: string }
+  | { kind: "sheet"; unit: string; opened: Opened }
   | { kind: "embargoed"; embargo: Embargo }
-  | { kind: "problem"; problem: Exclude<Given, { kind: "receipt" | "qr" | "handle" }> }
-  | { kind: "problem"; problem: { kind: "changed" | "unknown" | "offline" | "pending" | "election" | "untrue" | "blurred" } };
+  | { kind: "problem"; problem: Exclude<Given, { kind: "receipt" | "qr" | "handle" | "sheet" }> }
+  | { kind: "problem"; problem: { kind: "changed" | "unknown" | "offline" | "pending" | "election" | "untrue" | "blurred" | "spare" | "foreign" } };
 
 /** The longest receipt that the page stores in its own address, where it survives a reload. */
 const LONGEST_LINK = 8_000;
@@ -37,6 +39,7 @@ export async function judge(bytes: Uint8Array): Promise<Judgement> {
         return receipt === null ? problem("unknown") : await check(() => receipt, opened, `code=${codeOf(receipt.leaf)}`);
       }
       case "receipt": return await check(() => parseReceipt(given.bytes), await openElection(), linkTo(given.bytes));
+      case "sheet": return await ofSheet(given.code);
       case "qr": return await checkQr(given.text);
       case "misread": return await findSlip(given.symbols) ?? { kind: "problem", problem: given };
       default: return { kind: "problem", problem: given };
@@ -48,6 +51,12 @@ export async function judge(bytes: Uint8Array): Promise<Judgement> {
     if (error instanceof Untrue) return problem("untrue");
     return problem(error instanceof Malformed ? "changed" : "offline");
   }
+}
+
+async function ofSheet(code: SheetCode): Promise<Judgement> {
+  const opened = await openElection();
+  if (!isOfElection(code, base64(opened.election.genesis))) return problem("foreign");
+  return code.unit === null ? problem("spare") : { kind: "sheet", unit: code.unit, opened };
 }
 
 function linkTo(bytes: Uint8Array): string | null {

@@ -5,6 +5,7 @@ import { Frame } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
 import { useRenewal } from "../shared/renewal.ts";
 import { learnNodes } from "../shared/submission/nodes.ts";
+import { showTimesIn } from "../shared/words/language.ts";
 import type { Judgement } from "./judge.ts";
 import { say } from "./words.ts";
 
@@ -58,7 +59,7 @@ function Checker() {
     const readAddress = (): void => { if (hasReceipt()) void run(({ judgeText }) => judgeText(location.hash)); else restart(); };
     readAddress();
     addEventListener("popstate", readAddress);
-    void learnNodes().catch(() => undefined);
+    void learnNodes().then((node) => showTimesIn(node?.time_zone), () => undefined);
     void judging.then(({ openElection }) => openElection()).then(({ place: opened }) => setPlace(opened), () => undefined);
     return () => removeEventListener("popstate", readAddress);
   }, []);

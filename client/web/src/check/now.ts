@@ -8,6 +8,7 @@ import { get, Refused, type Unit } from "../shared/api.ts";
 import { embargoIn } from "../shared/embargo.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import { byMajority, placeAt } from "../shared/submission/place.ts";
+import { currentAt } from "../shared/submission/standing.ts";
 import type { Checked } from "./judge.ts";
 
 /** What anybody may know of a precinct under embargo. `current` is null if no report counts. */
@@ -46,12 +47,28 @@ export function usePresence(judgement: Checked, now: UnitNow): Presence {
   return isListed && presence !== "lost" ? "kept" : presence;
 }
 
-async function askMajority({ leaf, opened }: Checked): Promise<Presence> {
+async function neededFor({ opened }: Checked): Promise<number> {
   if (members().length === 0) await learnNodes().catch(() => null);
   const quorum = receiptQuorum(latest(opened.election).manifest);
-  const needed = neededOf({ quorum, isRehearsal: opened.place.rehearsal });
-  const place = await byMajority((node) => placeAt(node, leaf), String, needed);
+  return neededOf({ quorum, isRehearsal: opened.place.rehearsal });
+}
+
+async function askMajority(judgement: Checked): Promise<Presence> {
+  const place = await byMajority((node) => placeAt(node, judgement.leaf), String, await neededFor(judgement));
   return place === null ? "unchecked" : place === "lost" ? "lost" : "kept";
+}
+
+/** Whether a majority names the same current report as the node that has sent `now`. Null until that is known. */
+export function useIsConfirmed(judgement: Checked, now: UnitNow): boolean | null {
+  const [isConfirmed, setConfirmed] = useState<boolean | null>(null);
+  useEffect(() => {
+    if (typeof now === "string" || "current" in now) return;
+    const reportAt = async (node: string): Promise<string> => (await currentAt(node, now.result.unit))?.leaf_hash ?? "";
+    void neededFor(judgement)
+      .then((needed) => byMajority(reportAt, String, needed))
+      .then((report) => setConfirmed(report === (now.head?.leaf_hash ?? "")));
+  }, [now]);
+  return isConfirmed;
 }
 
 /** Whether the figures of this leaf count, those of another, or none. */

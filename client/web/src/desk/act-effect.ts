@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import type { components } from "../schema.d.ts";
 import { get } from "../shared/api.ts";
 import { valueIn } from "../shared/lines.ts";
-import { useRepeated } from "../shared/repeated.ts";
+import { useFollowed } from "./reader.ts";
 
 export type Effect = components["schemas"]["ActEffect"];
 export type Warning = components["schemas"]["Warning"];
@@ -14,9 +14,6 @@ export interface Flags {
   /** A publish or hold is also signed for the counties and precincts that earlier acts have named. */
   withNamed?: boolean;
 }
-
-/** Reports arrive while a person decides, so the effect is updated. */
-export const REFRESH_MS = 5_000;
 
 /** The text of a note, without its signatures. */
 export const textIn = (note: string): string => note.slice(0, note.lastIndexOf("\n\n") + 1);
@@ -55,14 +52,13 @@ function ofEarlierRelease(effect: Effect, text: string, { withNamed }: Flags): E
 export function useEffectOf(text: string | null, flags: Flags = {}, version: unknown = null): Effect | null {
   const [known, setKnown] = useState<ReadonlyMap<string, Effect>>(new Map());
   const path = text === null ? "" : pathOf(text, flags);
-  const look = (): void => {
-    if (text === null) return;
+  const look = (): Promise<void> | null => {
+    if (text === null) return null;
     // Answers for earlier texts may arrive later, so each is kept under its own path.
-    effectOf(text, flags).then(
-      (effect) => setKnown((last) => new Map([...[...last].slice(-8), [path, effect]])),
-      () => undefined,
+    return effectOf(text, flags).then((effect) =>
+      setKnown((last) => new Map([...[...last].slice(-8), [path, effect]])),
     );
   };
-  useRepeated(look, REFRESH_MS, [path, version]);
+  useFollowed(look, [path, version]);
   return known.get(path) ?? null;
 }

@@ -5,7 +5,6 @@ import { words } from "../shared/words/index.ts";
 import { say as chairs } from "./chairs/words.ts";
 import { say as paper } from "./paper/words.ts";
 import { together } from "./publish/act.ts";
-import { useWaiting } from "./publish/waiting.ts";
 import { say as readiness } from "./readiness/words.ts";
 import { isLate } from "./room/queues.ts";
 import type { Desk, Me, Queue } from "./session.ts";
@@ -41,7 +40,7 @@ export function Bar({
   choose: (view: View) => void;
   children: ComponentChildren;
 }) {
-  const waiting = useWaiting(desk);
+  const waiting = desk.proposals;
   const names = {
     ...say.queues,
     room: say.board,

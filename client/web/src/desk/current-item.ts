@@ -1,9 +1,8 @@
 /** The current item, and what its view can do with it. */
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { formOf, type SheetOfUnit } from "../shared/api.ts";
-import { useRepeated } from "../shared/repeated.ts";
-import { REFRESH_MS } from "./act-effect.ts";
 import type { SigningKey } from "./keys.ts";
+import { useFollowed } from "./reader.ts";
 import type { Act, Desk, Item } from "./session.ts";
 
 /** Sends an act. Null if it was refused. `tell` receives the reason; without it, the reason appears below the bar. */
@@ -93,7 +92,7 @@ export function useUnit({ unit: id }: Pick<Item, "unit">): OpenSheet | null {
       setKnown((before) => ({ first: before?.first.unit === unit ? before.first : latest, latest }));
     return latest;
   };
-  useRepeated(() => (id === null ? setKnown(null) : void read(id).catch(() => undefined)), REFRESH_MS, [id]);
+  useFollowed(async () => (id === null ? setKnown(null) : read(id)), [id]);
   return useMemo(() => {
     if (known?.first.unit !== id) return null;
     const { first, latest } = known;

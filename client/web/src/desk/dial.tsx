@@ -41,6 +41,7 @@ export function Dial({
         )}
         {reason}”
       </p>
+      {typeof item.word === "string" && item.chair?.opened === null && <p class="soft">{say.withoutPage}</p>}
       {others.length > 0 && (
         <details>
           <summary>{say.otherNumbers}</summary>

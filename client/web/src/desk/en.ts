@@ -493,7 +493,15 @@ export const en = {
   ofOtherUnit: "of another precinct that had the same counts",
   decideAgain: "Return it for a new decision",
   openDispute: (claims: string) => `A campaign's dispute awaits an answer. It claims: ${claims}.`,
-  answerDispute: "A decision here does not answer it. This command does:",
+  disputeAnswer: "Your answer, which the public reads",
+  uphold: "Uphold",
+  rejectDispute: "Reject the dispute",
+  answerChangesNothing: "Your signature alone closes the dispute, and cannot be undone. It changes no figure.",
+  disputeUpheld: "A dispute was upheld, and no figure has changed since. Two reviewers can correct the figures.",
+  disputeRejected: "The dispute is rejected. The figures are unchanged.",
+  oldParts: (time: string) => `A part of this screen could not be read again. It is from ${time}.`,
+  withoutPage:
+    "Her card was never opened, so she cannot compare the word. If she doubts you, let her call headquarters' number.",
   isPutInReview: "The precinct is under review afterwards.",
   nothingToCorrect: "Nothing to correct",
   totalChanges: (name: string, before: string, after: string, isAward: boolean) =>

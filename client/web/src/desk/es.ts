@@ -491,7 +491,16 @@ export const es: DeskWords = {
   ofOtherUnit: "de otro precinto que tenía los mismos conteos",
   decideAgain: "Devolver para decidir otra vez",
   openDispute: (claims: string) => `La impugnación de una campaña espera respuesta. Afirma: ${claims}.`,
-  answerDispute: "Una decisión aquí no la responde. Se responde con este comando:",
+  disputeAnswer: "Su respuesta, que lee el público",
+  uphold: "Darle la razón",
+  rejectDispute: "Rechazar la impugnación",
+  answerChangesNothing: "Su sola firma cierra la impugnación y no se puede deshacer. No cambia ninguna cifra.",
+  disputeUpheld:
+    "Se aceptó una impugnación y ninguna cifra ha cambiado desde entonces. Dos revisores pueden corregirlas.",
+  disputeRejected: "La impugnación está rechazada. Las cifras no cambiaron.",
+  oldParts: (time) => `Una parte de esta pantalla no se pudo leer otra vez. Es de las ${time}.`,
+  withoutPage:
+    "Su tarjeta nunca se abrió, así que no puede comparar la palabra. Si duda de usted, que llame al número de la sede.",
   isPutInReview: "El precinto queda en revisión.",
   nothingToCorrect: "Nada que corregir",
   totalChanges: (name, before, after, isAward) =>

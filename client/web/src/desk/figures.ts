@@ -1,5 +1,6 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../shared/api.ts";
+import { changedCells } from "../shared/caucus/changes.ts";
 import { partGroup, partOfRow } from "../shared/caucus/contests.ts";
 import {
   type Cell,
@@ -87,8 +88,12 @@ export const sheetOf = (rules: Rules, cells: Cells, unit: SheetOfUnit): Sheet =>
 export const cellsFrom = (rules: Rules, { numbers }: Sheet): Cells =>
   Object.fromEntries(figuresOn(rules).map(({ name, cell }) => [name, String(numbers.get(nameOf(cell)) ?? 0)]));
 
-/** The figures that differ between two sheets. */
-export const changesOf = (rules: Rules, before: Cells, after: Cells): (Figure & { was: number; is: number })[] =>
-  figuresOn(rules)
-    .map((figure) => ({ ...figure, was: numberIn(before, figure.name), is: numberIn(after, figure.name) }))
-    .filter(({ was, is }) => was !== is);
+/** The typed figures that differ, with their labels. */
+export function changesOf(rules: Rules, before: Cells, after: Cells): (Figure & { was: number; is: number })[] {
+  const sheet = (cells: Cells): Sheet => sheetFrom(rules, null, [], (cell) => numberIn(cells, nameInNote(rules, cell)));
+  const figures = new Map(figuresOn(rules).map((figure) => [nameOf(figure.cell), figure]));
+  return changedCells(rules, sheet(before), sheet(after)).flatMap((change) => {
+    const figure = figures.get(nameOf(change.cell));
+    return figure === undefined ? [] : [{ ...change, ...figure }];
+  });
+}

@@ -26,6 +26,7 @@ import { Photo } from "./photo.tsx";
 import { Problem } from "./problem.tsx";
 import { Publish } from "./publish/publish.tsx";
 import { Waiting } from "./queue.tsx";
+import { follow, oldSince } from "./reader.ts";
 import { Readiness } from "./readiness/readiness.tsx";
 import { pause } from "./recorder.ts";
 import { Review } from "./review/review.tsx";
@@ -39,8 +40,8 @@ import { SignOut } from "./sign-out.tsx";
 import { hasKeys } from "./touch.ts";
 import { say } from "./words.ts";
 
-/** The time between two requests for the queues. */
-const LOOKS_MS = 2_000;
+/** The time between two requests for the queues. Their answers tell the other documents when to be read again. */
+const LOOKS_MS = 2_500;
 /** The time between two heartbeats. If three are missing, a node gives this desk's item to another person. */
 const STAYS_MS = 45_000;
 /** A desk that is not used for this long is locked. After the same time again, the nodes end its session. */
@@ -93,7 +94,7 @@ function App() {
   const owner = useRef<Me | null>(null);
   const drafts = useRef(new Set<KeepDraft>()).current;
 
-  const take = (seen: Desk): void => {
+  const take = (seen: Desk, isAfterAct = false): void => {
     setSilence(null);
     if (seen.me === null && owner.current !== null) {
       // Typed figures remain on this page until their owner returns, even if another person has ended the session.
@@ -102,6 +103,7 @@ function App() {
     }
     owner.current = seen.me;
     setDesk(seen);
+    if (seen.me !== null) follow(seen.version ?? undefined, isAfterAct);
   };
   const does: Does = async (what, tell = setRefusal) => {
     touched.current = Date.now();
@@ -112,7 +114,7 @@ function App() {
     try {
       const seen = await act(what);
       if (seen.item === null) hasRung.current = false;
-      take(seen);
+      take(seen, !isInBackground(what));
       if (seen.item !== null && !isAboutOthers(what) && !isInBackground(what)) { setCode(null); choose(seen.item.queue); }
       if (seen.item === null && fromPaper.current !== undefined) choose("paper");
       if (seen.item?.id !== fromPaper.current) fromPaper.current = chosen === "paper" && seen.item?.queue === "review" ? seen.item.id : undefined;
@@ -188,6 +190,7 @@ function App() {
   };
   const asked = isAsked(location.search) && viewsOf(me).includes("sheets") ? "sheets" : null;
   const view = chosen ?? item?.queue ?? asked ?? me.queue ?? viewsOf(me)[0] ?? "calls";
+  const old = silence === null ? oldSince() : null;
   const isIdle = item === null && (view !== "paper" || me.role === "reviewer");
   return (
     <Frame place={place} kind={isLocked ? "calm" : "desk"}>
@@ -199,6 +202,7 @@ function App() {
           <SupervisorRequest desk={desk} does={does} />
           {silence !== null && <Says what="wait">{silence} {say.untrusted}</Says>}
           {silence === null && isCutOff() && <Says what="wait">{say.cutOff}</Says>}
+          {old !== null && <Says what="wait">{say.oldParts(time(old))}</Says>}
           <Problem text={refusal} />
           {(desk.mailbox_silent_seconds ?? 0) > UNREAD_SECONDS && <Says what="again">{say.mailboxUnread(desk.mailbox_silent_seconds ?? 0)}</Says>}
           {own !== null && counting === null && <Says what="again">{desk.embargoed ? say.keyWaitsToRead : say.keyWaits} {say.keyId(own.vkey.split("+")[1] ?? "")}</Says>}

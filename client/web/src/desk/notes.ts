@@ -65,6 +65,10 @@ export function reviewText(unit: Unit, genesis: string, decision: Decision, find
   ].join("\n");
 }
 
+/** A reviewer's answer to the dispute with this hash. */
+export const answerText = (place: { election: string; genesis: string }, dispute: string, isUpheld: boolean, reason: string): string =>
+  ["precinct-tally/answer/v1", ...header(place), `to ${base64OfHex(dispute)}`, `upheld ${isUpheld ? "yes" : "no"}`, `reason ${plain(reason)}`, ""].join("\n");
+
 const base64OfHex = (hash: string): string => base64(bytesOfHex(hash));
 
 /** In the log, a reason is one line of ASCII. Accents are removed, and their letters are kept. */

@@ -7,7 +7,7 @@ import { count, words } from "../shared/words/report/index.ts";
 import { aloud, listed } from "../shared/words/worked.ts";
 import { isOfColumn } from "./causes.ts";
 import { Name } from "./figures.tsx";
-import { rowTitle } from "./names.ts";
+import { rowTitle } from "../shared/titles.ts";
 import { Count, Counted, Found, type Room, Sum, saysOf, sheetOf, typedIn } from "./steps.tsx";
 
 const say = words.report;

@@ -1,7 +1,7 @@
 /** What an embargo changes on the pages of chairs and secretaries. */
 import { type ComponentChildren, createContext, type JSX } from "preact";
 import { useContext, useLayoutEffect, useState } from "preact/hooks";
-import { ask, formOf } from "../shared/api.ts";
+import { ask } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import { say } from "./headquarters-words.ts";
@@ -14,18 +14,14 @@ const Embargoed = createContext(false);
 
 /** Lets its children read with this card. */
 export function WithCard({
-  card: { held, unit },
+  card: { held, unit, form, readForm },
   children,
 }: {
   card: OpenedCard;
   children: ComponentChildren;
 }): JSX.Element {
-  const [hasEnded, setEnded] = useState(false);
-  const isEmbargoed = unit.embargoed === true && !hasEnded;
-  const look = async (): Promise<void> => {
-    if (isEmbargoed && !document.hidden) setEnded((await formOf(unit.unit, "no-cache")).embargoed !== true);
-  };
-  useRepeated(() => void look().catch(() => undefined), ASKS_MS, [isEmbargoed, unit.unit]);
+  const isEmbargoed = form.embargoed === true;
+  useRepeated(() => isEmbargoed && !document.hidden && readForm(), ASKS_MS, [isEmbargoed, unit.unit]);
   // Children read in their layout effects, which run before those of a parent and after those of an earlier sibling.
   return (
     <Embargoed.Provider value={isEmbargoed}>
@@ -55,7 +51,7 @@ export function DoNotShare(): JSX.Element | null {
 const AGAIN_MS = 4_000;
 
 /** The address that checks a receipt. That page has no card, so under embargo the address contains the receipt. */
-export function useCheckAddress(code: string): string {
+function useCheckAddress(code: string): string {
   const [fetched, setFetched] = useState({ code: "", receipt: "" });
   const isWanted = useContext(Embargoed) && fetched.code !== code;
   const fetchReceipt = async (): Promise<void> => {
@@ -65,4 +61,12 @@ export function useCheckAddress(code: string): string {
   };
   useRepeated(() => void fetchReceipt().catch(() => undefined), AGAIN_MS, [code, isWanted]);
   return fetched.code === code ? `/check#receipt=${encodeURIComponent(fetched.receipt)}` : `/check#code=${code}`;
+}
+
+export function CheckLink({ code, text }: { code: string; text: string }): JSX.Element {
+  return (
+    <p>
+      <a href={useCheckAddress(code)}>{text}</a>
+    </p>
+  );
 }

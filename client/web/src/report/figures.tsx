@@ -2,10 +2,10 @@
 import type { JSX } from "preact";
 import { hasContests, ownNumbers, partsOf, wholeCell } from "../shared/caucus/contests.ts";
 import { type Cell, type Column, nameOf, partSheet, type Rules, type Sheet, total } from "../shared/caucus/rules.ts";
+import { titleOf } from "../shared/titles.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, words } from "../shared/words/report/index.ts";
 import { addressOf } from "./address.ts";
-import { titleOf } from "./names.ts";
 
 const say = words.report;
 

@@ -3,7 +3,7 @@ import { table } from "../shared/words/forms.ts";
 import { language } from "../shared/words/report/index.ts";
 
 export const en = {
-  told: "Headquarters sees that this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",
+  told: "Headquarters sees when this card was opened, whether you have practised, and which of its messages you have read. It sees nothing that you type before you send your report.",
   doNotShare:
     "Your receipt contains your figures. Until the embargo ends, share neither: no file, printout, link or square code.",
   fromHeadquarters: "From headquarters",
@@ -29,8 +29,14 @@ export const en = {
   stillSending:
     "Numbers that were signed on this phone have no receipt yet. Keep this page open: it keeps sending them.",
   secretaryWaits: "The secretary's entry from this phone has no receipt yet. This page keeps sending it.",
-  needsReviewers:
-    "Your precinct's report is confirmed, reviewers have decided on it, or the results are certified. What you send now replaces it only if reviewers agree.",
+  settled: {
+    certified: "The results are certified.",
+    decided: "Reviewers have decided on your precinct's report.",
+    confirmed: "Your precinct's report is confirmed.",
+    unknown: "",
+  },
+  needsReviewers: "What you send now replaces the report only if reviewers agree.",
+  checkLater: (address: string) => `See at any time whether your numbers count: type the code at ${address}`,
   spareInUse:
     "Your precinct's spare card has been used. What you send with this card counts only if reviewers agree. Use the spare card if you have it.",
   signAgain:
@@ -58,7 +64,7 @@ export const en = {
     review: "Your precinct has reported. Under review.",
   },
   mayLag: "A change at headquarters can take a minute to appear here.",
-  unchecked: "This page could not check just now whether headquarters still has your numbers. It keeps trying.",
+  unchecked: "This page could not check just now whether your report counts. It keeps trying.",
   sendAgain: "Send the same numbers again",
   sentAgain: "Headquarters gave a new receipt. This page checks your numbers in a moment.",
   notSentAgain: "Your numbers were not accepted again. Try once more, or call headquarters ☎.",
@@ -81,7 +87,6 @@ export const en = {
   keepReceipt: "Print or save the receipt",
   changes: (time: string) => `Differences from the recorded figures, signed at ${time}`,
   changed: (label: string, was: string, is: string) => `${label}: you send ${is} instead of ${was}.`,
-  countsInstead: (label: string, counts: string, sent: string) => `${label}: ${counts}. You sent ${sent}.`,
   sameCounts: "The numbers that count are the same as yours.",
   keepFigure: (figure: string) => `Keep ${figure}`,
   changesNothing: (time: string) => `The recorded figures, signed at ${time}, are the same as these.`,
@@ -98,7 +103,7 @@ export const en = {
   youAsk: "You wrote:",
   answerComes: "Headquarters has not replied yet.",
   readyOffline:
-    "Ready without a network: this browser has your card and your sheet. Use the same browser on the night.",
+    "Ready without a network: this browser has your card and your sheet. Use the same browser on the night, and open this page again that day: some phones forget it after a week.",
   notOpen: (opens: string) =>
     `The night begins on ${opens}. A report that you send now is not practice: it counts as your precinct's result.`,
   areReal: "These are the real results",
@@ -125,7 +130,7 @@ export const en = {
 };
 
 export const es: typeof en = {
-  told: "La sede ve que se abrió esta tarjeta, si usted practicó y qué mensajes ha leído. No ve nada de lo que escriba antes de enviar el reporte.",
+  told: "La sede ve cuándo se abrió esta tarjeta, si usted practicó y qué mensajes ha leído. No ve nada de lo que escriba antes de enviar el reporte.",
   doNotShare:
     "Su recibo contiene sus cifras. No comparta ni las cifras ni el recibo hasta que termine el embargo: ni archivo, ni impresión, ni enlace, ni código cuadrado.",
   fromHeadquarters: "De la sede",
@@ -153,8 +158,14 @@ export const es: typeof en = {
     "Hay números firmados en este teléfono que aún no tienen recibo. No cierre esta página: sigue enviándolos.",
   secretaryWaits:
     "El registro del secretario hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
-  needsReviewers:
-    "El reporte de su precinto está confirmado, los revisores ya decidieron sobre él, o los resultados están certificados. Lo que envíe ahora solo lo reemplaza si los revisores están de acuerdo.",
+  settled: {
+    certified: "Los resultados están certificados.",
+    decided: "Los revisores ya decidieron sobre el reporte de su precinto.",
+    confirmed: "El reporte de su precinto está confirmado.",
+    unknown: "",
+  },
+  needsReviewers: "Lo que envíe ahora solo reemplaza el reporte si los revisores están de acuerdo.",
+  checkLater: (address) => `Vea en cualquier momento si sus números cuentan: escriba el código en ${address}`,
   spareInUse:
     "Ya se usó la tarjeta de repuesto de su precinto. Lo que envíe con esta tarjeta solo cuenta si los revisores están de acuerdo. Use la de repuesto si la tiene.",
   signAgain:
@@ -182,7 +193,7 @@ export const es: typeof en = {
     review: "Su precinto ya reportó. En revisión.",
   },
   mayLag: "Un cambio en la sede puede tardar un minuto en aparecer aquí.",
-  unchecked: "Esta página no pudo comprobar ahora si la sede aún tiene sus números. Sigue intentándolo.",
+  unchecked: "Esta página no pudo comprobar ahora si su reporte cuenta. Sigue intentándolo.",
   sendAgain: "Enviar los mismos números otra vez",
   sentAgain: "La sede dio un recibo nuevo. Esta página comprobará sus números en un momento.",
   notSentAgain: "Sus números no fueron aceptados de nuevo. Inténtelo otra vez o llame a la sede ☎.",
@@ -204,7 +215,6 @@ export const es: typeof en = {
   keepReceipt: "Imprimir o guardar el recibo",
   changes: (time) => `Diferencias con las cifras registradas, firmadas a las ${time}`,
   changed: (label, was, is) => `${label}: usted envía ${is} en lugar de ${was}.`,
-  countsInstead: (label, counts, sent) => `${label}: ${counts}. Usted envió ${sent}.`,
   sameCounts: "Los números que cuentan son iguales a los suyos.",
   keepFigure: (figure) => `Dejar ${figure}`,
   changesNothing: (time) => `Las cifras registradas, firmadas a las ${time}, son iguales a estas.`,
@@ -220,7 +230,8 @@ export const es: typeof en = {
   askQuestion: "Enviar la pregunta",
   youAsk: "Usted escribió:",
   answerComes: "Todavía no hay respuesta.",
-  readyOffline: "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche.",
+  readyOffline:
+    "Lista sin conexión: este navegador tiene su tarjeta y su hoja. Use el mismo navegador esa noche, y abra esta página otra vez ese día: algunos teléfonos la olvidan tras una semana.",
   notOpen: (opens) =>
     `La noche empieza el ${opens}. Un reporte que envíe ahora no es una práctica: cuenta como el resultado de su precinto.`,
   areReal: "Estos son los resultados reales",

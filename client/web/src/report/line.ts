@@ -4,6 +4,7 @@ import { Refused } from "../shared/api.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import type { Held } from "../shared/report/storage.ts";
 import { type Call, ownCall, type Place } from "./call.ts";
+import { useOnNews } from "./news.ts";
 import { followLog, tellProgress } from "./progress.ts";
 
 export interface Line {
@@ -42,5 +43,6 @@ export function useLine(held: Held, place: Place, on: readonly unknown[]): Line 
     await tellProgress(held, place);
   };
   useRepeated(() => void poll().catch(() => undefined), ASKS_MS, [held, place.genesis, place.unit, ...on]);
+  useOnNews(() => void read().catch(() => undefined));
   return { held, place, call, isRefused, refresh: () => read().catch(() => undefined) };
 }

@@ -1,10 +1,10 @@
 /** The offer to send reports again that the log has lost. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
 import type { Report } from "../shared/report/storage.ts";
 import { say } from "./headquarters-words.ts";
-import { Calling } from "./help.tsx";
 import { sendAgain } from "./send.ts";
 
 export function SendAgain({ report, telephone }: { report: Report; telephone: string | null }): JSX.Element {

@@ -33,6 +33,7 @@ const scanned = secret === "" ? null : secret.slice(1);
 function App() {
   const [held, setHeld] = useState<Held | null>(null);
   const [unit, setUnit] = useState<SheetOfUnit | null>(null);
+  const [latest, setLatest] = useState<SheetOfUnit | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
   /** When the election opens, by this phone's clock. It is known only from a node's answer on this visit. */
   const [opensAt, setOpensAt] = useState(0);
@@ -88,6 +89,7 @@ function App() {
         isAnswered = true;
         const isOwn = held?.name.split("/")[0] === found.election;
         setUnit(isOwn ? found : null);
+        setLatest(found);
         setProblem(isOwn ? null : say.otherElection(found.rehearsal));
         if (isOwn) keep(name, found);
         if (isUnprotected(found)) void keys.clear();
@@ -122,7 +124,7 @@ function App() {
       {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held === null ? <TypeCard take={take} />
-        : unit !== null && night !== null ? <night.Night held={held} unit={unit} opensAt={opensAt} leave={leave} />
+        : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache").then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />
           : problem === null || (problem === words.noAnswer && unit !== null) ? <p role="status">{words.waitingForNode}</p>
             : <button class="second" type="button" onClick={leave}>{say.no}</button>}
     </Frame>

@@ -4,7 +4,7 @@
  */
 import { useEffect, useRef, useState } from "preact/hooks";
 import { hex } from "../../../verifier/src/bytes.ts";
-import { formOf, type SheetOfUnit } from "../shared/api.ts";
+import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
@@ -19,8 +19,9 @@ import { SendEarly } from "./early.tsx";
 import { WithCard } from "./embargo.tsx";
 import { Entered } from "./entered.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { Calling, ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
+import { ExpectedCall, FromHeadquarters, Headquarters } from "./help.tsx";
 import { useLine } from "./line.ts";
+import { Trace, useNews, useOnNews } from "./news.ts";
 import { type OpenedCard, OtherElection, PlaceLine, useReadiness, WeakerKey } from "./opened-card.tsx";
 import { headFor } from "./order.ts";
 import { receiptOf, stateOf } from "./outcome.tsx";
@@ -31,6 +32,7 @@ import { sameReport } from "./recorded.tsx";
 import { Secretary } from "./secretary.tsx";
 import { headBeside } from "./send.ts";
 import { type Room, sheetOf } from "./steps.tsx";
+import { whySettled } from "./story.tsx";
 import { useElectionZone } from "./zone.ts";
 
 const say = words.report;
@@ -43,17 +45,8 @@ export function Night(card: OpenedCard) {
   return <WithCard card={card}>{isSecretary(card.held) ? <Secretary {...card} /> : <Chair {...card} />}</WithCard>;
 }
 
-/** The form as it is at these moments. A second entry, a close or a certification may come while the page is open. */
-function useCurrentForm(unit: SheetOfUnit, moments: readonly unknown[]): SheetOfUnit {
-  const [current, setCurrent] = useState(unit);
-  useEffect(() => {
-    formOf(unit.unit, "no-cache").then(setCurrent, () => undefined);
-  }, [unit.unit, unit.settled, unit.closed, unit.certified, ...moments]);
-  return current;
-}
-
 function Chair(card: OpenedCard) {
-  const { held, unit, opensAt } = card;
+  const { held, unit, form, readForm, opensAt } = card;
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}`);
   const { reports, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
   const rules = parseRules(unit.rules);
@@ -70,14 +63,14 @@ function Chair(card: OpenedCard) {
     document.title = `${unit.name} – ${say.title}`;
   }, [unit.name]);
 
-  const form = useCurrentForm(unit, [step === null, address === addressOf("check"), reports[0]?.sent.state]);
+  useEffect(readForm, [unit.unit, step === null, address === addressOf("check"), reports[0]?.sent.state]);
+  useOnNews(readForm);
   const isSettled = form.settled;
   const isEarly = Date.now() < opensAt;
   const [newest] = reports;
   const head = headFor(reports, unit.head);
   const isVoided = newest !== undefined && stateOf(newest) === "none";
   const isReplacing = head !== null && !isVoided;
-  const needsReviewers = isReplacing ? own.needsReviewers : own.afterCertification;
   const send = async (): Promise<void> => {
     if (headFor(await latest(), unit.head)?.leaf_hash !== head?.leaf_hash) return setOvertaken(true);
     const content = {
@@ -101,6 +94,9 @@ function Chair(card: OpenedCard) {
 
   const place = { election: unit.election, genesis: unit.genesis, unit: unit.unit };
   const line = useLine(held, place, [step === null, newest?.sent.state]);
+  const hasReported = unit.head !== null || line.call?.entered != null || reports.some(receiptOf);
+  const trace = useNews(hasReported ? unit.unit : null, true, [newest?.sent.state, line.call?.entered?.leaf_hash]);
+  const needsReviewers = isReplacing ? whySettled(trace, form.certified) : own.afterCertification;
   const reported = useReported(step?.asks === "check" && isReplacing ? unit : null);
   const isCallLater = useIsCallLater(line, newest);
   const entered = isCallOpen(line) || line.call?.entered?.leaf_hash === corrected ? null : line.call?.entered;
@@ -172,10 +168,10 @@ function Chair(card: OpenedCard) {
   }
   // A report that operators have entered is newer than every report with a receipt on this phone.
   const isOwnNewest = newest !== undefined && (receiptOf(newest) === null || entered?.counts !== true);
-  const common = { card, room, line, isSettled };
+  const common = { card, room, line, isSettled, whySettled: whySettled(trace, form.certified) };
   const withoutOwn = head !== null || line.call?.entered != null ? <Elsewhere {...common} /> : <Start {...common} />;
   return (
-    <>
+    <Trace.Provider value={trace}>
       {notices}
       {isOwnNewest ? (
         <>
@@ -201,6 +197,6 @@ function Chair(card: OpenedCard) {
           <WeakerKey held={held} />
         </>
       )}
-    </>
+    </Trace.Provider>
   );
 }

@@ -16,7 +16,11 @@ const say = words.report;
 
 export interface OpenedCard {
   held: Held;
+  /** The form with the report that she has been shown, which a correction names. */
   unit: SheetOfUnit;
+  /** The newest form. A second entry, a close or a certification may come while the page is open. */
+  form: SheetOfUnit;
+  readForm: () => void;
   /** When the election opens, by this phone's clock. */
   opensAt: number;
   /** Forgets the card. What was typed and signed stays on this phone. */

@@ -1,20 +1,21 @@
 /** The page after sending: the state of the report, the next step, and the receipt to print, save or scan. */
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
 import { kept } from "../shared/kept.ts";
 import { sheetIn } from "../shared/report/note.ts";
 import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent } from "../shared/report/storage.ts";
-import { time, words } from "../shared/words/report/index.ts";
+import { day, time, words } from "../shared/words/report/index.ts";
 import type { Place } from "./call.ts";
-import { DoNotShare } from "./embargo.tsx";
+import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { SentFigures } from "./figures.tsx";
 import { say as own } from "./headquarters-words.ts";
-import { Calling } from "./help.tsx";
 import { useLoaded } from "./loaded.ts";
 import { SendAgain } from "./lost.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
+import { OwnStory } from "./story.tsx";
 
 const say = words.report;
 
@@ -108,7 +109,11 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
     (state !== "verified" || kept<boolean>(PHOTOGRAPHS) === true);
   return (
     <>
-      <Panel look={LOOK[state]} title={title} code={receipt?.code}>
+      <Panel
+        look={state === "unknown" && receipt?.isUnchecked === true ? LOOK.review : LOOK[state]}
+        title={title}
+        code={receipt?.code}
+      >
         {receipt !== null && state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}
       </Panel>
       {review.why}
@@ -134,6 +139,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
           </details>
         )}
       </OwnFigures>
+      {receipt !== null && state !== "lost" && <OwnStory leaf={report.leaf} rules={rules} />}
     </>
   );
 }
@@ -142,8 +148,17 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
 export function AfterReceipt({ report, telephone }: { report: Report; telephone: string | null }) {
   const receipt = receiptOf(report);
   if (receipt?.standing === "lost") return <SendAgain report={report} telephone={telephone} />;
-  return receipt && <p class="soft">{receipt.isUnchecked === true ? own.unchecked : own.mayLag}</p>;
+  return receipt && <Checked isUnchecked={receipt.isUnchecked === true} />;
 }
+
+export const Checked = ({ isUnchecked }: { isUnchecked: boolean }) =>
+  isUnchecked ? (
+    <p class="again">
+      <b>!</b> {own.unchecked}
+    </p>
+  ) : (
+    <p class="soft">{own.mayLag}</p>
+  );
 
 export const isRevoked = (sent: Sent): boolean => sent.state === "refused" && sent.code === "revoked_key";
 
@@ -181,11 +196,12 @@ export function OwnFigures({
   return (
     <>
       <h2>{say.yourNumbers}</h2>
-      <p class="soft">{say.signedAt(time(new Date(report.at)))}</p>
+      <p class="soft">{say.signedAt(`${time(new Date(report.at))}, ${day(new Date(report.at))}`)}</p>
       <SentFigures rules={rules} sheet={sheetIn(report.note, rules, size)} marks={marks} />
       {children}
       {receipt !== null && (
         <>
+          <CheckLink code={receipt.code} text={own.checkLater(`${location.host}/check`)} />
           <DoNotShare />
           <details class="receipt" open={receipt.standing === "lost"}>
             <summary>{own.keepReceipt}</summary>

@@ -7,7 +7,6 @@ import { useReported } from "../shared/report/reported.ts";
 import type { Report } from "../shared/report/storage.ts";
 import { words } from "../shared/words/report/index.ts";
 import { addressOf, go } from "./address.ts";
-import { Overruled } from "./correction.tsx";
 import { PractiseFirst } from "./early.tsx";
 import { Entered } from "./entered.tsx";
 import { say } from "./headquarters-words.ts";
@@ -17,13 +16,15 @@ import { AnotherCard, IsThisYours, type OpenedCard, practiceOf } from "./opened-
 import { LOOK, Outcome, OwnFigures, Panel, receiptOf, stateOf } from "./outcome.tsx";
 import { Recorded } from "./recorded.tsx";
 import type { Room } from "./steps.tsx";
+import { Overruled } from "./story.tsx";
 
 interface Props {
   card: OpenedCard;
   room: Room;
   line: Line;
-  /** Whether a report would wait for reviewers. */
+  /** Whether a report would wait for reviewers, and the sentence that says why a correction would. */
   isSettled: boolean;
+  whySettled: string;
 }
 
 export const isCallOpen = ({ call }: Line): boolean => (call?.signatures ?? 0) > 0;
@@ -88,7 +89,7 @@ export function Elsewhere(props: Props): JSX.Element {
       >
         <ExpectedCall line={line} />
       </Recorded>
-      {isSettled && <p class="soft">{say.needsReviewers}</p>}
+      {isSettled && <p class="soft">{props.whySettled}</p>}
       <AnotherCard card={card} />
       <p class="quiet">
         <a href={practiceOf(room)}>{words.report.practise}</a>
@@ -146,9 +147,7 @@ export function Own({ card, room, line, isSettled, report, isKept, isCallLater, 
         room={room}
         correct={correct}
       >
-        {["rival", "declined", "replaced"].includes(state) && (
-          <Overruled report={report} unit={card.unit} room={room} />
-        )}
+        {["rival", "declined", "replaced"].includes(state) && <Overruled leaf={report.leaf} rules={room.rules} />}
         {isCallOpen(line) && isReceived && <p>{say.sentSinceCall}</p>}
         <ExpectedCall line={line} />
         {hasEntered && line.call !== null && <Entered call={line.call} unit={card.unit.unit} />}

@@ -12,6 +12,9 @@ interface Progress {
   read: number;
 }
 
+/** Headquarters sees when a card was opened last, so a page that is opened in a later hour reports again. */
+const OPENED_HOUR = Math.floor(Date.now() / 3_600_000);
+
 const nameOf = ({ genesis, unit }: Place): string => `tally.progress.${genesis}.${unit}`;
 const toldOf = (place: Place): string => `${nameOf(place)}.told`;
 
@@ -36,7 +39,7 @@ export function followLog(place: Place, origin: string): void {
 export async function tellProgress(held: Held, place: Place, change: Partial<Progress> = {}): Promise<void> {
   const progress = { ...progressOf(place), ...change };
   keep(nameOf(place), progress);
-  const says = JSON.stringify(progress);
+  const says = JSON.stringify([progress, OPENED_HOUR]);
   if (kept<string>(toldOf(place)) === says) return;
   await request({ progress }, held, place);
   keep(toldOf(place), says);

@@ -4,25 +4,29 @@ import { useRef, useState } from "preact/hooks";
 import { fromBase64, hex, utf8 } from "../../../verifier/src/bytes.ts";
 import { leafHash } from "../../../verifier/src/merkle.ts";
 import { ask } from "../shared/api.ts";
+import { Calling } from "../shared/calling.tsx";
+import { nameOf } from "../shared/caucus/rules.ts";
 import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
 import type { Reported } from "../shared/report/reported.ts";
 import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
+import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import type { Standing } from "../shared/submission/standing.ts";
 import { time, words } from "../shared/words/report/index.ts";
 import { StartCorrection } from "./correction.tsx";
-import { DoNotShare } from "./embargo.tsx";
+import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { SentFigures } from "./figures.tsx";
 import { say } from "./headquarters-words.ts";
-import { Calling } from "./help.tsx";
 import { ASKS_MS } from "./line.ts";
+import { useOnNews } from "./news.ts";
 import { Begin, type OpenedCard } from "./opened-card.tsx";
-import { LOOK, Panel, Photograph } from "./outcome.tsx";
+import { Checked, LOOK, Panel, Photograph } from "./outcome.tsx";
 import { useReview } from "./review.tsx";
 import type { Room } from "./steps.tsx";
+import { OwnStory, useFate } from "./story.tsx";
 
 const leafOf = (note: string): string => hex(leafHash(utf8(note)));
 
@@ -79,7 +83,9 @@ interface Props {
 
 function useProof(note: string | undefined, card: OpenedCard, moved: Props["moved"]) {
   const proof = useRef<Awaited<ReturnType<typeof proofOf>> | null>(null);
-  const [known, setKnown] = useState<{ note: string; code: string; standing?: Standing } | null>(null);
+  const [known, setKnown] = useState<{ note: string; code: string; standing?: Standing; isUnchecked?: true } | null>(
+    null,
+  );
   const read = async (): Promise<void> => {
     if (note === undefined || (document.hidden && proof.current?.note === note)) return;
     if (proof.current?.note !== note) {
@@ -88,11 +94,12 @@ function useProof(note: string | undefined, card: OpenedCard, moved: Props["move
     }
     const { code, look } = proof.current;
     const said = await look();
-    if (said === null) return;
+    if (said === null) return setKnown((last) => last && { ...last, isUnchecked: true });
     setKnown({ note, code, standing: said.standing });
     if (!(said.standing in say.recorded)) moved(said.head?.leaf_hash ?? null);
   };
   useRepeated(() => void read().catch(() => undefined), ASKS_MS, [note]);
+  useOnNews(() => void read().catch(() => undefined));
   return known?.note === note ? known : null;
 }
 
@@ -104,29 +111,39 @@ export function Recorded({ reported, card, room, moved, instead, entered, childr
   const review = useReview(state === "review" && instead === null ? unit.unit : null, room, sheet);
   const needsPaper = reported?.needsPaper === true && instead === null;
   const [isSending] = useState(kept<boolean>(PHOTOGRAPHS) === true);
+  const fate = useFate(null);
+  const changed = fate?.kind === "byReviewers" ? fate : null;
+  const look = changed !== null ? LOOK.replaced : state === "unknown" && proof?.isUnchecked ? LOOK.review : LOOK[state];
+  // After a change, the code is that of the reviewers' record.
+  const code = entered === null && changed === null ? proof?.code : undefined;
+  const marks = changed?.cells.map(({ column, group }) => nameOf({ column, group: group || null })) ?? review.marks;
   const next = state === "review" ? words.report.states.review[1] : say.recordedNext;
   return (
     <>
       {instead ?? (
         <>
-          <Panel look={LOOK[state]} title={say.recorded[state]} code={entered === null ? proof?.code : undefined}>
+          <Panel look={look} title={changed?.title ?? say.recorded[state]} code={code}>
+            {changed !== null && <Reason fate={changed} />}
             {entered}
           </Panel>
           {review.why}
           <p>
             <Calling text={reported === null ? say.recordedUnread : (next ?? "")} telephone={room.rules.telephone} />
           </p>
-          <p class="soft">{say.mayLag}</p>
+          <Checked isUnchecked={proof?.isUnchecked === true} />
         </>
       )}
+      {changed !== null && <ChangedNumbers fate={changed} rules={room.rules} />}
       {children}
       {reported !== null && sheet !== null && (
         <>
           <h2>{say.figuresThatCount(time(new Date(reported.signedMs)))}</h2>
-          <SentFigures rules={room.rules} sheet={sheet} marks={review.marks} />
+          <SentFigures rules={room.rules} sheet={sheet} marks={marks} />
+          {code !== undefined && <CheckLink code={code} text={say.checkLater(`${location.host}/check`)} />}
           {entered === null && instead === null && <DoNotShare />}
         </>
       )}
+      <OwnStory rules={room.rules} />
       <StartCorrection reported={reported} room={room} />
       <details class="quiet photograph" open={needsPaper || isSending}>
         <summary>{needsPaper ? words.report.photograph : say.morePhotographs}</summary>

@@ -1,12 +1,10 @@
 /** Why a chair's report is under review: her own numbers, somebody else's, or another reason. */
 import type { ComponentChildren } from "preact";
-import { useState } from "preact/hooks";
-import { get, type Unit } from "../shared/api.ts";
+import { useContext } from "preact/hooks";
 import { findings, isError } from "../shared/caucus/findings.ts";
 import type { Sheet } from "../shared/caucus/rules.ts";
-import { useRepeated } from "../shared/repeated.ts";
 import { say } from "./headquarters-words.ts";
-import { ASKS_MS } from "./line.ts";
+import { Trace } from "./news.ts";
 import { causesOn, type Room } from "./steps.tsx";
 
 interface Review {
@@ -18,17 +16,9 @@ interface Review {
 
 /** `unit` is null unless a majority of the nodes says that it is under review. One node's word gives the reason. */
 export function useReview(unit: string | null, room: Pick<Room, "rules" | "size">, sheet: Sheet | null): Review {
-  const [open, setOpen] = useState<readonly string[] | null>(null);
-  const read = (): void => {
-    if (unit === null) setOpen(null);
-    else if (!document.hidden)
-      get<Unit>(`/v1/units/${encodeURIComponent(unit)}`, "no-cache").then(
-        // This node may be behind the majority.
-        ({ result }) => setOpen(result.standing === "held" ? result.findings : null),
-        () => undefined,
-      );
-  };
-  useRepeated(read, ASKS_MS, [unit]);
+  const result = useContext(Trace)?.result;
+  // This node may be behind the majority.
+  const open = result?.standing === "held" ? result.findings : null;
   if (unit === null || sheet === null) return { isOwn: false, marks: [], why: null };
 
   // Reviewers may have accepted a finding, and look at the precinct again for another.

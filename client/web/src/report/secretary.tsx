@@ -4,6 +4,7 @@
  * headquarters would take that for the chair's progress.
  */
 import { useEffect, useState } from "preact/hooks";
+import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
@@ -14,7 +15,7 @@ import { AddedSinceBegun, AddedSinceSigned } from "./added.tsx";
 import { addressOf, go, useAddress } from "./address.ts";
 import { PractiseFirst, SendEarly } from "./early.tsx";
 import { say as shared } from "./headquarters-words.ts";
-import { Calling } from "./help.tsx";
+import { useNews } from "./news.ts";
 import {
   AnotherCard,
   IsThisYours,
@@ -37,6 +38,7 @@ export function Secretary(card: OpenedCard) {
   // The chair may have typed her own sheet on this phone.
   const { draft, isKept, change } = useSheet(`${unit.election}.${unit.unit}/s`);
   const { reports, areKept, isPartnerWaiting, latest, add } = useReports(held, unit);
+  useNews(reports.some(({ sent }) => sent.state === "received") ? unit.unit : null, false);
   const { isOnline, isStored, isOther } = useReadiness(card);
   const rules = parseRules(unit.rules);
   const room: Room = { rules, size: unit.delegates ?? unit.voters ?? null, draft, change };

@@ -5,6 +5,7 @@
 import { confirmRun } from "../shared/rehearsal.ts";
 import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import type { Head } from "../shared/report/note.ts";
+import { NEWS } from "./news.ts";
 import { areOfOneSeries, asSigned, isBehind, lastLeaf, newestFirst } from "./order.ts";
 import { type Held, type Report, type Sent, type Waiting, reports } from "../shared/report/storage.ts";
 
@@ -14,8 +15,8 @@ import { type Held, type Report, type Sent, type Waiting, reports } from "../sha
  */
 const PAUSE_MS = 4_000;
 
-/** The time between two checks whether a report counts. It doubles each time, and most while the page is hidden. */
-const [FIRST_LOOK_MS, VISIBLE_LOOK_MS, HIDDEN_LOOK_MS] = [4_000, 16_000, 60_000];
+/** The time between two checks whether a report counts. It doubles each time, and most while the page is hidden. News restarts it. */
+const [FIRST_LOOK_MS, VISIBLE_LOOK_MS, HIDDEN_LOOK_MS] = [4_000, 30_000, 60_000];
 
 /**
  * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
@@ -74,8 +75,6 @@ async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   return said === null ? { ...sent, isUnchecked: true } : { ...sent, state: "received", ...said, isUnchecked: false };
 }
 
-const SENT_AGAIN = "tally:sent-again";
-
 /**
  * Sends a lost report again, after the earlier ones that it corrects. A report that the log still has is not recorded
  * twice. The first receipts stay, because they prove the loss. False if a report gets no receipt.
@@ -86,7 +85,7 @@ export async function sendAgain(lost: Report): Promise<boolean> {
   for (const { note, genesis } of asSigned(series)) {
     if ((await submit({ note, genesis, printed: null })).kind !== "received") return false;
   }
-  document.dispatchEvent(new Event(SENT_AGAIN));
+  document.dispatchEvent(new Event(NEWS));
   return true;
 }
 
@@ -153,13 +152,13 @@ export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean
     go();
   };
   addEventListener("online", go);
-  for (const event of ["visibilitychange", SENT_AGAIN]) document.addEventListener(event, seen);
+  for (const event of ["visibilitychange", NEWS]) document.addEventListener(event, seen);
   void learnNodes().catch(() => undefined);
   go();
   return () => {
     isOver = true;
     window.clearTimeout(timer);
     removeEventListener("online", go);
-    for (const event of ["visibilitychange", SENT_AGAIN]) document.removeEventListener(event, seen);
+    for (const event of ["visibilitychange", NEWS]) document.removeEventListener(event, seen);
   };
 }

@@ -20,12 +20,12 @@ import type { Contest } from "../shared/caucus/types.ts";
 import { Says } from "../shared/frame.tsx";
 import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import type { Draft } from "../shared/report/storage.ts";
+import { asPrefix, cellTitle, rowTitle } from "../shared/titles.ts";
 import { label as translated } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
 import { count, sayFinding, words } from "../shared/words/report/index.ts";
 import { cellsIn, firstCause, firstCauses, isAllowed, isOfColumn, limitOf, marksOf, targetOf } from "./causes.ts";
 import { Figures, Name } from "./figures.tsx";
-import { asPrefix, cellTitle, rowTitle } from "./names.ts";
 
 /** A question. `name` is also its address. If `isAsked` is false, only the whole sheet has a link to it. */
 export type Step = { name: string; isAsked: boolean } & (

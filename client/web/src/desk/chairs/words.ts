@@ -1,5 +1,5 @@
 /** The texts of the view of chairs. */
-import { count, language, time } from "../../shared/words/index.ts";
+import { count, day, language, time } from "../../shared/words/index.ts";
 
 const clock = (at: number): string => time(new Date(at)).replace(/^(\d+:\d+):\d+/, "$1");
 
@@ -25,13 +25,13 @@ const en = {
   practised: "practised",
   opened: "card opened, not practised",
   unopened: "card never opened",
+  lastOpened: (at: number) => `last opened ${day(new Date(at))}, ${clock(at)}`,
   noNumber: "no number in the list",
   queue: "Add to queue",
   queueAll: (many: number) => `Add all ${count(many)} to the queue`,
   queued: "in the queue",
   calledBy: (name: string) => `${name} is calling`,
   more: (many: number) => `Show ${count(many)} more`,
-  old: "These figures are from the last answer; no node answers now.",
   chair: "Chair of the precinct",
   asks: "The chair wrote on her page:",
   answer: "Answer on her page",
@@ -72,13 +72,13 @@ const es: typeof en = {
   practised: "ha practicado",
   opened: "tarjeta abierta, sin practicar",
   unopened: "tarjeta sin abrir",
+  lastOpened: (at) => `abierta por última vez el ${day(new Date(at))}, ${clock(at)}`,
   noNumber: "sin número en la lista",
   queue: "A la cola",
   queueAll: (many) => `Poner los ${count(many)} en la cola`,
   queued: "en la cola",
   calledBy: (name) => `${name} está llamando`,
   more: (many) => `Mostrar ${count(many)} más`,
-  old: "Estos datos son de la última respuesta; ahora no responde ningún nodo.",
   chair: "Presidente del precinto",
   asks: "El presidente escribió en su página:",
   answer: "Responder en su página",

@@ -1,9 +1,8 @@
 /** The paper desk. The sheet in the hand is the work item, so there is no queue. */
 import { useState } from "preact/hooks";
 import { Says } from "../../shared/frame.tsx";
-import { useRepeated } from "../../shared/repeated.ts";
-import { REFRESH_MS } from "../act-effect.ts";
 import type { AtDesk } from "../current-item.ts";
+import { TIMED, useFollowed } from "../reader.ts";
 import { say as atDesk } from "../words.ts";
 import { draftAt, forgetDraft } from "./draft.ts";
 import { FindSheet } from "./find.tsx";
@@ -32,7 +31,7 @@ function TypeSheets(props: AtDesk) {
     const found = draft === null ? null : await readPrecinct(draft.unit).catch(() => null);
     setPrecinct((open) => open ?? found);
   };
-  useRepeated(() => void resume(), REFRESH_MS, [precinct]);
+  useFollowed(resume, [precinct], TIMED);
   if (precinct !== null) {
     const close = (ended: Outcome | null): void => {
       forgetDraft(desk, precinct.place.unit);

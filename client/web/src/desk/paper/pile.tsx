@@ -1,15 +1,14 @@
 /** The reviewers' pile of paper sheets. A sheet's code opens the review of its precinct. */
 
 import type { AtDesk } from "../current-item.ts";
-import { usePolled } from "../fetched.ts";
+import { LONG_LIST, useRead } from "../reader.ts";
 import { read, type SheetRow } from "../session.ts";
-import { LOOKS_MS } from "../sheets/sheets.tsx";
 import { FindSheet } from "./find.tsx";
 import { nameOf } from "./precinct.ts";
 import { say, stateName } from "./words.ts";
 
 export function Pile({ desk, does }: AtDesk) {
-  const rows = usePolled(() => read<SheetRow[]>("/v1/headquarters/sheets"), LOOKS_MS) ?? [];
+  const rows = useRead(() => read<SheetRow[]>("/v1/headquarters/sheets"), [], LONG_LIST) ?? [];
   const waiting = rows.filter(({ paper }) => paper === "differs" || paper === "only-paper");
   const review = (unit: string): void => void does({ review: { unit } });
   return (

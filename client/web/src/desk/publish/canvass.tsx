@@ -1,12 +1,11 @@
 /** How far the results were checked against paper. It prevents no certification: the party's rules decide. */
 import { type Canvass, get } from "../../shared/api.ts";
-import { REFRESH_MS } from "../act-effect.ts";
-import { usePolled } from "../fetched.ts";
 import { say } from "../paper/words.ts";
+import { useRead } from "../reader.ts";
 
 /** Withheld precincts are certified too, so the lines include them. */
 export function CanvassLines() {
-  const canvass = usePolled(() => get<Canvass>("/v1/canvass?unreleased=true", "no-cache"), REFRESH_MS);
+  const canvass = useRead(() => get<Canvass>("/v1/canvass?unreleased=true", "no-cache"));
   if (canvass === null) return <p role="status">{say.readingCanvass}</p>;
   return (
     <p class={canvass.counts.checked === canvass.counts.units ? "done" : "again"}>

@@ -1,5 +1,5 @@
 /** The texts of the publishers' page in English. */
-import { listed, one } from "../../shared/words/forms.ts";
+import { one } from "../../shared/words/forms.ts";
 
 export const en = {
   title: "What the results page shows",
@@ -121,6 +121,8 @@ export const en = {
   closeAgain: "Close the night again…",
   withholdAll: "Withhold everything",
   publicSees: (shown: string, all: string) => `The public sees ${shown} of ${all} precincts`,
+  waitsForFirst: "Published. Waiting for the first report",
+  firstReportShows: "Reports appear as they arrive, unless their county or precinct is withheld.",
   seesNothing: "The public sees no figures",
   reportedOf: (reported: string, all: string) => `Reported: ${reported} of ${all} precincts`,
   noReports: "No precinct has reported. Once two publishers have signed “Show results”, reports appear as they arrive.",
@@ -154,16 +156,7 @@ export const en = {
   nothingOpen: "No work is open.",
   list: "List",
   notListed: (units: number) => `Not listed here: ${units}. A supervisor can name them.`,
-  decided: "Precincts that are missing or under review cannot change who leads.",
-  undecided: (contests: readonly string[]) =>
-    `Open precincts could change the outcome${
-      contests.length === 0
-        ? ""
-        : ` of ${listed(
-            contests.map((name) => `“${name}”`),
-            "and",
-          )}`
-    }.`,
+  decided: "Precincts that are missing or under review cannot change the outcome.",
   more: "More",
   back: "Back",
   backUnsigned: "Back, without signing",

@@ -1,5 +1,5 @@
 /** The texts of the publishers' page in Spanish. */
-import { listed, one } from "../../shared/words/forms.ts";
+import { one } from "../../shared/words/forms.ts";
 import type { PublishWords } from "./en.ts";
 
 export const es: PublishWords = {
@@ -130,6 +130,8 @@ export const es: PublishWords = {
   closeAgain: "Cerrar la noche otra vez…",
   withholdAll: "Retener todo",
   publicSees: (shown, all) => `El público ve ${shown} de ${all} precintos`,
+  waitsForFirst: "Publicado. Esperando el primer reporte",
+  firstReportShows: "Los reportes aparecen al llegar, salvo que su condado o precinto esté retenido.",
   seesNothing: "El público no ve ninguna cifra",
   reportedOf: (reported, all) => `Con reporte: ${reported} de ${all} precintos`,
   noReports:
@@ -164,16 +166,7 @@ export const es: PublishWords = {
   nothingOpen: "No queda nada pendiente.",
   list: "Lista",
   notListed: (units) => `No figuran aquí: ${units}. Un supervisor puede nombrarlos.`,
-  decided: "Los precintos que faltan o están en revisión no pueden cambiar quién va primero.",
-  undecided: (contests) =>
-    `Los precintos pendientes podrían cambiar el resultado${
-      contests.length === 0
-        ? ""
-        : ` de ${listed(
-            contests.map((name) => `«${name}»`),
-            "y",
-          )}`
-    }.`,
+  decided: "Los precintos que faltan o están en revisión no pueden cambiar el resultado.",
   more: "Más",
   back: "Volver",
   backUnsigned: "Volver sin firmar",

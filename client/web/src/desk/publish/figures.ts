@@ -2,10 +2,9 @@
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
 import { get, Refused } from "../../shared/api.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { publishedIn, type Totals } from "../../shared/results/documents.ts";
-import { type Effect, effectOf, REFRESH_MS, stopIn } from "../act-effect.ts";
-import { usePolled } from "../fetched.ts";
+import { type Effect, effectOf, stopIn } from "../act-effect.ts";
+import { useFollowed, useRead } from "../reader.ts";
 import { type Act, previewOf, totalsReason } from "./act.ts";
 
 const ALL_ON_RECORD = previewOf({ kind: "publish", scope: { of: "all" } }, true);
@@ -37,14 +36,14 @@ function useCertified(text: string | null): Totals | null {
     // The check comes second, so it notices every change that these figures include.
     if (!(await effectOf(text)).totals_outdated) setFound({ text, totals });
   };
-  useRepeated(() => void look().catch(() => undefined), REFRESH_MS, [text]);
+  useFollowed(look, [text]);
   return found?.text === text ? found.totals : null;
 }
 
 /** The totals at an address. Null until a node has answered for this very address, so that nobody signs other figures. */
 export function useTotalsAt(address: string | null, version: unknown = null): Totals | null {
   const look = async (address: string) => ({ address, totals: await get<Totals>(address, "no-cache") });
-  const found = usePolled(() => (address === null ? null : look(address)), REFRESH_MS / 2, [address, version]);
+  const found = useRead(() => (address === null ? null : look(address)), [address, version]);
   return found?.address === address ? found.totals : null;
 }
 
@@ -53,13 +52,14 @@ export const OUTDATED = "outdated";
 /** The reason that certifies the newest totals; `OUTDATED` if a figure has changed since, and null until a node answers. */
 export function useTotalsReason(isWanted: boolean): string | null {
   const [totals, setTotals] = useState<string | null>(null);
-  const look = (): void =>
-    void get<components["schemas"]["NewestTotals"]>("/v1/headquarters/totals").then(
+  const look = (): Promise<void> =>
+    get<components["schemas"]["NewestTotals"]>("/v1/headquarters/totals").then(
       (found) => setTotals(totalsReason(found)),
       (error: unknown) => {
-        if (error instanceof Refused && error.status === 409) setTotals(OUTDATED);
+        if (!(error instanceof Refused && error.status === 409)) throw error;
+        setTotals(OUTDATED);
       },
     );
-  useRepeated(() => (isWanted ? look() : setTotals(null)), REFRESH_MS, [isWanted]);
+  useFollowed(async () => (isWanted ? look() : setTotals(null)), [isWanted]);
   return totals;
 }

@@ -7,6 +7,8 @@ import { actText, type Kind } from "./act.ts";
 import { OUTDATED, useTotalsReason } from "./figures.ts";
 
 export interface NightProgress {
+  /** Whether results are shown, or the first report will be. */
+  isPublished: boolean;
   isClosed: boolean;
   /** Whether a figure has changed since the close, so that a certification needs another one. */
   isOutdated: boolean;
@@ -34,12 +36,14 @@ export function useNight({ election, genesis }: Desk, now: Totals): NightProgres
   const isOutdated = useTotalsReason(isClosed && !isCertified) === OUTDATED;
   if (effect === null) return null;
   const afterRelease = isCertified ? null : isClosed && !isOutdated ? "certify" : "close";
+  const isPublished = hasResults(now) || effect.before?.shows_reports === true;
   return {
+    isPublished,
     isClosed,
     isOutdated,
     isCertified,
     openWork: effect.warnings.filter(({ code }) => !NO_WORK.includes(code)),
     underReview: effect.before?.under_review ?? 0,
-    next: hasResults(now) ? afterRelease : "publish",
+    next: isPublished ? afterRelease : "publish",
   };
 }

@@ -2,7 +2,6 @@
 import { sentenceOf } from "../act-warnings/sentence.ts";
 import { pointOf } from "./effect.tsx";
 import type { NightProgress } from "./night.ts";
-import { Prospect } from "./prospect.tsx";
 import type { Publisher } from "./publisher.tsx";
 import { UnitList } from "./unit-list.tsx";
 import { say } from "./words.ts";
@@ -24,6 +23,7 @@ export function OpenWork({
   const paper =
     unchecked === null ? [pointOf("no_paper")] : unchecked > 0 ? [pointOf("paper_unchecked", unchecked)] : [];
   const lines = [...work, ...paper];
+  const isDecided = !warned.some(({ code }) => ["outcomes_open", "no_warnings"].includes(code));
   const isPrimary = proposals.length === 0 && (isClosed || work.length === 0);
   const begin = (kind: "close" | "certify", label: string) => (
     <button class={isPrimary && next === kind ? "" : "second"} type="button" onClick={() => open({ kind })}>
@@ -42,7 +42,7 @@ export function OpenWork({
           </li>
         ))}
       </ul>
-      {!isCertified && missing + underReview > 0 && <Prospect totals={now} open={missing + underReview} />}
+      {!isCertified && missing + underReview > 0 && isDecided && <p class="soft">{say.decided}</p>}
       {isCertified ? (
         <p>
           <b>{say.isCertified[now.official] ?? say.isCertified.certified}</b> {say.statement}

@@ -24,12 +24,13 @@ export function Overview({ publisher, children }: { publisher: Publisher; childr
   const night = useNight(desk, now);
   const others = proposals.filter(({ first }) => first.number !== desk.me?.number);
   const own = proposals.filter((one) => !others.includes(one));
+  const isPublished = night?.isPublished ?? hasResults(now);
   const isStopped = !hasResults(now) && now.withheld.some(({ scope }) => scope === "all");
   return (
     <div class="publish publisher-overview">
       <div class="night-state">
-        <State totals={now} at={new Date(desk.time ?? Date.now())} />
-        {!hasResults(now) && (
+        <State totals={now} isPublished={isPublished} at={new Date(desk.time ?? Date.now())} />
+        {!isPublished && (
           <button class={proposals.length > 0 ? "second" : ""} type="button" onClick={() => open({ kind: "publish" })}>
             {say.begin.publish}
           </button>
@@ -68,12 +69,13 @@ export function Overview({ publisher, children }: { publisher: Publisher; childr
   );
 }
 
-function State({ totals, at }: { totals: Totals; at: Date }) {
+function State({ totals, isPublished, at }: { totals: Totals; isPublished: boolean; at: Date }) {
   const { progress } = totals.whole;
   const [published, units] = [publishedIn(progress), count(progress.units)];
   const tags: Partial<Record<string, string>> = words.tag;
   const lead = totals.each_contest === undefined && headlineOf(totals);
-  const reported = progress.unpublished > 0 ? say.reportedOf(count(progress.unpublished), units) : say.noReports;
+  const noReports = isPublished ? say.firstReportShows : say.noReports;
+  const reported = progress.unpublished > 0 ? say.reportedOf(count(progress.unpublished), units) : noReports;
   const details = totals.embargoed
     ? [`${embargoStatus(totals.first_results, at)} ${say.embargo.howToEnd}`]
     : published > 0
@@ -87,7 +89,9 @@ function State({ totals, at }: { totals: Totals; at: Date }) {
           ? say.embargo.title
           : published > 0
             ? say.publicSees(count(published), units)
-            : say.seesNothing}
+            : isPublished && progress.unpublished === 0
+              ? say.waitsForFirst
+              : say.seesNothing}
       </Title>
       <p>
         {sentence} {!sentence.endsWith(".") && "· "}

@@ -11,7 +11,6 @@ import { hasScope, type Kind } from "./act.ts";
 import { CanvassLines } from "./canvass.tsx";
 import { Headline, labelOf, partsOf } from "./contests.tsx";
 import { exceptionsIn, namesOf, warningIn } from "./effect.tsx";
-import { Prospect } from "./prospect.tsx";
 import { say } from "./words.ts";
 
 interface Props {
@@ -28,7 +27,6 @@ export function Preview({ kind, effect, now, figures }: Props) {
   if (effect !== null && stop !== undefined) return <Says what="again">{warningIn(stop, effect)}</Says>;
   if (effect === null || figures === null) return <p role="status">{words.waitingForNode}</p>;
   const unshown = now.whole.progress.unpublished;
-  const open = now.whole.progress.not_reported + (effect.before?.under_review ?? 0);
   const covered = exceptionsIn(effect, true);
   return (
     <>
@@ -48,7 +46,6 @@ export function Preview({ kind, effect, now, figures }: Props) {
       {kind === "certify" && <FinalWords effect={effect} />}
       <National totals={figures} before={hasScope(kind) ? now : figures} />
       {figures.whole.progress.impossible > 0 && <Impossible units={figures.whole.progress.impossible} />}
-      {!hasScope(kind) && open > 0 && <Prospect totals={now} open={open} />}
       {kind === "certify" && figures.paper != null && <CanvassLines />}
     </>
   );

@@ -18,7 +18,6 @@ import { Overview } from "./overview.tsx";
 import { Waiting } from "./proposal.tsx";
 import type { Page } from "./publisher.tsx";
 import { Scans } from "./scans.tsx";
-import { markRecorded, useWaiting } from "./waiting.ts";
 import { say } from "./words.ts";
 
 export function Publish({ desk, own, does }: AtDesk) {
@@ -28,7 +27,7 @@ export function Publish({ desk, own, does }: AtDesk) {
   const [done, setDone] = useState<Outcome | null>(null);
   const [warning, warn] = useState<string | null>(null);
   const { current: dropped } = useRef(new Set<string>());
-  const waiting = useWaiting(desk);
+  const waiting = desk.proposals;
   const ownNotes = waiting.filter(({ number }) => number === desk.me?.number).map(({ note }) => note);
   useEnded(ownNotes, (note, isRecorded) => {
     warn(isRecorded ? null : dropped.has(note) ? say.takenBack : say.ownRemoved);
@@ -57,8 +56,9 @@ export function Publish({ desk, own, does }: AtDesk) {
     );
   // A late answer must not close a page that was opened meanwhile.
   const leave = (): void => setPage((current) => (current === page ? null : current));
-  const tell = (sentence: string, notes: readonly string[]): void => {
-    markRecorded(notes);
+  const tell = async (sentence: string, notes: readonly string[]): Promise<void> => {
+    // The answer to an act is newer than these notes, so it no longer lists them as proposals.
+    await does("stay", () => undefined);
     setDone({ sentence, note: notes[0] ?? "" });
     warn(null);
     leave();

@@ -34,7 +34,7 @@ export interface Publisher extends AtDesk {
   /** Returns to the overview. */
   leave: () => void;
   /** Returns to the overview, which says that these notes are recorded. */
-  tell: (done: string, notes: readonly string[]) => void;
+  tell: (done: string, notes: readonly string[]) => Promise<void>;
   /** Shows a warning that stays when its proposal has gone. */
   warn: (warning: string) => void;
   /** The notes that this desk has removed. */

@@ -4,7 +4,6 @@
  */
 import { useEffect, useState } from "preact/hooks";
 import { reasonOf } from "../../shared/api.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { packed, sendParts } from "../../shared/report/photograph.ts";
 import { textOf } from "../../shared/report/note.ts";
 import type { components } from "../../schema.d.ts";
@@ -17,10 +16,9 @@ import { SignButton } from "../sign-button.tsx";
 import { SureButton } from "../sure.tsx";
 import { say } from "./words.ts";
 import { signaturesIn } from "../../shared/lines.ts";
+import { TIMED, useFollowed } from "../reader.ts";
 
 type Scan = components["schemas"]["Scan"];
-
-const REFRESH_MS = 5_000;
 
 interface Props { desk: Desk; own: SigningKey | null }
 
@@ -33,9 +31,9 @@ async function scanText({ election, genesis }: Desk, { unit, original }: Scan, c
 /** The photographed sheets, which are null until a node answers. `look` fetches them again. */
 export function useScans(): { scans: readonly Scan[] | null; look: () => void } {
   const [scans, setScans] = useState<readonly Scan[] | null>(null);
-  const look = (): void => void read<components["schemas"]["Scans"]>("/v1/headquarters/scans").then((found) => setScans(found.scans), () => undefined);
-  useRepeated(look, REFRESH_MS);
-  return { scans, look };
+  const look = (): Promise<void> => read<components["schemas"]["Scans"]>("/v1/headquarters/scans").then((found) => setScans(found.scans));
+  useFollowed(look);
+  return { scans, look: () => void look().catch(() => undefined) };
 }
 
 export function Scans({ desk, own, leave }: Props & { leave: () => void }) {
@@ -66,9 +64,9 @@ function Sheet({ scan, desk, own, close }: Props & { scan: Scan; close: () => vo
     setAddress(null);
   }, [source]);
   // The first person's copy may still be on its way.
-  useRepeated(() => {
-    if (address === null) void picture(source).then((found) => { setAddress(found); setProblem(null); }, (error: unknown) => setProblem(reasonOf(error)));
-  }, REFRESH_MS, [source, address === null]);
+  useFollowed(async () => {
+    if (address === null) await picture(source).then((found) => { setAddress(found); setProblem(null); }, (error: unknown) => setProblem(reasonOf(error)));
+  }, [source, address === null], TIMED);
   const isOwn = own !== null && signaturesIn(scan.note ?? "").some(({ name }) => name === own.name);
   const attempt = async (work: (key: SigningKey) => Promise<void>): Promise<void> => {
     if (own === null) return setProblem(say.notConfirmed);

@@ -1,5 +1,5 @@
 /** The four steps of the night, each with its state in words. */
-import { hasResults, publishedIn, type Totals } from "../../shared/results/documents.ts";
+import { publishedIn, type Totals } from "../../shared/results/documents.ts";
 import { momentOf } from "../../shared/results/headline.ts";
 import { count } from "../../shared/results/numbers.ts";
 import type { NightProgress } from "./night.ts";
@@ -18,7 +18,7 @@ export function Steps({ night, totals }: { night: NightProgress; totals: Totals 
     {
       id: "publish",
       name: say.kinds.publish,
-      isDone: hasResults(totals),
+      isDone: night.isPublished,
       state: publishedIn(whole.progress) + unpublished === 0 ? steps.nothingShown : shown,
     },
     {

@@ -1,9 +1,9 @@
 /** The precincts behind a warning. They are fetched only while the list is open. */
 import { useState } from "preact/hooks";
 import { words } from "../../shared/words/index.ts";
-import { REFRESH_MS, type Warning } from "../act-effect.ts";
+import type { Warning } from "../act-effect.ts";
 import { sentenceOf } from "../act-warnings/sentence.ts";
-import { usePolled } from "../fetched.ts";
+import { LONG_LIST, useRead } from "../reader.ts";
 import { read, type SheetRow } from "../session.ts";
 import { say } from "./words.ts";
 
@@ -33,7 +33,7 @@ export function UnitList({ warning }: { warning: Warning }) {
 }
 
 function Units({ filter, expected, label }: { filter: Filter; expected: number; label: string }) {
-  const rows = usePolled(() => read<SheetRow[]>("/v1/headquarters/sheets"), 3 * REFRESH_MS, [expected]);
+  const rows = useRead(() => read<SheetRow[]>("/v1/headquarters/sheets"), [expected], LONG_LIST);
   const names = rows?.filter(filter).map(({ name, county }) => [name, county].filter(Boolean).join(", "));
   const others = expected - (names?.length ?? expected);
   return (

@@ -3,8 +3,8 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { components } from "../../schema.d.ts";
 import { Says } from "../../shared/frame.tsx";
-import { useRepeated } from "../../shared/repeated.ts";
 import { count, words } from "../../shared/words/index.ts";
+import { TIMED, useFollowed } from "../reader.ts";
 import { read } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "./words.ts";
@@ -13,17 +13,12 @@ type Checklist = components["schemas"]["Readiness"];
 type Check = components["schemas"]["ReadinessCheck"];
 type County = components["schemas"]["CountyChairs"];
 
-/** The time between two requests for the list. */
-const LOOKS_MS = 10_000;
-
 const MARKS: Record<Check["state"], string> = { proven: "✓", missing: "✕", not_checked: "?" };
 
 export function Readiness({ isRehearsal, showChairs }: { isRehearsal: boolean; showChairs: () => void }): JSX.Element {
   const [list, setList] = useState<Checklist | "waiting" | "unknown">("waiting");
   // An old verdict must not stay on the screen when no node answers.
-  useRepeated(() => {
-    read<Checklist>("/v1/headquarters/readiness").then(setList, () => setList("unknown"));
-  }, LOOKS_MS);
+  useFollowed(() => read<Checklist>("/v1/headquarters/readiness").then(setList, () => setList("unknown")), [], TIMED);
   if (typeof list === "string") {
     return (
       <div class="view">

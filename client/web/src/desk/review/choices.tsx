@@ -8,9 +8,9 @@ import type { Act } from "../session.ts";
 import { SureButton } from "../sure.tsx";
 import { say as atDesk } from "../words.ts";
 import { choiceLabel, Overview } from "./overview.tsx";
-import { differencesIn, isWhole, type SheetRecord, saysTheSame, uncountedIn } from "./records.ts";
+import { differencesIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
 import { Referral } from "./referral.tsx";
-import { headingOf, type Reviewed, startOf } from "./reviewed.ts";
+import { awaitsDecision, headingOf, type Reviewed, startOf } from "./reviewed.ts";
 import { twinsIn } from "./twins.ts";
 import { say } from "./words.ts";
 
@@ -25,7 +25,7 @@ interface Props {
 }
 
 export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
-  const { unit, rules, records, report, isUnsigned } = reviewed;
+  const { unit, rules, records, isUnsigned } = reviewed;
   const hasReport = unit.head !== null;
   const [difference] = differencesIn(rules, records);
   const isLate = uncountedIn(unit, records) !== undefined;
@@ -37,7 +37,7 @@ export function Choices({ reviewed, choose, adopt }: Props): JSX.Element {
   const choiceOf = (record: SheetRecord): JSX.Element | false => {
     if (!record.isCurrent && (!mustChoose || !isWhole(record))) return false;
     // Taking a record with the report's figures would end the chair's receipt, and would settle no finding.
-    if (record.isCurrent || (hasReport && saysTheSame(report, record)))
+    if (record.isCurrent || (hasReport && record.isEqual))
       return isOpen && button(choiceLabel(records, record), () => choose("accept"));
     return button(choiceLabel(records, record), () => (hasReport ? choose({ take: record.leaf }) : adopt(record)));
   };
@@ -81,9 +81,13 @@ const button = (name: string, press: () => void, isPrimary = false): JSX.Element
 );
 
 /** Ends a review that somebody has opened although the ledger asks for none. */
-function CloseReview({ current: { item, does, desk }, unit, requests }: Reviewed): JSX.Element | null {
-  const waits = unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {});
-  if (waits || hasSignature(item)) return null;
+function CloseReview(reviewed: Reviewed): JSX.Element | null {
+  const {
+    current: { item, does },
+    unit,
+    requests,
+  } = reviewed;
+  if (awaitsDecision(reviewed) || hasSignature(item)) return null;
   const act: Act = { end: { item: item.id, ending: "settled" } };
   const label = unit.head === null ? ofPaper.leaveOut : atDesk.nothingToCorrect;
   return requests.length === 0 ? (

@@ -3,15 +3,14 @@ import type { JSX } from "preact";
 import type { Unit } from "../../shared/api.ts";
 import { valueIn } from "../../shared/lines.ts";
 import { time } from "../../shared/words/index.ts";
-import { REFRESH_MS } from "../act-effect.ts";
-import { usePolled } from "../fetched.ts";
 import { isOfOtherUnit } from "../notes.ts";
+import { useRead } from "../reader.ts";
 import { read, type SheetNotes } from "../session.ts";
 import { say } from "../words.ts";
 import { say as ofReview } from "./words.ts";
 
 export const useSheetNotes = (unit: string): SheetNotes | null =>
-  usePolled(() => read<SheetNotes>(`/v1/headquarters/sheets/${encodeURIComponent(unit)}`), REFRESH_MS, [unit]);
+  useRead(() => read<SheetNotes>(`/v1/headquarters/sheets/${encodeURIComponent(unit)}`), [unit]);
 
 type Comment = SheetNotes["comments"][number];
 

@@ -1,27 +1,67 @@
-/** A precinct's disputes that have no answer yet. */
+/** A precinct's disputes that have no answer yet. A reviewer upholds or rejects each. */
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import type { Unit } from "../../shared/api.ts";
-import { hasContests } from "../../shared/caucus/contests.ts";
 import { nameOf, type Rules } from "../../shared/caucus/rules.ts";
 import { figuresOn } from "../figures.ts";
+import { SignButton } from "../sign-button.tsx";
+import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
 
-export function OpenDisputes({ unit, rules }: { unit: Unit; rules: Rules }): JSX.Element {
-  const open = unit.disputes.filter(({ state }) => state === "open");
+type Dispute = Unit["disputes"][number];
+
+/** Signs and records the answer to the dispute with this hash. */
+type Answer = (dispute: string, isUpheld: boolean, reason: string) => Promise<void>;
+
+export const openDisputesIn = ({ disputes }: Unit): Dispute[] => disputes.filter(({ state }) => state === "open");
+
+export function OpenDisputes({
+  unit,
+  rules,
+  answer,
+}: {
+  unit: Unit;
+  rules: Rules;
+  answer?: Answer | undefined;
+}): JSX.Element {
+  const isUncorrected = unit.disputes.some(
+    ({ state, answered_by: by }) => state === "upheld" && (by ?? 0) > (unit.head?.index ?? 0),
+  );
   return (
     <>
-      {open.map(({ leaf_index: leaf, claims, reason }) => (
-        <p key={leaf} class="wait">
-          {say.openDispute(claims.map((claim) => withNames(rules, claim)).join("; "))} <q>{reason}</q>{" "}
-          {say.answerDispute} <code translate={false}>tally answer {leaf}</code>
-        </p>
+      {openDisputesIn(unit).map(({ leaf_hash: leaf, claims, reason }) => (
+        <div key={leaf} class="again">
+          <p>
+            {say.openDispute(claims.map((claim) => withNames(rules, claim)).join("; "))} <q>{reason}</q>
+          </p>
+          {answer !== undefined && <AnswerForm dispute={leaf} answer={answer} />}
+        </div>
       ))}
+      {isUncorrected && <p class="wait">{say.disputeUpheld}</p>}
     </>
   );
 }
 
-/** A claim such as `hd57.fett votes 12` with the names of the grid, which does not show the ids of contests. */
+function AnswerForm({ dispute, answer }: { dispute: string; answer: Answer }): JSX.Element {
+  const [reason, setReason] = useState("");
+  return (
+    <>
+      <TextField id={`answer-${dispute}`} label={say.disputeAnswer} maxLength={200} value={reason} change={setReason} />
+      <p>{say.answerChangesNothing}</p>
+      <p>
+        <SignButton kind="second" sign={() => answer(dispute, true, reason)}>
+          {say.uphold}
+        </SignButton>{" "}
+        <SignButton kind="second" sign={() => answer(dispute, false, reason)}>
+          {say.rejectDispute}
+        </SignButton>
+      </p>
+    </>
+  );
+}
+
+/** A claim such as `hd57.fett votes 12` with the names of the grid. */
 function withNames(rules: Rules, claim: string): string {
   const figure = figuresOn(rules).find(({ cell }) => claim.replace(/ \d+$/, "") === nameOf(cell));
-  return figure === undefined || !hasContests(rules) ? claim : figure.label + claim.slice(nameOf(figure.cell).length);
+  return figure === undefined ? claim : figure.label + claim.slice(nameOf(figure.cell).length);
 }

@@ -26,6 +26,7 @@ export const en = {
 
   sameCounts: (places: string) => `${places} reported exactly the same counts`,
   andOthers: (places: string, others: number) => `${places} and ${others} more`,
+  confirmed: "a second record agrees",
   sameCountsHint: "One of them may have sent another precinct's figures. Ask the chair what her sheet says.",
   sameCountsQuestion: "Please read us your sheet once more. Are these the figures of your own precinct?",
 
@@ -34,6 +35,7 @@ export const en = {
   compareMarked: "Compare the marked figures with the paper.",
   withoutPaper: "If you do not have the paper, ask the chair.",
   inReview: "This precinct is under review",
+  disputed: "A campaign disputes the figures",
   notInReview: "Check this precinct's figures",
   noReport: "Nothing counts for this precinct yet",
   effectFirst: "You see the effect before you sign.",

@@ -24,6 +24,7 @@ export const es: ReviewWords = {
 
   sameCounts: (places) => `Los conteos son exactamente los mismos que en ${places}`,
   andOthers: (places, others) => `${places} y ${others} más`,
+  confirmed: "un segundo registro coincide",
   sameCountsHint: "Uno de ellos puede haber enviado las cifras de otro. Pregunte al presidente qué dice su hoja.",
   sameCountsQuestion: "Por favor, léanos su hoja otra vez. ¿Son estas las cifras de su propio precinto?",
 
@@ -31,6 +32,7 @@ export const es: ReviewWords = {
   compareMarked: "Compare las cifras marcadas con el papel.",
   withoutPaper: "Si no tiene el papel, pregunte al presidente.",
   inReview: "Este precinto está en revisión",
+  disputed: "Una campaña impugna las cifras",
   notInReview: "Compruebe las cifras de este precinto",
   noReport: "Aún no cuenta nada de este precinto",
   effectFirst: "Verá el efecto antes de firmar.",

@@ -1,13 +1,11 @@
 /** The precincts under review, in the order in which reviewers get them. */
 import { useState } from "preact/hooks";
-import { useRepeated } from "../../shared/repeated.ts";
 import { words } from "../../shared/words/index.ts";
 import type { Does } from "../current-item.ts";
+import { useFollowed } from "../reader.ts";
 import { type Desk, type OpenItem, read } from "../session.ts";
 import { say } from "../words.ts";
 import { type HeldUnit, heldUnits } from "./held.ts";
-
-const REFRESH_MS = 3_000;
 
 export interface ListedReview extends HeldUnit {
   state: keyof typeof say.reviewStates;
@@ -30,12 +28,19 @@ function stateOf(item: OpenItem | undefined, me: Desk["me"]): ListedReview["stat
  * Decisions that need a second signature come first, then reviews that people have asked for, then the largest effects.
  * What this desk has left comes last.
  */
-async function listed({ me, uncounted = {} }: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
+async function listed({
+  me,
+  uncounted = {},
+  disputed = {},
+}: Desk): Promise<{ reviews: ListedReview[]; isRanked: boolean }> {
   const [{ held: inReview, isRanked }, items] = await Promise.all([
     heldUnits(),
     read<OpenItem[]>("/v1/headquarters/reviews"),
   ]);
-  const held = [...Object.entries(uncounted).map(([unit, name]) => ({ unit, name, effect: null })), ...inReview];
+  const named = (units: Record<string, string>): HeldUnit[] =>
+    Object.entries(units).map(([unit, name]) => ({ unit, name, effect: null }));
+  const waiting = [...named(uncounted), ...inReview, ...named(disputed)];
+  const held = waiting.filter(({ unit }, at) => waiting.findIndex((other) => other.unit === unit) === at);
   const others = items.flatMap(({ unit, name }) =>
     unit === null || held.some((one) => one.unit === unit) ? [] : [{ unit, name: name ?? unit, effect: null }],
   );
@@ -82,10 +87,7 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
     setList(found);
     tell(found.reviews.length === 0);
   };
-  useRepeated(() => void look().catch(() => undefined), REFRESH_MS, [
-    Object.keys(desk.uncounted ?? {}).join(),
-    waiting,
-  ]);
+  useFollowed(look, [Object.keys({ ...desk.uncounted, ...desk.disputed }).join(), waiting]);
   if (list === null) return <p role="status">{words.waitingForNode}</p>;
   const { reviews, isRanked } = list;
   if (reviews.length === 0) return <p role="status">{say.nothingHeld}</p>;
@@ -103,7 +105,13 @@ export function ReviewList({ desk, does, waiting, tell }: Props) {
               <span>{one.name}</span>
             )}
             <small>
-              {[say.reviewStates[one.state], one.effect !== null && say.effect(one.effect)].filter(Boolean).join(" · ")}
+              {[
+                say.reviewStates[one.state],
+                one.unit in (desk.disputed ?? {}) && words.mark.disputed,
+                one.effect !== null && say.effect(one.effect),
+              ]
+                .filter(Boolean)
+                .join(" · ")}
             </small>
           </li>
         ))}

@@ -4,6 +4,7 @@ import { ofGroup } from "../../shared/caucus/rules.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say as atDesk } from "../words.ts";
+import { openDisputesIn } from "./disputes.tsx";
 import { differingIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
 import { openCausesOf, otherFindingsOf, type Reviewed, sameCountsOf, sheetIn } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
@@ -89,6 +90,7 @@ function headlineOf(reviewed: Reviewed): [title: string, lede: string] {
   if (sameCounts !== null) return [sameCounts, say.sameCountsHint];
   const causes = openCausesOf(reviewed).length;
   if (causes > 0) return [say.breaksRules(causes), advice(say.compareMarked)];
+  if (openDisputesIn(unit).length > 0) return [say.disputed, ""];
   return [unit.result.standing === "held" ? say.inReview : say.notInReview, ""];
 }
 

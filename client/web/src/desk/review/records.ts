@@ -14,6 +14,8 @@ export interface SheetRecord {
   figures: Figures;
   note: string;
   isCurrent: boolean;
+  /** Whether the nodes find its figures equal to those that count, and it has no other game of chance. */
+  isEqual: boolean;
   /** Whether the precinct's spare card has signed it. */
   isOfSpare: boolean;
   /** Whether reviewers have chosen other figures since. The ledger compares it again with each new report. */
@@ -39,7 +41,12 @@ export function recordsOf(unit: Unit): SheetRecord[] {
     ({ type, leaf_hash: leaf, leaf_index: index }) =>
       WITH_FIGURES.includes(type) && (beside.has(leaf) || index === unit.figures_leaf),
   );
-  const current = figuresOf(notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "");
+  const counting = notes.find(({ leaf_index: index }) => index === unit.figures_leaf)?.note ?? "";
+  const current = figuresOf(counting);
+  const equal = compared.filter(({ standing }) => ["agrees", "attestation, agrees"].includes(standing));
+  // A second entry records no game of chance.
+  const hasOtherTies = (note: string): boolean =>
+    tiesIn(note).length > 0 && JSON.stringify(tiesIn(note)) !== JSON.stringify(tiesIn(counting));
   const choices = unit.trail.filter(({ note }) => chooses(note) && !isOfOtherUnit(note, unit.result.unit));
   const chosenAt = choices.at(-1)?.leaf_index ?? 0;
   return notes.map(({ type, note, leaf_hash: leaf, leaf_index: index, claimed_time: at, signers }) => {
@@ -54,6 +61,7 @@ export function recordsOf(unit: Unit): SheetRecord[] {
       figures,
       note,
       isCurrent: index === unit.figures_leaf,
+      isEqual: equal.some(({ leaf_hash: other }) => other === leaf) && !hasOtherTies(note),
       isOfSpare: signers.some((name) => name.endsWith(`/${unit.result.unit}/b`)),
       isDeclined: index < chosenAt && differing.some((name) => figures[name] !== "-"),
       outdated: differing.filter((name) => figures[name] === replaced[name]),
@@ -78,16 +86,6 @@ export const isDisputed = (records: readonly Pick<SheetRecord, "figures">[], nam
 
 /** Whether every figure of a record could be read. */
 export const isWhole = ({ figures }: SheetRecord): boolean => !Object.values(figures).includes("-");
-
-type Content = Pick<SheetRecord, "figures" | "note">;
-
-/** Whether a record has the report's figures, and no other game of chance. A second entry records none. */
-export function saysTheSame(report: Content, record: Content): boolean {
-  const ties = tiesIn(record.note);
-  const hasOtherTies = ties.length > 0 && JSON.stringify(ties) !== JSON.stringify(tiesIn(report.note));
-  const names = Object.keys({ ...report.figures, ...record.figures });
-  return !hasOtherTies && names.every((name) => (report.figures[name] ?? "0") === (record.figures[name] ?? "0"));
-}
 
 export const differingIn = (rules: Rules, records: readonly SheetRecord[]): Figure[] =>
   figuresOn(rules).filter(({ name }) => isDisputed(records, name));

@@ -3,23 +3,24 @@ import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
-import { useRepeated } from "../../shared/repeated.ts";
 import { words } from "../../shared/words/index.ts";
-import { REFRESH_MS } from "../act-effect.ts";
 import { useAlbumOf } from "../album.ts";
-import { type CurrentItem, useUnit } from "../current-item.ts";
+import { type CurrentItem, hasSignature, useUnit } from "../current-item.ts";
 import { Ends, Remarks } from "../ends.tsx";
+import { signed } from "../keys.ts";
+import { answerText, plain } from "../notes.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { saysUnsigned } from "../paper/words.ts";
 import { Pictures } from "../pictures.tsx";
 import { Problem } from "../problem.tsx";
+import { useFollowed } from "../reader.ts";
 import { endRecorded, useRecorder } from "../recorder.ts";
 import { type Row, rowOf } from "../rows.ts";
 import { say } from "../words.ts";
 import { Supervise } from "./choices.tsx";
 import { Comments, sortComments, useSheetNotes } from "./comments.tsx";
 import { Decide } from "./decide.tsx";
-import { OpenDisputes } from "./disputes.tsx";
+import { OpenDisputes, openDisputesIn } from "./disputes.tsx";
 import { passedOver } from "./list.tsx";
 import { differingIn, newestRecordOf, recordsOf } from "./records.ts";
 import type { Reviewed } from "./reviewed.ts";
@@ -27,7 +28,7 @@ import { Second } from "./second.tsx";
 import { useTwins } from "./twins.ts";
 
 export function Review({ current }: { current: CurrentItem }) {
-  const { item, does, desk, told } = current;
+  const { item, does, desk, own, told } = current;
   const place = useUnit(item);
   const [unit, setUnit] = useState<Unit | null>(null);
   const [problem, tell] = useState<string | null>(null);
@@ -37,14 +38,14 @@ export function Review({ current }: { current: CurrentItem }) {
   const notes = useSheetNotes(item.unit ?? "");
   const twins = useTwins(unit);
   const recorder = useRecorder(desk.genesis, tell);
-  const look = async (): Promise<Unit | null> => {
-    const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`).catch(() => null);
+  const read = async (): Promise<Unit> => {
+    const now = await get<Unit>(`/v1/units/${encodeURIComponent(item.unit ?? "")}`);
     // While this desk's own decision is on its way, the figures that it brings are no news.
-    if (now !== null && !isSettling.current)
-      setUnit((known) => (known !== null && known.tree_size >= now.tree_size ? known : now));
+    if (!isSettling.current) setUnit((known) => (known !== null && known.tree_size >= now.tree_size ? known : now));
     return now;
   };
-  useRepeated(() => void look(), REFRESH_MS, [item.unit]);
+  const look = (): Promise<Unit | null> => read().catch(() => null);
+  useFollowed(read, [item.unit]);
   const first = useRef<string | null>(null);
   first.current ??= unit === null ? null : newestRecordOf(unit);
   useEffect(() => void passedOver.add(item.id), [item.id]);
@@ -95,6 +96,20 @@ export function Review({ current }: { current: CurrentItem }) {
           : say.hasLeftReview(place.name);
     if ((await endRecorded(does, item.id, recorded.leaf)) !== null) told(`${say.decisionRecorded} ${state}`);
   };
+  const answer = async (dispute: string, isUpheld: boolean, reason: string): Promise<void> => {
+    if (recorder.isBusy()) return;
+    tell(own === null ? say.keyWaits : plain(reason) === "" ? say.reasonMissing : null);
+    if (own === null || plain(reason) === "") return;
+    const recorded = await recorder.record(await signed(answerText(desk, dispute, isUpheld, reason), own));
+    if (recorded === null) return;
+    if ("why" in recorded) return tell(recorded.why);
+    await look();
+    const hasOtherWork =
+      openDisputesIn(unit).length > 1 || unit.result.standing === "held" || hasSignature(item) || requests.length > 0;
+    // After an upheld dispute, the figures are still to be corrected.
+    if (!isUpheld && !hasOtherWork && (await does({ end: { item: item.id, ending: "settled" } })) !== null)
+      told(say.disputeRejected);
+  };
   const { requests, ...comments } = sortComments(notes?.comments ?? [], unit, item.came);
   const notices = (
     <>
@@ -103,7 +118,7 @@ export function Review({ current }: { current: CurrentItem }) {
       )}
       <Remarks item={item} />
       <Comments {...comments} items={notes?.items ?? []} />
-      <OpenDisputes unit={unit} rules={rules} />
+      <OpenDisputes unit={unit} rules={rules} answer={desk.me?.role === "reviewer" ? answer : undefined} />
     </>
   );
   const reviewed: Reviewed = {

@@ -11,6 +11,7 @@ import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say } from "../words.ts";
 import { type Cause, causesOf } from "./causes.ts";
+import { openDisputesIn } from "./disputes.tsx";
 import { type SheetRecord, uncountedIn } from "./records.ts";
 import { SAME_COUNTS, type Twin, twinsIn } from "./twins.ts";
 import { say as ofReview } from "./words.ts";
@@ -54,6 +55,10 @@ export const sheetIn = ({ rules, place }: Pick<Reviewed, "rules" | "place">, { f
 /** The figures from which a decision starts. Without a report they are those of a late report, or of the paper. */
 export const startOf = ({ unit, records, report }: Reviewed): Figures =>
   (unit.head === null ? (uncountedIn(unit, records) ?? paperIn(records)) : undefined) ?? report;
+
+/** Whether the log asks reviewers for a decision about this precinct. */
+export const awaitsDecision = ({ unit, current: { desk } }: Pick<Reviewed, "unit" | "current">): boolean =>
+  unit.result.standing === "held" || unit.result.unit in (desk.uncounted ?? {}) || openDisputesIn(unit).length > 0;
 
 /** The codes of the findings that reviewers have accepted. */
 export const settledIn = ({ findings }: Unit): string[] =>

@@ -9,7 +9,7 @@ import { figuresOf } from "../notes.ts";
 import { Problem } from "../problem.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
-import { checked, type Reviewed } from "./reviewed.ts";
+import { awaitsDecision, checked, type Reviewed } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";
 import { SideBySide } from "./side-by-side.tsx";
 import { Signing, SigningPage } from "./signing.tsx";
@@ -53,7 +53,7 @@ export function Second({ reviewed, note }: { reviewed: Reviewed; note: string })
   );
   // A record that the decision takes may have been replaced, so no figures are marked as those that would count.
   if (stop !== undefined || (decision === "take" && taken === undefined)) {
-    const isSettled = unit.head !== null && unit.result.standing !== "held" && requests.length === 0;
+    const isSettled = unit.head !== null && !awaitsDecision(reviewed) && requests.length === 0;
     const footer = !item.read && (
       <>
         <button type="button" onClick={() => void disagree(say.overtakenReason, ofReview.returned)}>

@@ -46,6 +46,7 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
         record.isOfSpare && say.spareCard,
         record === same ? say.countsAfter : record.isCurrent && atDesk.current,
         record.isDeclined && atDesk.declined,
+        twins.length > 0 && record.isCurrent && unit.witnesses.length > 0 && say.confirmed,
       ].filter((note) => note !== false),
     })),
     ...added.map((figures) => ({
@@ -54,10 +55,10 @@ export function sheetsOf(reviewed: Reviewed, chosen?: Figures): ShownSheet[] {
       title: say.corrected,
       notes: [say.countsAfter],
     })),
-    ...twins.map(({ place, record }) => ({
+    ...twins.map(({ place, record, isConfirmed }) => ({
       key: place.unit,
       title: place.name,
-      notes: [place.county, minute(record.at)].filter(Boolean),
+      notes: [place.county, minute(record.at), isConfirmed ? say.confirmed : ""].filter(Boolean),
       figures: record.figures,
       sheet: sheetIn({ rules, place }, record),
       marked: [],

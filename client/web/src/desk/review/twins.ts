@@ -1,12 +1,12 @@
 /** The other precincts that have reported the same counts. */
 import { formOf, get, type SheetOfUnit, type Unit } from "../../shared/api.ts";
-import { REFRESH_MS } from "../act-effect.ts";
-import { usePolled } from "../fetched.ts";
+import { useRead } from "../reader.ts";
 import { recordsOf, type SheetRecord } from "./records.ts";
 
 export interface Twin {
   place: SheetOfUnit;
   record: SheetRecord;
+  isConfirmed: boolean;
 }
 
 /** More sheets do not fit beside the precinct's own. */
@@ -14,22 +14,22 @@ const MOST_TWINS = 2;
 
 export const SAME_COUNTS = "E_duplicate_row";
 
-/** Their ids. Only the finding's text has them: `E_duplicate_row: same votes as P-1, P-2`. */
+/** Their ids. */
 export function twinsIn({ findings }: Pick<Unit, "findings">): string[] {
   const finding = findings.find(({ code, state }) => code === SAME_COUNTS && state === "open");
-  return /.* as (.+)$/.exec(finding?.for_headquarters ?? "")?.[1]?.split(", ") ?? [];
+  return [...(finding?.units ?? [])];
 }
 
 async function twinOf(id: string): Promise<Twin[]> {
   const path = `/v1/units/${encodeURIComponent(id)}`;
   const [unit, place] = await Promise.all([get<Unit>(path), formOf(id)]);
   const record = recordsOf(unit).find(({ isCurrent }) => isCurrent);
-  return record === undefined ? [] : [{ place, record }];
+  return record === undefined ? [] : [{ place, record, isConfirmed: unit.witnesses.length > 0 }];
 }
 
 /** Empty until a node has answered. */
 export function useTwins(unit: Unit | null): Twin[] {
   const ids = unit === null ? [] : twinsIn(unit).slice(0, MOST_TWINS);
-  const known = usePolled(() => (ids.length === 0 ? null : Promise.all(ids.map(twinOf))), REFRESH_MS, [ids.join()]);
+  const known = useRead(() => (ids.length === 0 ? null : Promise.all(ids.map(twinOf))), [ids.join()]);
   return (known ?? []).flat().filter(({ place }) => ids.includes(place.unit));
 }

@@ -126,6 +126,8 @@ export const sheets = {
   age: "Since",
   channel: "Channel",
   any: "any",
+  anyState: "Any state",
+  moreFilters: "More filters",
   all: "Show all",
   older: (time: string) => `more than ${time}`,
   channels: { web: "chair's page", phone: "telephone", photo: "photograph", paper: "paper" },

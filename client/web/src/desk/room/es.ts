@@ -130,6 +130,8 @@ export const sheets: SheetsWords = {
   age: "Desde hace",
   channel: "Canal",
   any: "cualquiera",
+  anyState: "Cualquier estado",
+  moreFilters: "Más filtros",
   all: "Mostrar todas",
   older: (time) => `más de ${time}`,
   channels: { web: "página del presidente", phone: "teléfono", photo: "fotografía", paper: "papel" },

@@ -2,13 +2,13 @@
 import { useState } from "preact/hooks";
 import { ActButton } from "../button.tsx";
 import type { Does } from "../current-item.ts";
+import { useRead } from "../reader.ts";
 import type { Desk, OpenItem } from "../session.ts";
 import { type Column, type Sort, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
 import { heldUnits } from "../review/held.ts";
 import { isForSupervisor } from "./next-step.ts";
 import { nameOf, placeOf } from "./place.ts";
-import { usePolled } from "../fetched.ts";
 
 /** An item without a person, or a precinct under review that no reviewer has taken. */
 type Waiting = { item: OpenItem } | { unit: string; name: string };
@@ -18,7 +18,7 @@ interface Props { desk: Desk; items: readonly OpenItem[]; countyOf: (unit: strin
 export function Items({ desk, items, countyOf, does, show }: Props) {
   const [sort, setSort] = useState<Sort>({ by: 3, isDown: true });
   const [given, give] = useState<number | null>(null);
-  const held = usePolled(heldUnits, 5_000)?.held ?? [];
+  const held = useRead(heldUnits)?.held ?? [];
   const now = desk.time ?? Date.now();
   const open = items.filter((item) => item.holder === null && !isForSupervisor(item));
   const rows: Waiting[] = [

@@ -1,9 +1,8 @@
 /** The supervisor's view of the room: what to do next, the queues, the missing reports, and the people. */
-import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { reasonOf } from "../../shared/api.ts";
+import { useMemo } from "preact/hooks";
 import { words } from "../../shared/words/index.ts";
 import type { Chair } from "../chairs/state.ts";
-import { usePolled } from "../fetched.ts";
+import { LONG_LIST, oldSince, TIMED, useRead } from "../reader.ts";
 import { type RoomState, read } from "../session.ts";
 import { say } from "../words.ts";
 import { Cards } from "./cards.tsx";
@@ -17,48 +16,28 @@ import type { RoomProps } from "./props.ts";
 import { staffedQueues } from "./queues.ts";
 import { Reported } from "./reported.tsx";
 
-/** The time between two requests for the chairs. It is long because the list contains every precinct. */
-const CHAIRS_MS = 15_000;
-
 /** The list is also requested at once after each of the last reports, which a supervisor follows one by one. */
 const LAST_PRECINCTS = 20;
 
 /** `isSilent`: the last request for the desk has failed. */
 export function Room({ isSilent, ...props }: RoomProps & { isSilent: boolean }) {
   const { desk, does, confirm, show } = props;
-  const [room, setRoom] = useState<RoomState | null>(null);
-  const [silence, setSilence] = useState<string | null>(null);
-  const requests = useRef({ sent: 0, shown: 0 }).current;
-  // The room is requested repeatedly, and also after each act. A slow answer counts unless a later one has come.
-  useEffect(() => {
-    const request = ++requests.sent;
-    void read<RoomState>("/v1/headquarters/room").then(
-      (seen) => {
-        if (request < requests.shown) return;
-        requests.shown = request;
-        setRoom(seen);
-        setSilence(null);
-      },
-      (error: unknown) => {
-        if (request > requests.shown) setSilence(reasonOf(error));
-      },
-    );
-  }, [desk]);
+  const room = useRead(() => read<RoomState>("/v1/headquarters/room"), [], TIMED);
   const missing = room && Math.min(room.forecast.expected - room.forecast.reported, LAST_PRECINCTS);
   const chairs =
-    usePolled(() => read<{ chairs: Chair[] }>("/v1/headquarters/chairs"), CHAIRS_MS, [missing])?.chairs ?? [];
+    useRead(() => read<{ chairs: Chair[] }>("/v1/headquarters/chairs"), [missing], LONG_LIST)?.chairs ?? [];
   const counties = useMemo(() => new Map(chairs.map(({ unit, county }) => [unit, county])), [chairs]);
   if (room === null)
     return (
       <div class="view">
         <h1 tabIndex={-1}>{say.room.title}</h1>
-        <p role="status">{silence ?? words.waitingForNode}</p>
+        <p role="status">{oldSince() === null ? words.waitingForNode : words.noAnswer}</p>
       </div>
     );
   const { forecast, items, machines } = room;
   const countyOf = (unit: string | null): string => counties.get(unit ?? "") ?? "";
   const lateChairs = chairs.filter(({ late, call }) => late && call === null).length;
-  const isOld = isSilent || silence !== null;
+  const isOld = isSilent || oldSince() !== null;
   return (
     <div class="supervision">
       {!isOld && <MachinesDown machines={machines} />}

@@ -1,10 +1,11 @@
 /** One sheet: its figures and open findings, headquarters' notes about it, and its history. */
-import { useEffect, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import { type SheetOfUnit, type Unit, get, reasonOf } from "../../shared/api.ts";
 import { parseRules } from "../../shared/caucus/rules.ts";
 import { openFindingsOf } from "../../shared/findings.ts";
 import { Says } from "../../shared/frame.tsx";
 import { kindForPeople } from "../../shared/lines.ts";
+import { Events } from "../../shared/story/events.tsx";
 import { time, words } from "../../shared/words/index.ts";
 import { ActButton } from "../button.tsx";
 import { type Does, useUnit } from "../current-item.ts";
@@ -13,27 +14,26 @@ import { Grid } from "../grid.tsx";
 import { isOfOtherUnit } from "../notes.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as paper } from "../paper/words.ts";
+import { OpenDisputes, openDisputesIn } from "../review/disputes.tsx";
 import { recordsOf } from "../review/records.ts";
 import { type Desk, type OpenItem, type SheetNotes, read } from "../session.ts";
 import { say } from "../words.ts";
 import { Problem } from "../problem.tsx";
+import { useFollowed } from "../reader.ts";
 
 export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Desk; does: Does; close: () => void }) {
   const [unit, setUnit] = useState<Unit | null>(null);
   const [notes, setNotes] = useState<SheetNotes | null>(null);
   const [problem, setProblem] = useState<string | null>(null);
-  const fail = (error: unknown): void => setProblem(reasonOf(error));
+  const fail = (error: unknown): never => { setProblem(reasonOf(error)); throw error; };
   const path = encodeURIComponent(id);
-  useEffect(() => {
-    void get<Unit>(`/v1/units/${path}`).then(setUnit, fail);
-    void read<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes, fail);
-  }, [desk]);
+  useFollowed(() => Promise.all([get<Unit>(`/v1/units/${path}`).then(setUnit), read<SheetNotes>(`/v1/headquarters/sheets/${path}`).then(setNotes)]).catch(fail));
   const place = useUnit({ unit: id });
   if (unit === null || notes === null) return <section class="sheet"><p role="status">{problem ?? words.waitingForNode}</p></section>;
   const open = openFindingsOf(unit);
   const figures = recordsOf(unit).find(({ isCurrent }) => isCurrent)?.figures;
   const isOnlyPaper = figures === undefined && paperIn(recordsOf(unit)) !== undefined;
-  const isHeld = unit.result.standing === "held";
+  const isHeld = unit.result.standing === "held" || openDisputesIn(unit).length > 0;
   const reviews = desk.me?.role === "reviewer" || desk.me?.role === "supervisor";
   const nameOf = (key: string): string => notes.people[key.split("/").at(-1) ?? ""] ?? (key.split("/")[1] === unit.result.unit ? say.roomsCard : key.split("/").slice(1).join(" "));
   return (
@@ -42,6 +42,7 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <p><strong>{!unit.result.released && unit.result.standing !== "silent" && `${words.state.unpublished} · `}{words.state[unit.result.standing]}</strong></p>
       {open.map((sentence) => <Says key={sentence} what="again">{sentence}</Says>)}
       {notes.items.map((item) => <p key={item.id}><Open item={item} desk={desk} people={notes.people} does={does} /></p>)}
+      {place !== null && <OpenDisputes unit={unit} rules={parseRules(place.rules)} />}
       {isOnlyPaper && <Says what="again">{paper.adoptHint}</Says>}
       {open.length === 0 && !isHeld && !isOnlyPaper && notes.items.length === 0 && <p>{say.sheets.nothingOpen}</p>}
       {reviews && (figures !== undefined || isOnlyPaper) && <ActButton does={does} act={{ review: { unit: id } }}>{desk.me?.role === "supervisor" ? say.referral.open : isHeld || isOnlyPaper ? say.sheets.review : say.sheets.correct}</ActButton>}
@@ -51,6 +52,8 @@ export function Sheet({ unit: id, desk, does, close }: { unit: string; desk: Des
       <Write unit={id} does={does} />
       <h3>{say.sheets.history}</h3>
       {unit.trail.length === 0 && <p>{words.noReportYet}</p>}
+      {unit.story != null && place !== null && <Events story={unit.story} rules={parseRules(place.rules)} />}
+      {unit.trail.length > 0 && <h3>{words.record}</h3>}
       <ol class="plainly" reversed>
         {[...unit.trail].reverse().map(({ leaf_index: leaf, type, claimed_time: at, signers, note }) => (
           <li key={leaf}>

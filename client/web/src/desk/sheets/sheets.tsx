@@ -1,11 +1,9 @@
 /** The sheets of all precincts, with filters and sorting. The open sheet is next to the list. */
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { reasonOf } from "../../shared/api.ts";
-import { Says } from "../../shared/frame.tsx";
-import { useRepeated } from "../../shared/repeated.ts";
 import { count, words } from "../../shared/words/index.ts";
 import type { Does } from "../current-item.ts";
 import { say as paper, stateName } from "../paper/words.ts";
+import { LONG_LIST, useRead } from "../reader.ts";
 import { type Desk, type SheetRow, read } from "../session.ts";
 import { type Column, Sorted } from "../sorted.tsx";
 import { say } from "../words.ts";
@@ -16,15 +14,11 @@ const STATES = ["silent", "received", "held", "verified"] as const satisfies rea
 const CHANNELS = ["web", "phone", "photo", "paper"] as const;
 /** Choices for how long a sheet has been in its current state, in minutes. */
 const AGES = ["15", "30", "60", "120"];
-/** The time between two requests for all sheets. It is long because the list contains every precinct. */
-export const LOOKS_MS = 10_000;
 
 export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
   const [filter, setFilter] = useState<Filter>(() => filterIn(location.search));
-  const [rows, setRows] = useState<readonly SheetRow[] | null>(null);
-  const [silence, setSilence] = useState<string | null>(null);
-  const look = (): void => void read<SheetRow[]>("/v1/headquarters/sheets").then((seen) => { setRows(seen); setSilence(null); }, (error: unknown) => setSilence(reasonOf(error)));
-  useRepeated(look, LOOKS_MS);
+  const rows = useRead(() => read<SheetRow[]>("/v1/headquarters/sheets"), [], LONG_LIST);
+  const [hadFilters] = useState([filter.county, filter.age, filter.channel, filter.person, filter.paper].some(Boolean));
   useEffect(() => keep(filter), [filter]);
   useEffect(() => leave, []);
   const change = (part: Partial<Filter>): void => setFilter((before) => ({ ...before, ...part }));
@@ -36,11 +30,10 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
     <Sorted label={say.sheets.title} columns={columns((unit) => change({ sheet: unit }), hasPaper)} rows={shown} keyOf={({ unit }) => unit} sort={sortOf(filter)}
       change={({ by, isDown }) => change({ by: String(by), down: isDown ? "1" : "" })} isUrgent={({ unit }) => unit === filter.sheet} />
   ), [shown]);
-  if (rows === null) return <div class="view"><h1 tabIndex={-1}>{say.sheets.title}</h1><p role="status">{silence ?? words.waitingForNode}</p></div>;
+  if (rows === null) return <div class="view"><h1 tabIndex={-1}>{say.sheets.title}</h1><p role="status">{words.waitingForNode}</p></div>;
   const choices = (of: (row: SheetRow) => readonly string[]): [string, string][] =>
     [...new Set(rows.flatMap(of))].filter((one) => one !== "").sort().map((one) => [one, one]);
   const selects: [keyof Filter, string, [string, string][]][] = [
-    ["state", say.sheets.state, STATES.map((state) => [state, words.state[state] ?? state])],
     ["county", say.sheets.county, choices(({ county }) => [county])],
     ["age", say.sheets.age, AGES.map((age) => [age, say.sheets.older(say.minutes(Number(age) * 60))])],
     ["channel", say.sheets.channel, CHANNELS.map((channel) => [channel, say.sheets.channels[channel]])],
@@ -51,16 +44,27 @@ export function Sheets({ desk, does }: { desk: Desk; does: Does }) {
     <div class={filter.sheet === "" ? "sheets" : "sheets open"}>
       <section>
         <h1 tabIndex={-1}>{say.sheets.title} <small role="status">{say.sheets.shown(count(shown.length), count(rows.length))}</small></h1>
-        {silence !== null && <Says what="wrong">{silence}</Says>}
-        <form class="filter" role="search" onSubmit={(event) => event.preventDefault()}>
-          <label>{say.precinct} <input type="search" autocomplete="off" value={filter.search} onInput={({ currentTarget }) => change({ search: currentTarget.value })} /></label>
-          {selects.map(([key, label, options]) => (
-            <label key={key}>{label} <select value={filter[key]} onChange={({ currentTarget }) => change({ [key]: currentTarget.value })}>
-              <option value="">{say.sheets.any}</option>
-              {options.map(([value, name]) => <option key={value} value={value}>{name}</option>)}
-            </select></label>
+        <div class="row lists" role="group" aria-label={say.sheets.state}>
+          {["", ...STATES].map((state) => (
+            <button key={state} class="second" type="button" aria-pressed={filter.state === state} onClick={() => change({ state })}>
+              {state === "" ? say.sheets.anyState : words.state[state]} <strong>{count(rows.filter(({ standing }) => state === "" || standing === state).length)}</strong>
+            </button>
           ))}
-          <button class="plain" type="button" onClick={() => setFilter({ ...filterIn(""), sheet: filter.sheet })}>{say.sheets.all}</button>
+        </div>
+        <form role="search" onSubmit={(event) => event.preventDefault()}>
+          <input type="search" aria-label={say.precinct} placeholder={say.precinct} autocomplete="off" value={filter.search} onInput={({ currentTarget }) => change({ search: currentTarget.value })} />
+          <details open={hadFilters}>
+            <summary>{say.sheets.moreFilters}</summary>
+            <div class="filter">
+              {selects.map(([key, label, options]) => (
+                <label key={key}>{label} <select value={filter[key]} onChange={({ currentTarget }) => change({ [key]: currentTarget.value })}>
+                  <option value="">{say.sheets.any}</option>
+                  {options.map(([value, name]) => <option key={value} value={value}>{name}</option>)}
+                </select></label>
+              ))}
+              <button class="plain" type="button" onClick={() => setFilter({ ...filterIn(""), sheet: filter.sheet })}>{say.sheets.all}</button>
+            </div>
+          </details>
         </form>
         {shown.length === 0 ? <p>{say.sheets.none}</p> : table}
       </section>

@@ -49,6 +49,15 @@ export const PRESS_FILE =
 /** The time between two requests for a document while results come in. */
 const PAUSE_MS = 15_000;
 
+/** At a node, news is fetched at once. The pause then begins with this time, and doubles while more news comes. */
+const SHORTEST_PAUSE_MS = 2_000;
+
+/** The time between two comparisons with the totals. They need no request. */
+const COMPARES_MS = 500;
+
+/** `isNode` is true while the totals come from a node's stream. A cache has none. */
+export const source = { isNode: false };
+
 /** A cache may answer with a copy from before the newest totals, so a document is requested again after this time. */
 const CACHED_MS = 4_000;
 
@@ -120,16 +129,21 @@ export function useDocument<T>(path: string | null, totals: Totals): T | "unknow
     let [timer, isWanted] = [0, true];
     /** The sizes of the log at the last two answers. */
     let sizes = isFirst.current ? [-1, size.current] : [-1, -1];
+    let pauseAtNode = 0;
     const look = async (pause: number): Promise<void> => {
       const asked = size.current;
-      if (sizes.some((one) => one !== asked) && (sizes[0] === -1 || !document.hidden)) {
+      const isDue = sizes.some((one) => one !== asked) && (sizes[0] === -1 || !document.hidden);
+      pauseAtNode = isDue ? Math.min(Math.max(2 * pauseAtNode, SHORTEST_PAUSE_MS), PAUSE_MS) : 0;
+      if (isDue) {
         const copy = await copyOf<T>(path);
         if (!isWanted) return;
         setFailed(isShown(copy) ? null : path);
         if (copy !== null) setFound(copy);
         if (isShown(copy)) sizes = [sizes[1] ?? -1, copy.at === null ? asked : copy.size];
+        if (isShown(copy) && source.isNode && copy.size >= asked) sizes = [asked, asked];
       }
-      timer = window.setTimeout(() => void look(PAUSE_MS), sizes[0] === -1 ? CACHED_MS : pause);
+      const next = source.isNode ? pauseAtNode || COMPARES_MS : pause;
+      timer = window.setTimeout(() => void look(PAUSE_MS), sizes[0] === -1 ? CACHED_MS : next);
     };
     isFirst.current = false;
     void look(CACHED_MS);

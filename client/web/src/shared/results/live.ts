@@ -12,7 +12,7 @@ import { about, follow, type Stream } from "../stream.ts";
 import { learnNodes } from "../submission/nodes.ts";
 import { showTimesIn } from "../words/language.ts";
 import { CONTEST } from "./addresses.ts";
-import { ARCHIVED_AT, ageOf, confirmedAt, pathOf, type Totals } from "./documents.ts";
+import { ARCHIVED_AT, ageOf, confirmedAt, pathOf, source, type Totals } from "./documents.ts";
 
 export interface Live {
   /** Null until the first answer. */
@@ -132,6 +132,7 @@ function watch(contest: string | null, show: (live: Live) => void): () => void {
 
   const events = {
     results: (data: string): void => {
+      source.isNode = true;
       stopPolling();
       take(JSON.parse(data) as Totals);
       confirm(0);
@@ -142,6 +143,7 @@ function watch(contest: string | null, show: (live: Live) => void): () => void {
     },
   };
   const broken = (): void => {
+    source.isNode = false;
     if (polling === 0) poll(about(1_000));
   };
   const learn = async (): Promise<void> => {

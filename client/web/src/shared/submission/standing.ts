@@ -81,7 +81,8 @@ async function standingAt(node: string, report: Omit<Recorded, "index">): Promis
   return { standing, head, index };
 }
 
-async function currentAt(node: string, unit: string): Promise<Current | null> {
+/** One node's answer about a precinct. Null if no report counts. */
+export async function currentAt(node: string, unit: string): Promise<Current | null> {
   const answer = await fetch(`${node}/v1/units/${encodeURIComponent(unit)}/head`, {
     signal: AbortSignal.timeout(PATIENCE_MS),
   });

@@ -226,21 +226,12 @@ export const en = {
   signedInAndElects: (people: string, delegates: string) =>
     `${people} people signed in, and the precinct elects ${delegates} ${delegates === "1" ? "delegate" : "delegates"}.`,
   byRules: (delegates: string) => `by the rules ${delegates}`,
-  disputedBecause: (reason: string) => `Disputed: ${reason}`,
   photographs: "Headquarters has a photograph of the paper sheet. It is not public, because the sheet has names on it.",
   fingerprint: "The photograph's fingerprint in the public log (SHA-256)",
   isOpen: "Under review.",
   scanOf: (precinct: string) => `Paper sheet of ${precinct}`,
   aboutScan:
     "The paper sheet. Names are covered, and two people have released this copy. The photograph itself is not public.",
-  agrees: table({
-    "attest photo": "A second person has read the photograph of the paper sheet and found the same figures.",
-    "attest paper": "A second person has read the paper sheet and found the same figures.",
-    "attest room": "The secretary of the caucus has recorded the same figures.",
-    submission: "A second report has the same figures.",
-    "submission phone": "A report by telephone has the same figures.",
-  }),
-  agreesElse: "A second record has the same figures.",
   accepted: (reviewers: number, sentence: string, reason: string) =>
     `${reviewers === 1 ? "A reviewer has" : `${reviewers} reviewers have`} accepted these figures despite this: ${sentence} “${reason}”`,
   record: "Everything on record",

@@ -231,21 +231,12 @@ export const es: Words = {
   signedInAndElects: (people, delegates) =>
     `Se registraron ${people} personas, y el precinto elige ${delegates} ${delegates === "1" ? "delegado" : "delegados"}.`,
   byRules: (delegates) => `según las reglas ${delegates}`,
-  disputedBecause: (reason) => `Impugnado: ${reason}`,
   photographs: "La sede tiene una fotografía de la hoja de papel. No es pública, porque la hoja lleva nombres.",
   fingerprint: "La huella de la fotografía en el registro público (SHA-256)",
   isOpen: "En revisión.",
   scanOf: (precinct) => `Hoja de papel de ${precinct}`,
   aboutScan:
     "La hoja de papel. Los nombres están cubiertos, y dos personas publicaron esta copia. La fotografía original no es pública.",
-  agrees: {
-    "attest photo": "Una segunda persona leyó la foto de la hoja de papel y encontró las mismas cifras.",
-    "attest paper": "Una segunda persona leyó la hoja de papel y encontró las mismas cifras.",
-    "attest room": "El secretario del caucus registró las mismas cifras.",
-    submission: "Un segundo reporte tiene las mismas cifras.",
-    "submission phone": "Un reporte por teléfono tiene las mismas cifras.",
-  },
-  agreesElse: "Un segundo registro tiene las mismas cifras.",
   accepted: (reviewers, sentence, reason) =>
     `${reviewers === 1 ? "Una persona de revisión aceptó" : `${reviewers} personas de revisión aceptaron`} estas cifras a pesar de esto: ${sentence} “${reason}”`,
   record: "Todo lo registrado",

@@ -167,6 +167,7 @@ export const en = {
     },
   },
 
+  notBallots: (sum: string, ballots: string) => `These add up to ${sum}, but ${ballots} ballots were cast.`,
   /** Two sums that must agree and do not. */
   broken: (left: string, right: string, isAtMost: boolean) => `${left}, ${right}: ${isAtMost ? "the first must not be larger" : "they must be equal"}.`,
 

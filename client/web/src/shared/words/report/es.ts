@@ -164,6 +164,7 @@ export const es: Words = {
     },
   },
 
+  notBallots: (sum, ballots) => `Estos suman ${sum}, pero se emitieron ${ballots} boletas.`,
   broken: (left, right, isAtMost) => `${left}, ${right}: ${isAtMost ? "lo primero no puede ser más" : "deben ser iguales"}.`,
 
   finding: {

@@ -26,6 +26,7 @@ export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): s
   const [left, right] = broken.found;
   const figure = (at: number, own: number, other: number): string => (broken.areBallots?.[at] ? ballotsInWords(count(own), own > other) : count(own));
   const [first, second] = [`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`];
+  if (broken.right.join() === "ballots" && !broken.areBallots?.includes(true)) return togetherInWords(broken.together) + words.notBallots(count(left), count(right));
   const isRange = !broken.isAtMost && broken.areBallots?.includes(true);
   return togetherInWords(broken.together) + (isRange ? misfitInWords(first, second) : words.broken(first, second, broken.isAtMost));
 }

@@ -1,8 +1,8 @@
 /** The names of a sheet's columns and rows, in the reader's language. They are for the screen only. */
-import { partGroup, partOfRow } from "../shared/caucus/contests.ts";
-import type { Cell, Column, Rules } from "../shared/caucus/rules.ts";
-import { label } from "../shared/words/labels.ts";
-import { words } from "../shared/words/report/index.ts";
+import { partGroup, partOfRow } from "./caucus/contests.ts";
+import type { Cell, Column, Rules } from "./caucus/rules.ts";
+import { label } from "./words/labels.ts";
+import { words } from "./words/report/index.ts";
 
 /** A column's title. Those of Iowa 2020 have places where a word may be divided. */
 export const titleOf = ({ id, name }: Column): string =>

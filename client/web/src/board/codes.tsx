@@ -1,0 +1,65 @@
+/** In an archive: finds a receipt's code, and says what became of its numbers. Nodes have the page `/check` for that. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import { get, Refused } from "../shared/api.ts";
+import { parseRules } from "../shared/caucus/rules.ts";
+import { type PrecinctSheet, pathOf } from "../shared/results/documents.ts";
+import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
+import { fateOf } from "../shared/story/fate.ts";
+import { words } from "../shared/words/index.ts";
+import { storyWords as say } from "../shared/words/story.ts";
+
+type Codes = Record<string, [unit: string, leaf: number] | undefined>;
+
+export function FindCode(): JSX.Element {
+  const [typed, setTyped] = useState("");
+  const [problem, setProblem] = useState("");
+  const find = async (): Promise<void> => {
+    // Codes have no I, L or O, because people take them for digits.
+    const code = typed
+      .toUpperCase()
+      .replace(/[^0-9A-Z]/g, "")
+      .replace(/[IL]/g, "1")
+      .replace(/O/g, "0");
+    try {
+      const found = (await get<Codes>(pathOf(`codes/${code.charAt(0)}`, null)))[code];
+      if (found === undefined) setProblem(say.unknownCode);
+      else location.hash = `unit=${encodeURIComponent(found[0])}&leaf=${found[1]}`;
+    } catch (error) {
+      setProblem(error instanceof Refused && error.status < 500 ? say.unknownCode : words.noAnswer);
+    }
+  };
+  const submit = (event: Event): void => {
+    event.preventDefault();
+    void find();
+  };
+  return (
+    <form onSubmit={submit}>
+      <h1>{words.checkReceipt}</h1>
+      <p>
+        <label for="code">{say.code}</label>
+        <input id="code" required autocomplete="off" onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
+      </p>
+      <p role="alert">{problem}</p>
+      <button type="submit">{words.checkReceipt}</button>
+    </form>
+  );
+}
+
+export function FateOfCode({ own, sheet }: { own: number; sheet: PrecinctSheet }): JSX.Element | null {
+  const event = sheet.story.events.find(({ leaf_index: leaf }) => leaf === own);
+  const fate = event && fateOf(sheet.story, event, true);
+  if (!fate) return null;
+  const counts = fate.kind === "counts" || fate.kind === "certified";
+  return (
+    <>
+      <div class={counts ? "done" : "again"}>
+        <b>
+          {counts ? "✓" : "!"} {fate.title}
+        </b>
+        <Reason fate={fate} />
+      </div>
+      <ChangedNumbers fate={fate} rules={parseRules(sheet.rules)} />
+    </>
+  );
+}

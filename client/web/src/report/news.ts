@@ -1,0 +1,60 @@
+/** Follows a precinct that has reported. One small request tells the whole page when to read the rest again. */
+import { createContext } from "preact";
+import { useEffect, useRef, useState } from "preact/hooks";
+import { ask, get, Refused, type Unit } from "../shared/api.ts";
+import { useRepeated } from "../shared/repeated.ts";
+
+/** The time between two requests of a visible page. */
+const ASKS_MS = 8_000;
+
+/** The name of the event that the document gets if the precinct's state may have changed. */
+export const NEWS = "tally:news";
+
+/** All records of the chair's precinct, according to one node. Null until they are known. */
+export const Trace = createContext<Unit | null>(null);
+
+async function stateAt(path: string): Promise<string> {
+  try {
+    return await (await ask(`${path}/head`, { cache: "no-cache" })).text();
+  } catch (error) {
+    if (error instanceof Refused && error.status === 404) return "none";
+    throw error;
+  }
+}
+
+/** `unit` is null before the first report. A secretary reads no records, so that her entry stays independent. */
+export function useNews(unit: string | null, readsRecords: boolean, on: readonly unknown[] = []): Unit | null {
+  const [trace, setTrace] = useState<Unit | null>(null);
+  const known = useRef({ state: "", traced: "" }).current;
+  const look = async (): Promise<void> => {
+    if (unit === null || document.hidden) return;
+    const path = `/v1/units/${encodeURIComponent(unit)}`;
+    const state = await stateAt(path);
+    if (known.state !== "" && known.state !== state) document.dispatchEvent(new Event(NEWS));
+    known.state = state;
+    if (!readsRecords || known.traced === state) return;
+    const read = await get<Unit>(path, "no-cache");
+    setTrace((last) => (last !== null && last.tree_size > read.tree_size ? last : read));
+    known.traced = state;
+  };
+  // After a failure, the next request tries again.
+  const tryLook = (): void => void look().catch(() => undefined);
+  useRepeated(tryLook, ASKS_MS, [unit, ...on]);
+  useEffect(() => {
+    const wake = (): void => {
+      known.traced = "";
+      tryLook();
+    };
+    document.addEventListener("visibilitychange", wake);
+    return () => document.removeEventListener("visibilitychange", wake);
+  }, [unit]);
+  return trace?.result.unit === unit ? trace : null;
+}
+
+/** Calls `read` when there is news. */
+export function useOnNews(read: () => void): void {
+  useEffect(() => {
+    document.addEventListener(NEWS, read);
+    return () => document.removeEventListener(NEWS, read);
+  });
+}
