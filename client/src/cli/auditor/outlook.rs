@@ -100,7 +100,7 @@ fn all_contests(outcomes: &[v1::Outcome]) -> String {
     let verdict = match count {
         0 => format!("No open precinct can change the outcome of any of the {all} contests."),
         _ => format!(
-            "Open precincts can change the outcome of {count} of {all} contests: {}. To list them, add --contest ID.",
+            "Open precincts can still change the outcome of {count} of {all} contests: {}. To list them, add --contest ID.",
             open.join("; ")
         ),
     };
