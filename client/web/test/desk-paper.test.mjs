@@ -140,6 +140,7 @@ test("two reviewers adopt the paper of a precinct that has no report", async () 
   await shows(both[0], paper.states["only-paper"]);
   await picture(both[0], "paper-pile");
   await button(both[0], say.sheets.title).click();
+  await both[0].getByText(say.sheets.moreFilters).click();
   await both[0].getByRole("combobox", { name: paper.tab }).selectOption("only-paper");
   await both[0].locator("tbody tr").nth(1).waitFor({ state: "detached" });
   await button(both[0], (await records()).result.name).click();

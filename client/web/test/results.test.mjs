@@ -72,6 +72,7 @@ test("results are certified when two publishers have signed the totals", async (
   }
   const [{ unit }] = await (await fetch(board("/v1/units?standing=received"))).json();
   const precinct = await open(browser, board(`/#unit=${unit}`));
+  await precinct.getByText("Everything on record").click();
   for (const kind of [/: night closed$/, /: results certified$/]) await precinct.getByText(kind).waitFor();
   const [, entry] = /entry (\d+)/.exec(await precinct.getByText(/: results certified$/).textContent());
   const feeds = await open(browser, board("/feeds"));
