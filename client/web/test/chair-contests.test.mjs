@@ -125,7 +125,7 @@ async function reportAddedPrecinct() {
     ["House district 2", 2, 7, ""],
   ];
   await answer(page, questions, es.report);
-  await page.getByText(`${LEVY} ${es.finding.W_no_votes}`).waitFor();
+  await page.getByText(`${LEVY} Nadie recibió votos.`).waitFor();
   assert.match(await textOf(page), /Boletas emitidas: 9 .* Votos .* Sí 0 Total ! 0 En blanco o nulas: 9/);
   await picture(page, "contests-spanish");
   await press(page, es.report.send);

@@ -379,7 +379,7 @@ test("a wrong sum has one cause at its cell, and a tap selects the figure", asyn
   await page.evaluate(() => { location.hash = "column-final"; });
   await page.locator("input.count").first().fill("31");
   await page.evaluate(() => { location.hash = "check"; });
-  await page.getByText(en.finding.E_final_gt_attendance).waitFor();
+  await page.getByText("The final alignment has more people than signed in.").waitFor();
   assert.equal(await page.locator("p.again").count(), 1);
   assert.deepEqual(await page.locator("mark").allTextContents(), ["! 33"]);
   assert.equal(await page.getByText(/left between/).count(), 0);

@@ -8,7 +8,7 @@ Object.assign(globalThis, { location: new URL("http://localhost/"), document: { 
 globalThis.navigator ??= { language: "en-US" };
 const { recordsOf, newestRecordOf, naming, sentenceOf, needsConfirming, numberIn, ...desk } = await load(
   `export { naming } from "./desk/act-effect.ts"; export * from "./desk/act-warnings/sentence.ts";
-  export { recordsOf, newestRecordOf, saysTheSame } from "./desk/review/records.ts";
+  export { recordsOf, newestRecordOf } from "./desk/review/records.ts";
   export { numberIn, sheetOf } from "./desk/figures.ts"; export { parseRules } from "./shared/caucus/rules.ts";
   export { causesOf } from "./desk/review/causes.ts"; export { totalsOf } from "./desk/totals.tsx";
   export { twinsIn } from "./desk/review/twins.ts"; export { sortComments } from "./desk/review/comments.tsx";
@@ -142,8 +142,10 @@ test("totalsOf adds columns whose sum alone is known", () => {
 });
 
 test("twinsIn reads the other precincts from the nodes' finding", () => {
-  const text = "E_duplicate_row: same first and final alignment as P-2, as";
-  const findings = [{ code: "E_duplicate_row", state: "open", for_headquarters: text }];
+  const findings = [
+    { code: "E_duplicate_row", state: "settled", units: ["P-3"] },
+    { code: "E_duplicate_row", state: "open", units: ["P-2", "as"] },
+  ];
   assert.deepEqual(desk.twinsIn({ findings }), ["P-2", "as"]);
 });
 
@@ -170,9 +172,12 @@ test("a decision names its own precinct's standing, and each other precinct that
   ]);
 });
 
-test("a record says the same as the report unless a figure or a game of chance differs", () => {
-  const report = { figures: { attendees: "9", "ash first": "9" }, note: "tie award ash,elm ash coin\n" };
-  const same = (figures, note = "") => desk.saysTheSame(report, { figures: { ...report.figures, ...figures }, note });
-  assert.deepEqual([same({}), same({ "elm first": "0" }), same({}, report.note)], [true, true, true]);
-  assert.deepEqual([same({ attendees: "8" }), same({}, "tie award ash,elm elm coin\n")], [false, false]);
+test("a record equals the report if the nodes say so, unless its game of chance differs", () => {
+  const report = { ...entry(0), note: "tie award ash,elm ash coin\n" };
+  const isEqual = (standing, note = "") => {
+    const other = { ...entry(1), standing, note };
+    return recordsOf({ ...unitWith(report, other), beside: [other], figures_leaf: 0 })[1].isEqual;
+  };
+  assert.deepEqual([isEqual("attestation, agrees"), isEqual("agrees", report.note)], [true, true]);
+  assert.deepEqual([isEqual("differs"), isEqual("agrees", "tie award ash,elm elm coin\n")], [false, false]);
 });

@@ -60,7 +60,7 @@ test("a chair reads how each contest is won, and only impossible sums are questi
   await type("Ballots cast", [100]);
   await next();
   await type("2 seats, vote for up to 2.", [51, 80, 70]);
-  await page.getByText("need at least 101 ballots, Ballots cast 100").waitFor();
+  await page.getByText("These need at least 101 ballots, but 100 ballots were cast.").waitFor();
   await hold(page, "seats-chair");
   await type("2 seats", [45]);
   await next();

@@ -6,6 +6,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { extname } from "node:path";
 import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { hold, launch, open, picture } from "./browser.mjs";
 import { ROSTER } from "./contests.mjs";
 import { button, next, say, signIn } from "./desks.mjs";
@@ -126,6 +127,9 @@ async function changeIsTold({ page, code }) {
     await hold(one, `story-changed-${name}`);
   }
   assert.equal(await other.locator(".panel .code").count(), 0);
+  await check.getByRole("link", { name: "Check the report that counts now" }).click();
+  await sees(check, "Headquarters checked North again");
+  assert.equal(await check.getByText(/Your numbers|Nothing was changed/).count(), 0);
   const precinct = await visit("/#unit=P-1");
   for (const text of [CHANGE, "was 52"]) await sees(precinct, text);
   await hold(precinct, "story-precinct");
@@ -166,6 +170,14 @@ async function archiveAnswers(code, t) {
     await sees(page, text);
   }
   await hold(page, "story-archive");
+  // A phone that was used on the night has stored the nodes' page.
+  await page.route("**/check", (route) =>
+    route.fulfill({ path: fileURLToPath(new URL("../dist/check.html", import.meta.url)) }),
+  );
+  await page.goto(`http://127.0.0.1:${server.address().port}/check#code=${code}`);
+  await page.waitForURL(/index\.html/);
+  await button(page, "Check a receipt").click();
+  await sees(page, CHANGED);
   await page.context().close();
 }
 

@@ -2,6 +2,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { get, Refused } from "../shared/api.ts";
+import { Calling } from "../shared/calling.tsx";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { type PrecinctSheet, pathOf } from "../shared/results/documents.ts";
 import { ChangedNumbers, Reason } from "../shared/story/events.tsx";
@@ -11,8 +12,9 @@ import { storyWords as say } from "../shared/words/story.ts";
 
 type Codes = Record<string, [unit: string, leaf: number] | undefined>;
 
-export function FindCode(): JSX.Element {
-  const [typed, setTyped] = useState("");
+/** `linked` is the code that the address names, or empty. */
+export function FindCode({ linked }: { linked: string }): JSX.Element {
+  const [typed, setTyped] = useState(linked);
   const [problem, setProblem] = useState("");
   const find = async (): Promise<void> => {
     // Codes have no I, L or O, because people take them for digits.
@@ -38,7 +40,13 @@ export function FindCode(): JSX.Element {
       <h1>{words.checkReceipt}</h1>
       <p>
         <label for="code">{say.code}</label>
-        <input id="code" required autocomplete="off" onInput={({ currentTarget }) => setTyped(currentTarget.value)} />
+        <input
+          id="code"
+          required
+          autocomplete="off"
+          value={typed}
+          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        />
       </p>
       <p role="alert">{problem}</p>
       <button type="submit">{words.checkReceipt}</button>
@@ -46,10 +54,12 @@ export function FindCode(): JSX.Element {
   );
 }
 
-export function FateOfCode({ own, sheet }: { own: number; sheet: PrecinctSheet }): JSX.Element | null {
+export function FateOfCode({ own, sheet }: { own: number; sheet: PrecinctSheet | null }): JSX.Element | null {
+  if (sheet === null) return <p class="again">! {say.notInArchive}</p>;
   const event = sheet.story.events.find(({ leaf_index: leaf }) => leaf === own);
   const fate = event && fateOf(sheet.story, event, true);
   if (!fate) return null;
+  const rules = parseRules(sheet.rules);
   const counts = fate.kind === "counts" || fate.kind === "certified";
   return (
     <>
@@ -59,7 +69,12 @@ export function FateOfCode({ own, sheet }: { own: number; sheet: PrecinctSheet }
         </b>
         <Reason fate={fate} />
       </div>
-      <ChangedNumbers fate={fate} rules={parseRules(sheet.rules)} />
+      <ChangedNumbers fate={fate} rules={rules} />
+      {!counts && (
+        <p>
+          <Calling text={say.ifWrong} telephone={rules.telephone} />
+        </p>
+      )}
     </>
   );
 }

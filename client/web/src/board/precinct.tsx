@@ -63,7 +63,7 @@ export function PrecinctPage({ id, own, totals }: { id: string; own: number | un
           </p>
         ))}
       <EmbargoLine totals={totals} />
-      {own !== undefined && sheet !== null && <FateOfCode own={own} sheet={sheet} />}
+      {own !== undefined && <FateOfCode own={own} sheet={sheet} />}
       {sheet === null && precinct.contests !== undefined && (
         <p>
           {contestWords.onSheet}: <span translate={false}>{precinct.contests.join(" · ")}</span>

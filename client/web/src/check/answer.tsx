@@ -7,9 +7,10 @@ import type { Unit } from "../shared/api.ts";
 import { Calling } from "../shared/calling.tsx";
 import { ownNumbers, partGroup, wholeGroup } from "../shared/caucus/contests.ts";
 import type { Column, Rules } from "../shared/caucus/rules.ts";
+import { upheldIn } from "../shared/disputes.ts";
 import { Says } from "../shared/frame.tsx";
 import { ChangedNumbers, Events } from "../shared/story/events.tsx";
-import { type Fate, fateOf } from "../shared/story/fate.ts";
+import { type Fate, fateOf, isChange, type Story } from "../shared/story/fate.ts";
 import { label } from "../shared/words/labels.ts";
 import { count, day, time } from "../shared/words/language.ts";
 import { words } from "../shared/words/report/index.ts";
@@ -119,9 +120,18 @@ function OfSheet({ unit, opened }: Extract<Judgement, { kind: "sheet" }>) {
 }
 
 /** The answer if there is more to say than that the receipt is genuine. `genuine` is the sentence about the receipt. */
-function answerFor(fate: Fate | null, name: string, genuine: string, isConfirmed: boolean): [Look, Told] | null {
+function answerFor(
+  fate: Fate | null,
+  story: Story | null,
+  name: string,
+  genuine: string,
+  isConfirmed: boolean,
+): [Look, Told] | null {
   if (fate?.kind === "certified" && isConfirmed)
-    return ["done", [fate.title, `${name}. ${storyWords.unchanged}`, genuine]];
+    return [
+      "done",
+      [fate.title, `${name}. ${story?.events.some(isChange) ? storyWords.afterChange : storyWords.unchanged}`, genuine],
+    ];
   if (fate?.kind === "byReviewers" || fate?.kind === "byReport")
     return [
       "again",
@@ -148,7 +158,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const story = traced?.story ?? null;
   const own = story?.events.find(({ leaf_hash: other }) => other === hash);
   const fate = story === null || own === undefined || look !== "done" ? null : fateOf(story, own, traced?.head != null);
-  const fateful = answerFor(fate, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true);
+  const fateful = answerFor(fate, story, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true);
   const hasSameNumbers = fate?.kind === "counts" || fate?.kind === "certified";
   // A reader may see only the first screen, so it must say if a genuine report does not count.
   const isOutdated =
@@ -175,6 +185,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
       )}
       {presence === "unchecked" && <Notice>{say.unchecked}</Notice>}
       {isConfirmed === false && presence === "kept" && <Notice>{say.unconfirmed}</Notice>}
+      {traced !== null && hasSameNumbers && upheldIn(traced).length > 0 && <Notice>{say.upheld}</Notice>}
       {mayBeEmbargoed && <Notice>{say.embargo.doNotShare}</Notice>}
       {look === "done" && certification !== null && <Certified key={hash} {...certification} />}
       {fate !== null && <ChangedNumbers fate={fate} rules={opened.rules} />}
@@ -195,7 +206,7 @@ export function Answer({ judgement }: { judgement: Checked }) {
       )}
       {fate !== null && !hasSameNumbers && (
         <p>
-          <Calling text={say.ifWrong} telephone={opened.rules.telephone} />
+          <Calling text={storyWords.ifWrong} telephone={opened.rules.telephone} />
         </p>
       )}
       {figures !== null && (

@@ -1,6 +1,7 @@
 /** Checks a receipt on this device and shows the answer first. Links to a receipt are checked automatically. */
 import { render } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { ARCHIVE_CHECK, isArchiveHere } from "../shared/archive.ts";
 import { Frame } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
 import { useRenewal } from "../shared/renewal.ts";
@@ -15,6 +16,11 @@ type Judging = Awaited<typeof judging>;
 
 const hasReceipt = (): boolean => /[#&](code|leaf|receipt)=/.test(location.hash);
 const address = (hash: string): string => `${location.pathname}${location.search}${hash}`;
+
+async function leaveForArchive(): Promise<void> {
+  const code = /[#&]code=([\w-]+)/.exec(location.hash)?.[1] ?? "";
+  if (await isArchiveHere()) location.replace(`${ARCHIVE_CHECK}=${code}`);
+}
 
 function Checker() {
   const [place, setPlace] = useState<{ rehearsal: boolean; title: string } | null>(null);
@@ -60,7 +66,7 @@ function Checker() {
     readAddress();
     addEventListener("popstate", readAddress);
     void learnNodes().then((node) => showTimesIn(node?.time_zone), () => undefined);
-    void judging.then(({ openElection }) => openElection()).then(({ place: opened }) => setPlace(opened), () => undefined);
+    void judging.then(({ openElection }) => openElection()).then(({ place: opened }) => setPlace(opened), leaveForArchive);
     return () => removeEventListener("popstate", readAddress);
   }, []);
   useRenewal(() => text === "" && judgement === null && !isBusy);

@@ -497,7 +497,7 @@ export const en = {
   uphold: "Uphold",
   rejectDispute: "Reject the dispute",
   answerChangesNothing: "Your signature alone closes the dispute, and cannot be undone. It changes no figure.",
-  disputeUpheld: "A dispute was upheld, and no figure has changed since. Two reviewers can correct the figures.",
+  disputeUpheld: (claims: string) => `A dispute was upheld, and no figure has changed since. It claims: ${claims}.`,
   disputeRejected: "The dispute is rejected. The figures are unchanged.",
   oldParts: (time: string) => `A part of this screen could not be read again. It is from ${time}.`,
   withoutPage:

@@ -495,8 +495,7 @@ export const es: DeskWords = {
   uphold: "Darle la razón",
   rejectDispute: "Rechazar la impugnación",
   answerChangesNothing: "Su sola firma cierra la impugnación y no se puede deshacer. No cambia ninguna cifra.",
-  disputeUpheld:
-    "Se aceptó una impugnación y ninguna cifra ha cambiado desde entonces. Dos revisores pueden corregirlas.",
+  disputeUpheld: (claims) => `Se aceptó una impugnación y ninguna cifra ha cambiado desde entonces. Afirma: ${claims}.`,
   disputeRejected: "La impugnación está rechazada. Las cifras no cambiaron.",
   oldParts: (time) => `Una parte de esta pantalla no se pudo leer otra vez. Es de las ${time}.`,
   withoutPage:

@@ -7,6 +7,7 @@ import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
 import { type CardOwner, Refused, type SheetOfUnit, formOf, get } from "../shared/api.ts";
+import { ARCHIVE_CHECK, isArchiveHere } from "../shared/archive.ts";
 import { type NodeStatus } from "../shared/submission/nodes.ts";
 import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
@@ -96,7 +97,8 @@ function App() {
         setOpensAt((found.early_seconds ?? 0) > 0 ? Date.now() + 1000 * (found.early_seconds ?? 0) : 0);
       },
       (error: unknown) => {
-        if (error instanceof Refused && error.status < 500 && error.status !== 429) setProblem(error.status === 404 ? say.noSuchUnit : error.message);
+        if (error instanceof Refused && error.status === 404) void isArchiveHere().then((is) => setProblem(is ? say.archived : say.noSuchUnit));
+        else if (error instanceof Refused && error.status < 500 && error.status !== 429) setProblem(error.message);
         else if (!isAnswered) setProblem(words.noAnswer);
       },
     );
@@ -121,7 +123,8 @@ function App() {
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
       {/* With a stored form she needs no answer until she sends. */}
-      {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
+      {problem === say.archived && <Says what="again"><a href={ARCHIVE_CHECK}>{problem}</a></Says>}
+      {problem !== null && problem !== say.archived && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache").then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />

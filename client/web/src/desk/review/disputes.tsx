@@ -3,17 +3,14 @@ import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { Unit } from "../../shared/api.ts";
 import { nameOf, type Rules } from "../../shared/caucus/rules.ts";
+import { openDisputesIn, upheldIn } from "../../shared/disputes.ts";
 import { figuresOn } from "../figures.ts";
 import { SignButton } from "../sign-button.tsx";
 import { TextField } from "../text-field.tsx";
 import { say } from "../words.ts";
 
-type Dispute = Unit["disputes"][number];
-
 /** Signs and records the answer to the dispute with this hash. */
 type Answer = (dispute: string, isUpheld: boolean, reason: string) => Promise<void>;
-
-export const openDisputesIn = ({ disputes }: Unit): Dispute[] => disputes.filter(({ state }) => state === "open");
 
 export function OpenDisputes({
   unit,
@@ -24,20 +21,22 @@ export function OpenDisputes({
   rules: Rules;
   answer?: Answer | undefined;
 }): JSX.Element {
-  const isUncorrected = unit.disputes.some(
-    ({ state, answered_by: by }) => state === "upheld" && (by ?? 0) > (unit.head?.index ?? 0),
-  );
+  const named = (claims: readonly string[]): string => claims.map((claim) => withNames(rules, claim)).join("; ");
   return (
     <>
       {openDisputesIn(unit).map(({ leaf_hash: leaf, claims, reason }) => (
         <div key={leaf} class="again">
           <p>
-            {say.openDispute(claims.map((claim) => withNames(rules, claim)).join("; "))} <q>{reason}</q>
+            {say.openDispute(named(claims))} <q>{reason}</q>
           </p>
           {answer !== undefined && <AnswerForm dispute={leaf} answer={answer} />}
         </div>
       ))}
-      {isUncorrected && <p class="wait">{say.disputeUpheld}</p>}
+      {upheldIn(unit).map(({ leaf_hash: leaf, claims }) => (
+        <p key={leaf} class="again">
+          {say.disputeUpheld(named(claims))}
+        </p>
+      ))}
     </>
   );
 }

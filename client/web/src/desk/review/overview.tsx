@@ -1,10 +1,10 @@
 /** Why a precinct is under review, and its sheets side by side. */
 import type { ComponentChildren, JSX } from "preact";
 import { ofGroup } from "../../shared/caucus/rules.ts";
+import { openDisputesIn } from "../../shared/disputes.ts";
 import { paperIn } from "../paper/comparison.ts";
 import { say as ofPaper } from "../paper/words.ts";
 import { say as atDesk } from "../words.ts";
-import { openDisputesIn } from "./disputes.tsx";
 import { differingIn, isWhole, type SheetRecord, uncountedIn } from "./records.ts";
 import { openCausesOf, otherFindingsOf, type Reviewed, sameCountsOf, sheetIn } from "./reviewed.ts";
 import { sheetsOf } from "./sheets.ts";

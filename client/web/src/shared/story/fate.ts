@@ -42,7 +42,7 @@ export function fateOf({ events, certification }: Story, own: StoryEvent, hasRep
     return { kind: "none", title: say.none, reason: "", cells: [] };
   if (cells.length === 0) {
     const kind = certification === "included" ? "certified" : "counts";
-    return { kind, title: say[kind], reason: "", cells };
+    return { kind, title: (own.by === "reviewers" ? say.ofReviewers : say)[kind], reason: "", cells };
   }
   const later = events.filter((event) => event.leaf_index > own.leaf_index && isChange(event));
   const last = later[later.length - 1];

@@ -51,7 +51,13 @@ const en = {
   was: "was",
   certified: "Your numbers are in the certified result",
   counts: "Your numbers count",
+  ofReviewers: {
+    certified: "The reviewers' numbers are in the certified result",
+    counts: "The reviewers' numbers count",
+  },
   unchanged: "Nothing was changed.",
+  afterChange: "They replaced other numbers; see below.",
+  ifWrong: "If this is wrong, call headquarters ☎.",
   byReviewers: (cells: number): string => `Reviewers changed ${cells} of your numbers`,
   byReport: (cells: number): string => `A later report changed ${cells} of your numbers`,
   others: "Other numbers count",
@@ -60,7 +66,9 @@ const en = {
   columns: ["Changed", "You sent", "Counts now"],
   othersSame: "All other numbers count as you sent them.",
   code: "The receipt's code",
-  unknownCode: "This archive has no such code. Compare it with the receipt.",
+  unknownCode: "This archive has no such code. Compare it with the receipt, or find your precinct in the results.",
+  notInArchive:
+    "This archive has your code. It shows no numbers for this precinct, so it cannot say whether yours count.",
 };
 
 const es: typeof en = {
@@ -107,7 +115,13 @@ const es: typeof en = {
   was: "antes",
   certified: "Sus números están en el resultado certificado",
   counts: "Sus números cuentan",
+  ofReviewers: {
+    certified: "Los números de los revisores están en el resultado certificado",
+    counts: "Cuentan los números de los revisores",
+  },
   unchanged: "No se cambió nada.",
+  afterChange: "Sustituyeron a otros números; vea abajo.",
+  ifWrong: "Si esto está mal, llame a la sede ☎.",
   byReviewers: (cells) => `Los revisores cambiaron ${cells} de sus números`,
   byReport: (cells) => `Un reporte posterior cambió ${cells} de sus números`,
   others: "Cuentan otros números",
@@ -116,7 +130,9 @@ const es: typeof en = {
   columns: ["Cambio", "Usted envió", "Cuenta ahora"],
   othersSame: "Los demás números cuentan como usted los envió.",
   code: "El código del recibo",
-  unknownCode: "Este archivo no tiene ese código. Compárelo con el recibo.",
+  unknownCode: "Este archivo no tiene ese código. Compárelo con el recibo o busque su precinto en los resultados.",
+  notInArchive:
+    "Este archivo tiene su código. No muestra números de este precinto, así que no puede decir si los suyos cuentan.",
 };
 
 export const storyWords = language === "es" ? es : en;

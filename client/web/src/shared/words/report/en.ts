@@ -1,5 +1,5 @@
 /** The texts of the chair's page and of the head of every page, in English. `../en.ts` has all other texts. */
-import { one, table } from "../forms.ts";
+import { one } from "../forms.ts";
 
 export const en = {
   rehearsal: "REHEARSAL – nothing here counts",
@@ -38,6 +38,7 @@ export const en = {
     cardLength: (found: number, groups: number) => `Your card has ${groups} groups of 5 letters and digits. You typed ${found} letters and digits.`,
     cardSymbol: (symbol: string, group: number) => `“${symbol}” in group ${group} does not occur on a card.`,
     noCard: "This card does not work here. Take the card with “Chair's key card” or “Secretary's key card” at the top.",
+    archived: "The election is over, and this address now has its archive. The page “Check a receipt” there finds your code.",
     noSuchUnit: "There is no such precinct in this election. Compare it with your card.",
     otherElection: (isRehearsal: boolean): string => (isRehearsal
       ? "This page is for a rehearsal, and your card is for another election or rehearsal. Take a card of this rehearsal, or open the page whose address is on your card."
@@ -125,7 +126,7 @@ export const en = {
     },
     closing: "Nothing is sent while this page is closed. If you close it, open it again.",
     losing: "This browser keeps nothing: if you close this page, your report is lost.",
-    writeCode: "Write this code on the paper sheet.",
+    writeCode: "Write this code on the paper sheet and on its stub.",
     refusedByFew: "One of headquarters' computers does not accept this report, and too few others have answered. This page keeps trying. If it fails, call headquarters ☎.",
     yourNumbers: "Your numbers",
     signedAt: (time: string) => `Signed at ${time}, by this phone's clock.`,
@@ -167,41 +168,43 @@ export const en = {
     },
   },
 
-  notBallots: (sum: string, ballots: string) => `These add up to ${sum}, but ${ballots} ballots were cast.`,
+  addUpTo: (sum: string) => `add up to ${sum}`,
+  notBallots: (sum: string, ballots: string) => `These ${sum}, but ${ballots} ballots were cast.`,
   /** Two sums that must agree and do not. */
   broken: (left: string, right: string, isAtMost: boolean) => `${left}, ${right}: ${isAtMost ? "the first must not be larger" : "they must be equal"}.`,
+};
 
-  finding: table({
-    E_above_roster: "More was counted than people may vote in this precinct. Look at the numbers again.",
-    W_no_votes: "Nobody got a vote. Was the count left out?",
-    E_empty_row: "Every count is 0 although people signed in. Fill in the sheet.",
-    E_first_missing: "The first alignment is missing.", E_final_missing: "The final alignment is missing.", E_sde_missing: "The delegates are missing.",
-    E_column_swap: "One group's people seem to stand in another group's row. Compare the rows with the sheet.",
-    E_first_gt_attendance: "The first alignment has more people than signed in. Check both numbers.",
-    E_final_gt_attendance: "The final alignment has more people than signed in. Check both numbers.",
-    W_first_lt_attendance: "Fewer people were counted than signed in. Is a group missing?",
-    E_final_gt_first: "More people were counted at the end than at the first count, and nobody can join after it. Check both.",
-    W_totals_differ: "Some people left between the two counts. That is allowed.",
-    "W_totals_differ more": "The two counts add up to different numbers. Check both.",
-    W_drop_over_10pct: "More than a tenth of the room left between the two counts. Is a group missing at the end?",
-    E_viable_lost_votes: "This group was viable at first and is smaller now, and its people may not leave it. Check both counts.",
-    E_viable_to_zero: "This group was viable at first and has nobody now. Check the row.",
-    W_zero_to_viable: "This group had nobody at first and is viable now. That is allowed, and rare.",
-    W_nonviable_remainder: "This group has too few people for a delegate. They may stay.",
-    W_more_groups_than_dels: "More groups are viable than there are delegates. The smallest has to realign.",
-    E_no_viable_group: "No group has enough people. Groups have to join until one has.",
-    E_over_awarded: "More delegates were given than the precinct elects.", E_under_awarded: "Fewer delegates were given than the precinct elects.",
-    E_nonviable_awarded: "This group has too few people and was given a delegate. Only viable groups get any.",
-    E_threshold_rounded_down: "This group has one person too few. The number that a group needs is always rounded up.",
-    E_award_without_votes: "This group has nobody and was given a delegate. Is it written in the wrong row?",
-    E_viable_unrewarded: "This group is viable and was given no delegate. Each is entitled to one.",
-    E_order_inversion: "A larger group was given fewer delegates than a smaller one.",
-    E_distribution: "The delegates are divided differently from what the rules give.",
-    E_allocation: "The rules do not permit this award. Compare it with what they give.",
-    E_sat_allocation: "The rules do not permit this award. Compare it with what they give.",
-    W_single_delegate_not_top: "The only delegate went to a group that is not the largest. That is allowed: the room decides.",
-    I_game_of_chance: "These groups are exactly tied. The paper sheet must say how it was settled, and for whom.",
-  }),
+/** The findings for chairs. They stand apart, so that the results page does not load them. */
+export const findings: Record<string, string> = {
+  E_above_roster: "More was counted than people may vote in this precinct. Look at the numbers again.",
+  W_no_votes: "Nobody got a vote. Was the count left out?",
+  E_empty_row: "Every count is 0 although people signed in. Fill in the sheet.",
+  E_first_missing: "The first alignment is missing.", E_final_missing: "The final alignment is missing.", E_sde_missing: "The delegates are missing.",
+  E_column_swap: "One group's people seem to stand in another group's row. Compare the rows with the sheet.",
+  E_first_gt_attendance: "The first alignment has more people than signed in. Check both numbers.",
+  E_final_gt_attendance: "The final alignment has more people than signed in. Check both numbers.",
+  W_first_lt_attendance: "Fewer people were counted than signed in. Is a group missing?",
+  E_final_gt_first: "More people were counted at the end than at the first count, and nobody can join after it. Check both.",
+  W_totals_differ: "Some people left between the two counts. That is allowed.",
+  "W_totals_differ more": "The two counts add up to different numbers. Check both.",
+  W_drop_over_10pct: "More than a tenth of the room left between the two counts. Is a group missing at the end?",
+  E_viable_lost_votes: "This group was viable at first and is smaller now, and its people may not leave it. Check both counts.",
+  E_viable_to_zero: "This group was viable at first and has nobody now. Check the row.",
+  W_zero_to_viable: "This group had nobody at first and is viable now. That is allowed, and rare.",
+  W_nonviable_remainder: "This group has too few people for a delegate. They may stay.",
+  W_more_groups_than_dels: "More groups are viable than there are delegates. The smallest has to realign.",
+  E_no_viable_group: "No group has enough people. Groups have to join until one has.",
+  E_over_awarded: "More delegates were given than the precinct elects.", E_under_awarded: "Fewer delegates were given than the precinct elects.",
+  E_nonviable_awarded: "This group has too few people and was given a delegate. Only viable groups get any.",
+  E_threshold_rounded_down: "This group has one person too few. The number that a group needs is always rounded up.",
+  E_award_without_votes: "This group has nobody and was given a delegate. Is it written in the wrong row?",
+  E_viable_unrewarded: "This group is viable and was given no delegate. Each is entitled to one.",
+  E_order_inversion: "A larger group was given fewer delegates than a smaller one.",
+  E_distribution: "The delegates are divided differently from what the rules give.",
+  E_allocation: "The rules do not permit this award. Compare it with what they give.",
+  E_sat_allocation: "The rules do not permit this award. Compare it with what they give.",
+  W_single_delegate_not_top: "The only delegate went to a group that is not the largest. That is allowed: the room decides.",
+  I_game_of_chance: "These groups are exactly tied. The paper sheet must say how it was settled, and for whom.",
 };
 
 export type Words = typeof en;

@@ -4,8 +4,8 @@ import type { Rules } from "../../caucus/rules.ts";
 import { label } from "../labels.ts";
 import { count, language } from "../language.ts";
 import { ballotsInWords, misfitInWords, togetherInWords } from "../method.ts";
-import { en } from "./en.ts";
-import { es } from "./es.ts";
+import { en, findings as inEnglish } from "./en.ts";
+import { es, findings as inSpanish } from "./es.ts";
 
 export * from "../language.ts";
 
@@ -16,7 +16,7 @@ export const words = language === "es" ? es : en;
  * count is higher.
  */
 export function sentenceOf(code: string, columns: readonly string[]): string | undefined {
-  return words.finding[code === "W_totals_differ" && columns.includes("first") ? "W_totals_differ more" : code];
+  return (language === "es" ? inSpanish : inEnglish)[code === "W_totals_differ" && columns.includes("first") ? "W_totals_differ more" : code];
 }
 
 /** The text for a finding of this page. A failed check of the form includes its two numbers. */
@@ -26,7 +26,8 @@ export function sayFinding({ form }: Rules, { code, cells, broken }: Finding): s
   const [left, right] = broken.found;
   const figure = (at: number, own: number, other: number): string => (broken.areBallots?.[at] ? ballotsInWords(count(own), own > other) : count(own));
   const [first, second] = [`${nameOf(broken.left)} ${figure(0, left, right)}`, `${nameOf(broken.right)} ${figure(1, right, left)}`];
-  if (broken.right.join() === "ballots" && !broken.areBallots?.includes(true)) return togetherInWords(broken.together) + words.notBallots(count(left), count(right));
+  const sum = broken.areBallots?.[0] ? figure(0, left, right) : words.addUpTo(count(left));
+  if (broken.right.join() === "ballots" && !broken.areBallots?.[1]) return togetherInWords(broken.together) + words.notBallots(sum, count(right));
   const isRange = !broken.isAtMost && broken.areBallots?.includes(true);
   return togetherInWords(broken.together) + (isRange ? misfitInWords(first, second) : words.broken(first, second, broken.isAtMost));
 }
