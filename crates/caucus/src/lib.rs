@@ -55,6 +55,7 @@ mod iowa;
 mod lines;
 mod local_time;
 mod national;
+mod national_words;
 mod outlook;
 mod phrases;
 mod published;

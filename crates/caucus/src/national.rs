@@ -4,8 +4,6 @@
 //! A group with the winner's share of the whole takes all. Otherwise each part is divided separately, among the groups
 //! that have the threshold's share there. Abstentions are no votes. A seat for which groups are tied stays open.
 
-mod words;
-
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
 use alloc::string::{String, ToString};

@@ -5,10 +5,10 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
-use super::{Division, NationalDelegates, OpenSeats};
 use crate::count::Delegates;
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
+use crate::national::{Division, NationalDelegates, OpenSeats};
 use crate::phrases::{counted_as, with_commas};
 use crate::ranking::{Line, Ranking};
 use crate::sde::Sde;
