@@ -945,6 +945,7 @@ pub struct ResultsSnapshot {
     pub summary: ::core::option::Option<Summary>,
     /// In a count with national delegates: those that no group has, as in a tie.
     #[prost(uint64, optional, tag = "34")]
+    #[serde(skip_serializing_if = "Option::is_none")]
     pub national_open: ::core::option::Option<u64>,
 }
 /// Who leads in one contest, and how official and complete that is.

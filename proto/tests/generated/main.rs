@@ -75,7 +75,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 55] = [
+const FIELDS: [(&str, &str); 56] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -88,6 +88,7 @@ const FIELDS: [(&str, &str); 55] = [
     ("ResultsSnapshot.root", HEX),
     ("ResultsSnapshot.linearizable", CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
+    ("ResultsSnapshot.national_open", IF_ANY),
     ("ResultsSnapshot.districts", UNLESS_EMPTY),
     ("ResultsSnapshot.counties", UNLESS_EMPTY),
     ("ResultsSnapshot.pools", UNLESS_EMPTY),
