@@ -43,7 +43,7 @@ use crate::cli::shared::{
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ElectionCommand {
-    Import(import::ImportPrecincts),
+    Import(Box<import::ImportPrecincts>),
     New(Box<NewElection>),
     Plan(plan::Plan),
     Chairs(drafts::MakeChairKeys),
