@@ -378,7 +378,7 @@ test("no decision is signed after a report that its first reviewer has not seen"
   assert.equal(await phone.locator(".code").textContent(), await operators[1].locator(".code").textContent());
   await hold(phone, "report-entered-beside");
   await phone.getByRole("link", { name: chair.checkEntered }).click();
-  await phone.getByRole("heading", { name: /Reviewers changed \d+ of your numbers/ }).waitFor();
+  await phone.getByRole("heading", { name: "Does not count now" }).waitFor();
 
   // A rival changes no figure, but an acceptance would settle it.
   await openSheet(rita, own);
