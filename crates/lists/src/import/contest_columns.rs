@@ -85,6 +85,18 @@ impl ContestColumns {
         Some(Columns::label(table, place))
     }
 
+    /// What a table with the candidates of one contest says about how it is won.
+    #[deprecated(note = "use `of_one_contest` and `terms`, which also return the doubts")]
+    pub fn winning(table: &Table) -> Result<Winning, String> {
+        let places = [SEATS, MARKS, NEEDS].map(|names| place(table, names));
+        let office = place(table, CONTEST).or_else(|| place(table, NAME));
+        table.rows().try_fold(Winning::default(), |all, row| {
+            let cell = |place: Option<usize>| place.map_or("", |place| row.cell(place));
+            all.and(Winning::of_cells(places.map(cell))?)?
+                .and(Winning::of_name(cell(office)))
+        })
+    }
+
     /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
         let place = |names| place(table, names);
