@@ -177,7 +177,7 @@ test("status of certified results names what was open, and whether that could ch
 });
 
 test("every kind of sentence in an announcement has Spanish words", () => {
-  const files = ["announcement.rs", "national/words.rs"].map((name) => `../../../crates/caucus/src/${name}`);
+  const files = ["announcement.rs", "national_words.rs"].map((name) => `../../../crates/caucus/src/${name}`);
   const source = files.map((file) => readFileSync(new URL(file, import.meta.url), "utf8")).join();
   const otherWords = ["and", "or", "is", "are", "can", "vote", "votes", "precinct"];
   const kinds = [...source.matchAll(/"([a-z_]+)"/g)].map(([, word]) => word).filter((it) => !otherWords.includes(it));
