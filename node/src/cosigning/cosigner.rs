@@ -212,11 +212,15 @@ impl<F: SealedFile> Cosigner<F> {
         }
     }
 
-    /// Writes the record of the last signature again, as a test of the disk. Blocks for an fsync.
+    /// Writes the record of the last signature again, as a test of the disk. Blocks for several fsyncs.
     pub fn write_again(&self) -> Result<(), store::Error> {
         let files = lock(&self.files);
-        let last = lock(&self.memory).last;
-        last.map_or(Ok(()), |last| files.state.overwrite_sealed(&last.to_text()))
+        let Some(text) = lock(&self.memory).last.map(|last| last.to_text()) else {
+            return Ok(());
+        };
+        // A signature overwrites the file, but replaces it when the tree's size gains a digit. Both ways must work.
+        files.state.replace_sealed(&text)?;
+        files.state.overwrite_sealed(&text)
     }
 
     /// Stops signing until [`Cosigner::resume`], or until an operator removes `cosigning.stopped` and restarts the
@@ -357,6 +361,16 @@ mod tests {
                 |_| {},
             )
             .unwrap()
+    }
+
+    #[test]
+    fn write_again_fails_if_a_longer_record_could_not_be_written() {
+        let folder = tempfile::tempdir().unwrap();
+        let cosigner = open(folder.path(), true).unwrap();
+        ask(&cosigner, 9, root(TreeSize::new(9)));
+        cosigner.write_again().unwrap();
+        std::fs::create_dir(folder.path().join("cosigner.state.tmp")).unwrap();
+        assert!(cosigner.write_again().is_err());
     }
 
     #[test]

@@ -132,7 +132,9 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<Harm> {
         let inside = lab.machines[&node].inside()?;
         // A node opens some files only for a moment. It keeps them open while its flushes are slow.
         lab.machines[&node].slow_disk(20)?;
-        let files = inside.kinds_of_files().await?;
+        let mut files = inside.kinds_of_files().await?;
+        // This file exists only while the size of the tree gains a digit.
+        files.insert("/data/cosigner.state.tmp".to_owned());
         for expected in ["/data/log/", "/data/cosigner.state", "/node.log"] {
             ensure!(files.contains(expected), "no {expected} in {files:?}");
         }
