@@ -66,12 +66,6 @@ pub(super) fn card(
             ],
         ),
     };
-    let verb = match slot {
-        Slot::A | Slot::B => "submit",
-        Slot::S => "attest",
-    };
-    let named = key.verifier().name().as_str();
-    let short = named.split_once('/').map_or(named, |(_, short)| short);
     let mut card = key_card(election, title, ("unit / precinto", place), key, advice);
     let mut needed = Vec::new();
     if let Some(pages) = pages {
@@ -84,8 +78,6 @@ pub(super) fn card(
     needed.push(telephone(election));
     // The facts that a chair needs on the night come before those that a program asks for.
     card.facts.splice(1..1, needed);
-    let command = format!("tally {verb} --card {short}");
-    card.facts.push(("command / orden".to_owned(), command));
     card
 }
 
@@ -106,13 +98,11 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
          pida la tarjeta. No la muestre a nadie. Si se pierde o alguien la vio, avise de inmediato a un registrador.",
     ];
     let place = ("role / función", role.as_str());
-    key_card(
-        election,
-        "Key card of headquarters / Tarjeta de la sede",
-        place,
-        key,
-        advice,
-    )
+    let title = "Key card of headquarters / Tarjeta de la sede";
+    let mut card = key_card(election, title, place, key, advice);
+    let id = key.verifier().id().to_string();
+    card.facts.push(("key id".to_owned(), id));
+    card
 }
 
 /// A sheet whose groups encode a secret key.
@@ -138,7 +128,6 @@ fn key_card(
             (named.to_owned(), place.to_owned()),
             ("election / elección".to_owned(), election.id().to_string()),
             ("key / clave".to_owned(), key.verifier().name().to_string()),
-            ("key id".to_owned(), key.verifier().id().to_string()),
         ],
         scan: Some(key.to_secret_text()),
         second: None,
