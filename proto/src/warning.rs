@@ -85,7 +85,7 @@ codes! {
     ClosesNight = "closes_night", Confirm;
     /// Without safeguards, the act's public hash may give away the totals.
     TotalsGuessable = "totals_guessable", Confirm;
-    /// The new figures break the rules in `names`.
+    /// The new figures break the rules in `names` and `findings`.
     BreaksRule = "breaks_rule", Confirm;
     /// The candidates in `names` lead afterwards, and did not before.
     ChangesLeader = "changes_leader", Confirm;
@@ -141,6 +141,8 @@ codes! {
     UnderReviewFor = "under_review_for", Note;
     /// Without an embargo a hold keeps nothing secret.
     HoldNotSecret = "hold_not_secret", Note;
+    /// A review takes a record with the figures that count already. That settles no finding.
+    TakesSameFigures = "takes_same_figures", Confirm;
 }
 
 impl crate::v1::Warning {

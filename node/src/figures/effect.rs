@@ -2,6 +2,7 @@
 //! a signature, and ask again afterwards.
 
 mod open_work;
+mod previewed;
 mod totals;
 mod warnings;
 
@@ -9,7 +10,7 @@ use std::collections::BTreeSet;
 use std::iter::once;
 use std::sync::Arc;
 
-use caucus::{FindingCode, Refusal, Roster, Standing, UnitId};
+use caucus::{Finding, Roster, Standing, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Preview, Release, Tables, View};
 use merkle::{LeafIndex, sha256};
@@ -22,6 +23,7 @@ use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scop
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
+use previewed::Previewed;
 use warnings::Warnings;
 
 /// The largest number of units that are listed.
@@ -115,10 +117,10 @@ fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result
         effect: &effect,
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
-        held_for: &previewed.held_for,
+        previewed: &previewed,
         found: Vec::new(),
     };
-    effect.warnings = warnings.list(previewed.refusal.as_ref())?;
+    effect.warnings = warnings.list()?;
     Ok(effect)
 }
 
@@ -185,7 +187,9 @@ fn preview<T: Tables>(
                 && let Some(unit) = leaf.unit()
             {
                 totals::compare(effect, unit, &view, &after)?;
-                previewed.held_for = after.unit(unit)?.map(|it| it.held_for).unwrap_or_default();
+                previewed = Previewed::of_unit(unit, &view, &after)?;
+                let broken_rules = previewed.broken_rules.iter();
+                effect.broken_rules = broken_rules.map(Finding::for_headquarters).collect();
             } else if decision(leaf).is_some() {
                 totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
@@ -213,14 +217,6 @@ fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option
     let can_change =
         matches!(leaf, Leaf::Roster(_) | Leaf::Revoke(_)) && view.certification()?.is_some();
     Ok(can_change.then_some(Shown::Released))
-}
-
-/// What the warnings need to know of a preview, besides the effect.
-#[derive(Default)]
-struct Previewed {
-    refusal: Option<Refusal>,
-    /// Why the act's precinct is under review afterwards.
-    held_for: Vec<FindingCode>,
 }
 
 fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {

@@ -209,12 +209,6 @@ fn finding(found: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Findi
     v1::Finding {
         units: units.map(ToString::to_string).collect(),
         differences: differences.collect(),
-        details: finding.figures.clone(),
-        code: finding.code.as_str().to_owned(),
-        severity: finding.severity().to_string(),
-        for_chair: finding.by_its_code(),
-        for_headquarters: finding.for_headquarters(),
-        cells: finding.cells.iter().map(ToString::to_string).collect(),
         state: match state {
             FindingState::Open => "open",
             FindingState::Settled(_) => "settled",
@@ -225,6 +219,20 @@ fn finding(found: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Findi
             FindingState::Settled(leaf) => Some(leaf.get()),
             FindingState::Open | FindingState::Noted => None,
         },
+        ..encode_finding(finding)
+    }
+}
+
+/// A finding without its state in the log.
+pub(super) fn encode_finding(finding: &caucus::Finding) -> v1::Finding {
+    v1::Finding {
+        details: finding.figures.clone(),
+        code: finding.code.as_str().to_owned(),
+        severity: finding.severity().to_string(),
+        for_chair: finding.by_its_code(),
+        for_headquarters: finding.for_headquarters(),
+        cells: finding.cells.iter().map(ToString::to_string).collect(),
+        ..v1::Finding::default()
     }
 }
 

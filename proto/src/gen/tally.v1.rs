@@ -2453,7 +2453,7 @@ pub struct ActEffect {
 }
 /// One thing that a signer must know. The library `proto::warning` lists the codes with the meaning of their values.
 #[derive(serde::Serialize)]
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Warning {
     #[prost(string, tag = "1")]
     pub code: ::prost::alloc::string::String,
@@ -2470,6 +2470,10 @@ pub struct Warning {
     /// The warning in English, for clients that do not know the code.
     #[prost(string, tag = "6")]
     pub text: ::prost::alloc::string::String,
+    /// For `breaks_rule`: the rules in `names`, as data. Empty in answers of earlier versions.
+    #[prost(message, repeated, tag = "7")]
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub findings: ::prost::alloc::vec::Vec<Finding>,
 }
 /// One of the acts of a confirmation.
 #[derive(serde::Serialize)]

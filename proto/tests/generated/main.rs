@@ -75,7 +75,7 @@ const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
 const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 56] = [
+const FIELDS: [(&str, &str); 57] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -136,6 +136,7 @@ const FIELDS: [(&str, &str); 56] = [
     ("UnitTrace.result", "skip"),
     ("UnitTrace.head", "skip"),
     ("UnitTrace.roster_line", "skip"),
+    ("Warning.findings", UNLESS_EMPTY),
     ("Finding.settled_by", IF_ANY),
     ("Finding.units", UNLESS_EMPTY),
     ("Finding.differences", UNLESS_EMPTY),

@@ -37,18 +37,13 @@ pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
     }
 }
 
-/// As [`words`], for a finding of which a node has sent only the text, as in `E_must [mayor]: …`.
-pub(crate) fn of_text(text: &str, wording: &Wording) -> String {
-    let head = text.split(": ").next().unwrap_or_default();
-    let (code, rows) = head.split_once(" [").unwrap_or((head, ""));
-    let rows = rows.trim_end_matches(']').split_terminator(", ");
-    let finding = v1::Finding {
-        code: code.to_owned(),
-        cells: rows.map(|row| format!("{row} ")).collect(),
-        for_headquarters: text.to_owned(),
-        ..v1::Finding::default()
-    };
-    words(&finding, wording)
+/// As [`words`], for a finding of which only the code is known.
+pub(crate) fn of_code(code: &str) -> String {
+    let known = FindingCode::parse(code);
+    known.map_or_else(
+        || code.to_owned(),
+        |it| format!("{} [{code}]", sentence(it)),
+    )
 }
 
 /// What a code means, without the advice for the chair.
@@ -152,12 +147,11 @@ mod tests {
     }
 
     #[test]
-    fn of_text_names_rows_and_keeps_the_text_of_an_unknown_code() {
-        let wording = Wording::of(&Rules::iowa_2020());
+    fn of_code_keeps_an_unknown_code() {
         assert_eq!(
-            of_text("E_viable_unrewarded [yang]: final 22, needed 17", &wording),
-            "a viable group was given no delegate (Andrew Yang: final 22, needed 17) [E_viable_unrewarded]"
+            of_code("E_viable_unrewarded"),
+            "a viable group was given no delegate [E_viable_unrewarded]"
         );
-        assert_eq!(of_text("E_later: 1", &wording), "E_later: 1");
+        assert_eq!(of_code("E_later"), "E_later");
     }
 }

@@ -54,22 +54,17 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
         format!("this is EARLY: the release is planned for {planned}")
     } else if warning.is(Code::Refused) {
         format!("the nodes will refuse this: {text}")
-    } else if warning.is(Code::BreaksRule) && !warning.names.is_empty() {
-        let rules = warning.names.iter();
-        let rules: Vec<String> = rules.map(|it| findings::of_text(it, wording)).collect();
+    } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {
+        let rules = warning.findings.iter();
+        let rules: Vec<String> = rules.map(|it| findings::words(it, wording)).collect();
         format!("the new figures break a rule: {}", rules.join("; "))
     } else if warning.is(Code::UnderReviewFor) {
         let codes = warning.names.iter();
-        let reasons: Vec<String> = codes.map(|it| findings::of_text(it, wording)).collect();
+        let reasons: Vec<String> = codes.map(|it| findings::of_code(it)).collect();
         format!(
             "the precinct is under review afterwards: {}",
             reasons.join("; ")
         )
-    } else if let Some((_, change)) = text.split_once(": ")
-        && warning.is(Code::ChangesLeader)
-    {
-        // The code is also for a last seat and a threshold.
-        format!("this changes the outcome: {change}")
     } else if warning.time > 0 {
         format!("{text} ({})", wording.time(time))
     } else {
@@ -125,6 +120,9 @@ const fn remedy(code: Code) -> Option<&'static str> {
         Code::StaysPublic => "run `tally hold` again to withhold them",
         Code::StaysWithheld => "`tally publish --lift-holds` shows them",
         Code::UnderReviewFor => "`tally review` can accept that afterwards",
+        Code::TakesSameFigures => {
+            "it also ends the chair's receipt, so use `tally review --accept`"
+        }
         Code::HoldNotSecret => "only an embargo closes the log",
         _ => return None,
     })
@@ -157,16 +155,5 @@ mod tests {
         assert_eq!(note, "the nodes' own words");
         let failure = failure(stop(&answer("stop")).unwrap(), &wording);
         assert!(failure.to_string().contains("the nodes' own words"));
-    }
-
-    #[test]
-    fn words_does_not_call_a_last_seat_the_lead() {
-        let warning = Warning {
-            code: Code::ChangesLeader.as_str().to_owned(),
-            text: "this changes who leads: Board: Rourke instead of Board: Aldana".to_owned(),
-            ..Warning::default()
-        };
-        let said = words(&warning, &Wording::default());
-        assert!(said.starts_with("this changes the outcome: Board: Rourke instead of"));
     }
 }

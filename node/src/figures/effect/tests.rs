@@ -329,6 +329,9 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
         ["breaks_rule", "changes_leader", "under_review_for"]
     );
     assert!(effect.broken_rules[0].starts_with(&effect.warnings[2].names[0]));
+    let findings = effect.warnings[0].findings.iter();
+    let texts: Vec<_> = findings.map(|it| it.for_headquarters.clone()).collect();
+    assert_eq!(texts, effect.broken_rules);
 }
 
 #[test]
@@ -483,33 +486,57 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     assert_eq!(late.names, [unit.name.as_str()]);
 }
 
+impl PreviewedNight {
+    /// Records a rival of the first report, with the figures of this report. Returns the review that takes it.
+    fn rival_with_figures_of(&mut self, source: usize) -> Leaf {
+        let mut report = self.fixture.night.reports[0].clone();
+        report.worksheet = self.fixture.night.reports[source].worksheet.clone();
+        let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&self.fixture.submission(&report)) else {
+            panic!("no report");
+        };
+        rival.header = self.fixture.header("rival");
+        let chair = Person::For(report.unit.clone(), caucus::Slot::A);
+        let note = self.fixture.sign(&Leaf::Submission(rival), &[chair]);
+        let command = Command::note(UnixMillis::new(2), note.bytes());
+        let (_, changes) = ledger::apply(&self.state, &command).unwrap();
+        self.state.absorb(changes);
+        let unit = View::new(&self.state).unit(&report.unit).unwrap().unwrap();
+        let Gate { header, reason, .. } = self.gate(Scope::All);
+        Leaf::Review(Review {
+            header,
+            unit: report.unit,
+            of: unit.head.unwrap().hash,
+            decision: Decision::Take(unit.rivals[0].leaf.hash),
+            findings: Vec::new(),
+            reason,
+        })
+    }
+}
+
+#[test]
+fn taking_a_record_warns_only_if_it_has_the_same_figures() {
+    for (source, warns) in [(0, true), (1, false)] {
+        let mut night = PreviewedNight::reported();
+        let take = night.rival_with_figures_of(source);
+        let effect = night.effect(&take);
+        assert_eq!(
+            codes(&effect).contains(&"takes_same_figures"),
+            warns,
+            "{effect:?}"
+        );
+    }
+}
+
 #[test]
 fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
     let mut night = PreviewedNight::reported();
-    let mut report = night.fixture.night.reports[0].clone();
-    report.worksheet = night.fixture.night.reports[1].worksheet.clone();
-    let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&night.fixture.submission(&report)) else {
-        panic!("no report");
-    };
-    rival.header = night.fixture.header("rival");
-    let chair = Person::For(report.unit.clone(), caucus::Slot::A);
-    let note = night.fixture.sign(&Leaf::Submission(rival), &[chair]);
-    let command = Command::note(UnixMillis::new(2), note.bytes());
-    let (_, changes) = ledger::apply(&night.state, &command).unwrap();
-    night.state.absorb(changes);
+    let take = night.rival_with_figures_of(1);
     let close = night.close(None);
     night.sign(&close, Role::Publisher);
-
-    let unit = View::new(&night.state).unit(&report.unit).unwrap().unwrap();
-    let Gate { header, reason, .. } = night.gate(Scope::All);
-    let take = Leaf::Review(Review {
-        header,
-        unit: report.unit,
-        of: unit.head.unwrap().hash,
-        decision: Decision::Take(unit.rivals[0].leaf.hash),
-        findings: Vec::new(),
-        reason,
-    });
+    let unit = View::new(&night.state)
+        .unit(take.unit().unwrap())
+        .unwrap()
+        .unwrap();
     night.sign(&take, Role::Reviewer);
     let again = night.close(None);
     let mut warnings = night.effect(&again).warnings.into_iter();

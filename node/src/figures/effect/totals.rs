@@ -1,12 +1,12 @@
-//! What a review or a void does to the totals: which groups gain or lose, where the lead changes, and which rules the
-//! new figures break. The totals are those of all reports, published or not.
+//! What a review or a void does to the totals: which groups gain or lose, and where the lead changes. The totals are
+//! those of all reports, published or not.
 //!
 //! With contests, publishers see every contest's totals and leader. Candidates then have the names of the whole
 //! election, such as `Governor: Ash`, and are ranked only within their contest.
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Sde, Seat, Severity, UnitId};
+use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Sde, Seat, UnitId};
 use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
@@ -30,13 +30,6 @@ pub(super) fn compare<B: Tables, A: Tables>(
         return Ok(());
     };
     let unit = &recorded.unit;
-    if let Some(sheet) = &recorded.worksheet
-        && before.unit(id)?.and_then(|it| it.worksheet).as_ref() != Some(sheet)
-    {
-        let found = caucus::findings(unit, &rules, sheet).into_iter();
-        let errors = found.filter(|finding| finding.severity() == Severity::Error);
-        effect.broken_rules = errors.map(|it| it.for_headquarters()).collect();
-    }
     let all = summaries(Shown::Everything, before, after)?;
     effect.totals = totals(&rules, [&old, &new], &all);
     let [old, new] = all;

@@ -8,10 +8,10 @@ use merkle::LeafIndex;
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, CertifiedTotals, Gate, Role, Scope};
+use receipt::leaf::{Amendment, CertifiedTotals, Decision, Gate, Role, Scope};
 
-use super::{NodeFacts, certified, decision, name_of};
-use crate::figures::early;
+use super::{NodeFacts, Previewed, certified, decision, name_of};
+use crate::figures::{early, trace};
 
 /// Most acts need two signers of one role.
 const PAIRED_ROLES: [Role; 5] = [
@@ -35,17 +35,16 @@ pub(super) struct Warnings<'w, T> {
     pub(super) effect: &'w ActEffect,
     pub(super) before: &'w NightState,
     pub(super) after: &'w NightState,
-    /// Why the act's precinct is under review afterwards.
-    pub(super) held_for: &'w [FindingCode],
+    pub(super) previewed: &'w Previewed,
     pub(super) found: Vec<Warning>,
 }
 
 impl<T: Tables> Warnings<'_, T> {
     /// The warnings, the gravest first. An act that cannot be signed has only the one that says why, and a recorded
     /// act only those about what stays.
-    pub(super) fn list(mut self, refusal: Option<&Refusal>) -> Result<Vec<Warning>, Fault> {
+    pub(super) fn list(mut self) -> Result<Vec<Warning>, Fault> {
         if !self.effect.recorded {
-            self.of_obstacles(refusal)?;
+            self.of_obstacles(self.previewed.refusal.as_ref())?;
             if !self.found.is_empty() {
                 return Ok(self.found);
             }
@@ -64,7 +63,7 @@ impl<T: Tables> Warnings<'_, T> {
     fn of_review(&mut self) {
         let is_own =
             |code: &&FindingCode| matches!(code, FindingCode::Asked | FindingCode::HeldByReview);
-        let codes = self.held_for.iter().filter(|code| !is_own(code));
+        let codes = self.previewed.held_for.iter().filter(|code| !is_own(code));
         let codes: Vec<String> = codes.map(ToString::to_string).collect();
         if !codes.is_empty() {
             let text = format!(
@@ -220,7 +219,24 @@ impl<T: Tables> Warnings<'_, T> {
         if !effect.broken_rules.is_empty() {
             let rules = effect.broken_rules.join("; ");
             let text = format!("the new figures break a rule: {rules}");
-            self.add_names(Code::BreaksRule, effect.broken_rules.clone(), text);
+            self.found.push(Warning {
+                count: super::count(effect.broken_rules.len()),
+                names: effect.broken_rules.clone(),
+                findings: self
+                    .previewed
+                    .broken_rules
+                    .iter()
+                    .map(trace::encode_finding)
+                    .collect(),
+                ..warning(Code::BreaksRule, text)
+            });
+        }
+        let takes_record =
+            matches!(self.leaf, Leaf::Review(it) if matches!(it.decision, Decision::Take(_)));
+        if takes_record && self.previewed.keeps_figures {
+            let text =
+                "that record has the figures that count already, so taking it settles no finding";
+            self.add(Code::TakesSameFigures, text);
         }
         let whole = effect.leads.iter().filter(|lead| lead.area.is_empty());
         for lead in whole.filter(|_| self.leaf.unit().is_some()) {
@@ -228,7 +244,8 @@ impl<T: Tables> Warnings<'_, T> {
                 [] => "no candidate".to_owned(),
                 names => listed(names, "and"),
             });
-            let text = format!("this changes who leads: {new} instead of {old}");
+            // The change may also concern a last seat or a threshold.
+            let text = format!("this changes the outcome: {new} instead of {old}");
             self.add_names(Code::ChangesLeader, lead.after.clone(), text);
         }
         if before.certification == "certified" && after.certification == "corrected" {

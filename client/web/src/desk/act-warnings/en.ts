@@ -73,6 +73,8 @@ export const en = {
     stays_withheld: ({ names }: Values) => `Still withheld, because they were withheld by name: ${names}.`,
     hold_not_secret: (_: Values) =>
       "This hides figures only on the results page and in the feeds. Anybody can still read withheld figures from the nodes.",
+    takes_same_figures: (_: Values) =>
+      "That record has the figures that count already. Taking it settles nothing, so accept the figures instead.",
     under_review_for: ({ names }: Values) => `Reason for that review: ${names}`,
     no_paper: (_: Values) => "No paper sheet has been typed to check the reports.",
     // The page adds this itself.

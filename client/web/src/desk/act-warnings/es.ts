@@ -63,6 +63,8 @@ export const es: typeof en = {
     stays_withheld: ({ names }) => `Siguen retenidos, porque se retuvieron por su nombre: ${names}.`,
     hold_not_secret: () =>
       "Esto solo oculta cifras en la página de resultados y en los feeds. Cualquiera puede seguir leyendo las cifras retenidas en los nodos.",
+    takes_same_figures: () =>
+      "Ese registro tiene las cifras que ya cuentan. Tomarlo no resuelve nada, así que acepte las cifras.",
     under_review_for: ({ names }) => `Motivo de esa revisión: ${names}`,
     no_warnings: () => "Este nodo usa una versión anterior, que no envía avisos.",
     no_paper: () => "No se ha transcrito ninguna hoja de papel para cotejar los reportes.",

@@ -1,0 +1,38 @@
+//! What the warnings need to know of a preview, besides the effect.
+
+use caucus::{Finding, FindingCode, Refusal, Severity, UnitId};
+use ledger::{Fault, Tables, View};
+
+#[derive(Default)]
+pub(super) struct Previewed {
+    pub(super) refusal: Option<Refusal>,
+    /// Why the act's precinct is under review afterwards.
+    pub(super) held_for: Vec<FindingCode>,
+    /// Whether the same figures count for the precinct before and after the act.
+    pub(super) keeps_figures: bool,
+    /// The errors of the precinct's new figures.
+    pub(super) broken_rules: Vec<Finding>,
+}
+
+impl Previewed {
+    /// Compares a precinct before and after an act that can be recorded.
+    pub(super) fn of_unit<B: Tables, A: Tables>(
+        id: &UnitId,
+        before: &View<'_, B>,
+        after: &View<'_, A>,
+    ) -> Result<Self, Fault> {
+        let (Some(rules), Some(recorded)) = (after.shared_rules()?, after.unit(id)?) else {
+            return Ok(Self::default());
+        };
+        let keeps_figures = before.unit(id)?.and_then(|it| it.worksheet) == recorded.worksheet;
+        let new_sheet = recorded.worksheet.iter().filter(|_| !keeps_figures);
+        let findings = new_sheet.flat_map(|sheet| caucus::findings(&recorded.unit, &rules, sheet));
+        let errors = findings.filter(|it| it.severity() == Severity::Error);
+        Ok(Self {
+            refusal: None,
+            broken_rules: errors.collect(),
+            held_for: recorded.held_for,
+            keeps_figures,
+        })
+    }
+}
