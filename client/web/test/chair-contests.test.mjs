@@ -106,9 +106,16 @@ async function enterAsSecretary() {
   await answer(page, [
     [say.roomTitle, 50],
     ["Governor", 20, 4, 25, 1],
-    [LEVY, 8, 40, 2],
+    [LEVY, 40, 8, 2],
     ["House district 1", 22, 25, 3],
   ]);
+  await press(page, say.send);
+  await page.getByText(own.differsIn(LEVY)).waitFor();
+  assert.equal(await page.getByText("The numbers differ in").count(), 1);
+  await picture(page, "contests-secretary-differs");
+  await press(page, own.correct);
+  await page.getByRole("link", { name: `${say.change}: ${LEVY}` }).click();
+  await answer(page, [[LEVY, 8, 40, 2]]);
   await press(page, say.send);
   await page.getByText(own.states.verified[1]).waitFor();
   await picture(page, "contests-secretary");

@@ -7,8 +7,8 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use caucus::Slot;
-use ledger::{AttestStanding, Head, LeafRef, UnitView};
+use caucus::{FindingCode, Rules, Slot};
+use ledger::{AttestStanding, Fault, Head, LeafRef, Tables, UnitView, View};
 use merkle::{Hash, LeafHash};
 use proto::json::ReceiptJson;
 use proto::v1::Beside;
@@ -161,6 +161,9 @@ pub(super) struct CurrentReport {
     beside: Vec<Beside>,
     /// The newest second entry of each card of the unit's secretary.
     secretary_entries: Vec<SecretaryEntry>,
+    /// If a secretary's entry differs: the ids of the contests in which second entries differ. Otherwise absent.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    differing_contests: Vec<String>,
     /// True once publishers have certified the election's results; absent before.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     certified: bool,
@@ -184,6 +187,23 @@ fn secretary_entries(recorded: &UnitView) -> Vec<SecretaryEntry> {
             differs: attest.standing == AttestStanding::Differs,
         })
         .collect()
+}
+
+fn differing_contests<T: Tables>(
+    view: &View<'_, T>,
+    recorded: &UnitView,
+) -> Result<Vec<String>, Fault> {
+    let has_difference = secretary_entries(recorded).iter().any(|it| it.differs);
+    let Some(rules) = view.shared_rules()?.filter(|_| has_difference) else {
+        return Ok(Vec::new());
+    };
+    let mut findings = view.compared_findings(recorded)?;
+    findings.retain(|it| it.finding.code == FindingCode::AttestDiffers);
+    let cells = findings.iter().flat_map(|it| &it.differences);
+    let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
+    let differs = |part: &&Rules| cells.clone().any(|it| part.part_cell(it).is_some());
+    let contests = rules.parts().filter(differs).filter_map(Rules::contest);
+    Ok(contests.map(|it| it.id.to_string()).collect())
 }
 
 /// The current report. The next correction takes its `supersedes` and `seq` from it.
@@ -212,9 +232,11 @@ pub(super) async fn head(
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let reading = core.read_as(ReadFor::Chair, move |_, view| {
-        Ok((view.unit(&id)?, view.has_certification()?))
+        let recorded = view.unit(&id)?;
+        let contests = recorded.as_ref().map(|it| differing_contests(view, it));
+        Ok((recorded, contests.transpose()?, view.has_certification()?))
     });
-    let (recorded, certified) = reading.await?;
+    let (recorded, contests, certified) = reading.await?;
     let current = recorded.and_then(|recorded| Some((recorded.head?, recorded)));
     let (head, recorded) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
@@ -225,6 +247,7 @@ pub(super) async fn head(
         figures_leaf: figures.unwrap_or(head.index).get(),
         beside: trace::rivals(&recorded).collect(),
         secretary_entries: secretary_entries(&recorded),
+        differing_contests: contests.unwrap_or_default(),
         head: head.into(),
         certified,
     };

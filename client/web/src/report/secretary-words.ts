@@ -10,6 +10,7 @@ export const en = {
     `The night begins on ${opens}. An entry that you send now is not practice: it is compared with the chair's report.`,
   chairWaits: "The chair's report from this phone has no receipt yet. This page keeps sending it.",
   code: "The code of your entry",
+  differsIn: (contest: string) => `The numbers differ in: ${contest}`,
   correct: "Correct my entry",
   revoked: ["Not accepted", "This card is no longer valid. For a new one, call headquarters ☎."],
   /** A heading, and what happens next. `entryStandingIn` says when each applies. */
@@ -60,6 +61,7 @@ export const es: typeof en = {
     `La noche empieza el ${opens}. Lo que envíe ahora no es una práctica: se compara con el reporte del presidente.`,
   chairWaits: "El reporte del presidente hecho en este teléfono aún no tiene recibo. Esta página sigue enviándolo.",
   code: "El código de su registro",
+  differsIn: (contest) => `Los números no coinciden en: ${contest}`,
   correct: "Corregir mi registro",
   revoked: ["No aceptado", "Esta tarjeta ya no es válida. Para recibir otra, llame a la sede ☎."],
   states: {

@@ -5,6 +5,7 @@
  */
 import { useEffect, useState } from "preact/hooks";
 import { Calling } from "../shared/calling.tsx";
+import { partOf } from "../shared/caucus/contests.ts";
 import { parseRules } from "../shared/caucus/rules.ts";
 import { Says } from "../shared/frame.tsx";
 import { useRenewal } from "../shared/renewal.ts";
@@ -133,11 +134,17 @@ function EntryOutcome({ entry, isKept, room }: { entry: Report; isKept: boolean;
   const [state, receipt] = [stateOf(entry), receiptOf(entry)];
   const [title, next = ""] = isRevoked(entry.sent) ? say.revoked : { ...words.report.states, ...say.states }[state];
   const { telephone } = room.rules;
+  const differing = entry.sent.state === "received" && state === "rival" ? (entry.sent.contests ?? []) : [];
   return (
     <>
       <Panel look={ENTRY_LOOK[state]} title={title} code={receipt?.code}>
         {receipt !== null && <p>{say.code}</p>}
       </Panel>
+      {differing.map((id) => (
+        <p key={id}>
+          <b>{say.differsIn(partOf(room.rules, id)?.contest?.name ?? id)}</b>
+        </p>
+      ))}
       <p>
         <Calling text={next} telephone={telephone} />
       </p>

@@ -58,6 +58,8 @@ export interface Judged {
   standing: Standing;
   head: Head | null;
   index?: number;
+  /** The ids of the contests in which second entries differ. */
+  contests?: string[];
 }
 
 /** The standing on which a majority of the nodes agrees; null without a majority. */
@@ -78,7 +80,7 @@ async function standingAt(node: string, report: Omit<Recorded, "index">): Promis
   if (index === "lost") return { standing: "lost", head };
   const standing = (report.isEntry ? entryStandingIn : standingIn)(current, { ...report, index });
   if (standing === null) throw new Error("This node does not know the standing yet.");
-  return { standing, head, index };
+  return { standing, head, index, ...(report.isEntry ? { contests: current?.differing_contests ?? [] } : {}) };
 }
 
 /** One node's answer about a precinct. Null if no report counts. */
