@@ -5,7 +5,7 @@ import { ask } from "../shared/api.ts";
 import { readAs } from "../shared/embargo.ts";
 import { useRepeated } from "../shared/repeated.ts";
 import { say } from "./headquarters-words.ts";
-import { ASKS_MS } from "./line.ts";
+import { useFollowed } from "./news.ts";
 import type { OpenedCard } from "./opened-card.tsx";
 import { readerOf } from "./reader.ts";
 
@@ -21,7 +21,7 @@ export function WithCard({
   children: ComponentChildren;
 }): JSX.Element {
   const isEmbargoed = form.embargoed === true;
-  useRepeated(() => isEmbargoed && !document.hidden && readForm(), ASKS_MS, [isEmbargoed, unit.unit]);
+  useFollowed(async () => void (isEmbargoed && !document.hidden && readForm()), [isEmbargoed, unit.unit]);
   // Children read in their layout effects, which run before those of a parent and after those of an earlier sibling.
   return (
     <Embargoed.Provider value={isEmbargoed}>

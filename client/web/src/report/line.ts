@@ -1,10 +1,9 @@
 /** The state of a chair's call, with headquarters' messages. All parts of her page show the same state. */
 import { useRef, useState } from "preact/hooks";
 import { Refused } from "../shared/api.ts";
-import { useRepeated } from "../shared/repeated.ts";
 import type { Held } from "../shared/report/storage.ts";
 import { type Call, ownCall, type Place } from "./call.ts";
-import { useOnNews } from "./news.ts";
+import { useFollowed } from "./news.ts";
 import { followLog, tellProgress } from "./progress.ts";
 
 export interface Line {
@@ -17,9 +16,6 @@ export interface Line {
   /** Reads the state again. If no node answers, the last state stays. */
   refresh: () => Promise<void>;
 }
-
-/** The time between two requests for messages and questions from headquarters. */
-export const ASKS_MS = 30_000;
 
 /** Follows the state. It is also read at once when one of `on` changes. */
 export function useLine(held: Held, place: Place, on: readonly unknown[]): Line {
@@ -42,7 +38,6 @@ export function useLine(held: Held, place: Place, on: readonly unknown[]): Line 
     await read();
     await tellProgress(held, place);
   };
-  useRepeated(() => void poll().catch(() => undefined), ASKS_MS, [held, place.genesis, place.unit, ...on]);
-  useOnNews(() => void read().catch(() => undefined));
+  useFollowed(poll, [held, place.genesis, place.unit, ...on]);
   return { held, place, call, isRefused, refresh: () => read().catch(() => undefined) };
 }

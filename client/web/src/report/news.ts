@@ -7,6 +7,12 @@ import { useRepeated } from "../shared/repeated.ts";
 /** The time between two requests of a visible page. */
 const ASKS_MS = 8_000;
 
+/** After this time a document is read again, even without news. */
+const MAX_AGE_MS = 30_000;
+
+/** The name of the event that the document gets with each of those requests. */
+const TICK = "tally:tick";
+
 /** The name of the event that the document gets if the precinct's state may have changed. */
 export const NEWS = "tally:news";
 
@@ -39,7 +45,11 @@ export function useNews(unit: string | null, readsRecords: boolean, on: readonly
   };
   // After a failure, the next request tries again.
   const tryLook = (): void => void look().catch(() => undefined);
-  useRepeated(tryLook, ASKS_MS, [unit, ...on]);
+  const tick = (): void => {
+    tryLook();
+    document.dispatchEvent(new Event(TICK));
+  };
+  useRepeated(tick, ASKS_MS, [unit, ...on]);
   useEffect(() => {
     const wake = (): void => {
       known.traced = "";
@@ -51,10 +61,25 @@ export function useNews(unit: string | null, readsRecords: boolean, on: readonly
   return trace?.result.unit === unit ? trace : null;
 }
 
-/** Calls `read` when there is news. */
-export function useOnNews(read: () => void): void {
+function useEvent(name: string, listener: () => void): void {
   useEffect(() => {
-    document.addEventListener(NEWS, read);
-    return () => document.removeEventListener(NEWS, read);
+    document.addEventListener(name, listener);
+    return () => document.removeEventListener(name, listener);
   });
+}
+
+/** Calls `read` when there is news. */
+export const useOnNews = (read: () => void): void => useEvent(NEWS, read);
+
+/** Calls `read` at once, when a value of `on` changes, when there is news, and when its last answer is old. */
+export function useFollowed(read: () => Promise<void>, on: readonly unknown[]): void {
+  const askedAt = useRef(Date.now());
+  const refresh = (): void => {
+    askedAt.current = Date.now();
+    // After a failure, the next call tries again.
+    void read().catch(() => undefined);
+  };
+  useEffect(refresh, on);
+  useOnNews(refresh);
+  useEvent(TICK, () => Math.abs(Date.now() - askedAt.current) >= MAX_AGE_MS && refresh());
 }

@@ -8,7 +8,6 @@ import { Calling } from "../shared/calling.tsx";
 import { nameOf } from "../shared/caucus/rules.ts";
 import { kept } from "../shared/kept.ts";
 import { signaturesIn } from "../shared/lines.ts";
-import { useRepeated } from "../shared/repeated.ts";
 import { type Content, figureLines } from "../shared/report/note.ts";
 import type { Reported } from "../shared/report/reported.ts";
 import { type Held, PHOTOGRAPHS, type Report } from "../shared/report/storage.ts";
@@ -20,8 +19,7 @@ import { StartCorrection } from "./correction.tsx";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
 import { SentFigures } from "./figures.tsx";
 import { say } from "./headquarters-words.ts";
-import { ASKS_MS } from "./line.ts";
-import { useOnNews } from "./news.ts";
+import { useFollowed } from "./news.ts";
 import { Begin, type OpenedCard } from "./opened-card.tsx";
 import { Checked, LOOK, Panel, Photograph } from "./outcome.tsx";
 import { useReview } from "./review.tsx";
@@ -98,8 +96,7 @@ function useProof(note: string | undefined, card: OpenedCard, moved: Props["move
     setKnown({ note, code, standing: said.standing });
     if (!(said.standing in say.recorded)) moved(said.head?.leaf_hash ?? null);
   };
-  useRepeated(() => void read().catch(() => undefined), ASKS_MS, [note]);
-  useOnNews(() => void read().catch(() => undefined));
+  useFollowed(read, [note]);
   return known?.note === note ? known : null;
 }
 
