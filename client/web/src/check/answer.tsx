@@ -158,7 +158,6 @@ export function Answer({ judgement }: { judgement: Checked }) {
   const story = traced?.story ?? null;
   const own = story?.events.find(({ leaf_hash: other }) => other === hash);
   const fate = story === null || own === undefined || look !== "done" ? null : fateOf(story, own, traced?.head != null);
-  const fateful = answerFor(fate, story, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true);
   const hasSameNumbers = fate?.kind === "counts" || fate?.kind === "certified";
   // A reader may see only the first screen, so it must say if a genuine report does not count.
   const isOutdated =
@@ -173,16 +172,13 @@ export function Answer({ judgement }: { judgement: Checked }) {
     (whichCounts(one, judgement) === "none" ? say.nothingCounts : say.replaced)(name ?? ""),
     `${say.genuine}: ${told[1]}`,
   ];
+  const [panelLook, panelText] =
+    answerFor(fate, story, name ?? "", `${say.genuine}: ${told[1]}`, isConfirmed === true) ??
+    (isOutdated ? (["again", outdated(now)] as const) : ([look, told] as const));
   const mayBeEmbargoed = typeof now === "string" ? now === "offline" && opened.rules.hasEmbargo : "current" in now;
   return (
     <>
-      {fateful !== null ? (
-        <Panel look={fateful[0]} told={fateful[1]} />
-      ) : isOutdated ? (
-        <Panel look="again" told={outdated(now)} />
-      ) : (
-        <Panel look={look} told={told} />
-      )}
+      <Panel look={panelLook} told={panelText} />
       {presence === "unchecked" && <Notice>{say.unchecked}</Notice>}
       {isConfirmed === false && presence === "kept" && <Notice>{say.unconfirmed}</Notice>}
       {traced !== null && hasSameNumbers && upheldIn(traced).length > 0 && <Notice>{say.upheld}</Notice>}

@@ -37,16 +37,16 @@ interface Followed {
 const documents = new Set<Followed>();
 let known: { version: string | undefined; since: number } = { version: undefined, since: 0 };
 
-function refresh(document: Followed): void {
-  document.askedAt = Date.now();
-  const asked = document.read();
+function refresh(followed: Followed): void {
+  followed.askedAt = Date.now();
+  const asked = followed.read();
   if (asked === null) return;
   const end = (hasFailed: boolean): void => {
-    document.pending -= 1;
-    document.hasFailed = hasFailed;
-    if (!hasFailed) document.answeredAt = Date.now();
+    followed.pending -= 1;
+    followed.hasFailed = hasFailed;
+    if (!hasFailed) followed.answeredAt = Date.now();
   };
-  document.pending += 1;
+  followed.pending += 1;
   // A refusal is an answer, and stays the same until something changes.
   const isFailure = (error: unknown): boolean => !(error instanceof Refused) || error.status >= 429;
   asked.then(
@@ -64,7 +64,7 @@ function isDue({ pace, askedAt, pending, hasFailed }: Followed): boolean {
 /** Reads what is due. Nodes of earlier releases send no version, so each of their answers counts as a change. */
 export function follow(version: string | undefined, isAfterAct = false): void {
   if (version === undefined || version !== known.version) known = { version, since: Date.now() };
-  for (const document of documents) if (isAfterAct || isDue(document)) refresh(document);
+  for (const followed of documents) if (isAfterAct || isDue(followed)) refresh(followed);
 }
 
 /** The time of the oldest document whose last request has failed; null if none has. */
@@ -76,10 +76,10 @@ export function oldSince(): Date | null {
 /** Runs `read` at once, when a value of `on` changes, and whenever its answer may be old. It returns null to do nothing. */
 export function useFollowed(read: Followed["read"], on: readonly unknown[] = [], pace = USUAL): void {
   useEffect(() => {
-    const document = { read, pace, askedAt: 0, answeredAt: Date.now(), pending: 0, hasFailed: false };
-    documents.add(document);
-    refresh(document);
-    return () => void documents.delete(document);
+    const followed = { read, pace, askedAt: 0, answeredAt: Date.now(), pending: 0, hasFailed: false };
+    documents.add(followed);
+    refresh(followed);
+    return () => void documents.delete(followed);
   }, on);
 }
 
