@@ -136,3 +136,20 @@ test("the results page has an overview, and a page for each contest", async (t) 
   await archiveHasEveryContest(t, page);
   assert.deepEqual(page.faults, []);
 });
+
+test("the overview has the first contest's map, and a wall with long names fits the screen", async (t) => {
+  const iowa = new NewElection();
+  t.after(() => iowa.remove());
+  const rules = RULES.replace(" Ash\n", ` ${"Ash ".repeat(14)}Ash\n`).replace(" Elm\n", ` ${"Elm ".repeat(14)}Elm\n`);
+  await iowa.start(rules, ROSTER.replaceAll("alder", "19153"));
+  iowa.send("submit", "P-1", [50, 30, 19, 1, 20, 28, 2, 25, 25, 0]);
+  iowa.tally(`publish --all --reason first ${iowa.both("publisher")}`);
+  const page = await open(browser, iowa.pages, { size: DESK, ignoreHTTPSErrors: true });
+  await page.locator(".column", { hasText: "Governor" }).locator(".atlas .map").waitFor();
+  await hold(page, "overview-map");
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await page.goto(`${iowa.pages}/?wall`);
+  await page.locator(".atlas .map").waitFor();
+  await picture(page, "wall-long-names");
+  assert.ok(await page.evaluate(() => document.documentElement.scrollHeight <= innerHeight));
+});

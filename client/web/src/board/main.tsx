@@ -30,9 +30,11 @@ import { IsMissing, Loading } from "./loading.tsx";
 import { Overview } from "./overview.tsx";
 import { PrecinctPage } from "./precinct.tsx";
 import { State } from "./state.tsx";
+import { keepWallFitting } from "./wall.ts";
 
 const IS_WALL = new URLSearchParams(location.search).has("wall");
 document.documentElement.classList.toggle("wall", IS_WALL);
+if (IS_WALL) keepWallFitting();
 
 const FEEDS = withContest("/feeds", CONTEST);
 

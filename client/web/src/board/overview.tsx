@@ -2,11 +2,20 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
 import { addressOfArea, addressOfContest, OPEN } from "../shared/results/addresses.ts";
-import { ARCHIVED_AT, type Area, type Contest, hasResults, type Totals } from "../shared/results/documents.ts";
+import {
+  ARCHIVED_AT,
+  type Area,
+  type Contest,
+  type Counties,
+  hasResults,
+  pathOf,
+  type Totals,
+  useKnown,
+} from "../shared/results/documents.ts";
 import { status, waitingHeadline } from "../shared/results/headline.ts";
 import { count } from "../shared/results/numbers.ts";
 import { ProgressBar, precinctsShown } from "../shared/results/progress.tsx";
-import { colourOf } from "../shared/results/ranking.ts";
+import { colourOf, setsOf } from "../shared/results/ranking.ts";
 import { contestWords } from "../shared/words/contests.ts";
 import { toldOf, withFullStops } from "../shared/words/headline.ts";
 import { words } from "../shared/words/index.ts";
@@ -15,7 +24,9 @@ import { outcomeWords } from "../shared/words/outcome.ts";
 import { NewestChanges } from "./changes.tsx";
 import { AllEdits } from "./edits.tsx";
 import { UnitList, useFoundUnits } from "./lists.tsx";
+import { MapOfCounties } from "./map.tsx";
 import { Correction, lineUnder, rowsOfSeats, SeatTag, seatsToShow, shareOf, ThresholdMark } from "./outcome.tsx";
+import { useOutlines } from "./outlines.ts";
 import { CheckedAgainstPaper } from "./paper.tsx";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
@@ -58,15 +69,39 @@ export function Overview({ totals, contests, areas }: Props): JSX.Element {
       <div aria-live="polite" class="column">
         {typed.trim() !== "" && <Places totals={totals} areas={areas} typed={typed} isAlone={found.length === 0} />}
       </div>
+      <FirstMap totals={totals} contests={contests} areas={areas} />
       <div class="column">{hasResults(totals) ? <NewestChanges totals={totals} /> : <AllEdits totals={totals} />}</div>
     </div>
   );
 }
 
-/** The headline is that of the first contest with votes. The party chose the order of the contests. A changed outcome comes before it. */
-function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
+/** The first contest with votes. The party chose the order of the contests. */
+function firstOf(contests: readonly Contest[]): Contest | undefined {
   const published = contests.filter(({ released_precincts: precincts }) => precincts > 0);
-  const first = published.find(({ candidates }) => candidates.some(({ votes }) => votes > 0)) ?? published[0];
+  return published.find(({ candidates }) => candidates.some(({ votes }) => votes > 0)) ?? published[0];
+}
+
+/** A map shows one contest. Its documents are read only if the counties have outlines. */
+function FirstMap({ totals, contests, areas }: Props): JSX.Element | null {
+  const [first, map] = [firstOf(contests), useOutlines(areas)];
+  const id = map === null ? undefined : first?.id;
+  const own = useKnown<Totals>(id === undefined ? null : pathOf("totals", id), totals);
+  const counties = useKnown<Counties>(id === undefined ? null : pathOf("counties", id), totals);
+  const [set] = own === null ? [] : setsOf(own);
+  if (map === null || map === "loading" || own === null || counties === null || set === undefined) return null;
+  return (
+    <div class="column">
+      <p class="contest-name" translate={false}>
+        {first?.name}
+      </p>
+      <MapOfCounties totals={own} map={map} areas={counties.counties} set={set} />
+    </div>
+  );
+}
+
+/** The headline is that of the first contest. A changed outcome comes before it. */
+function Opening({ totals, contests }: Omit<Props, "areas">): JSX.Element {
+  const first = firstOf(contests);
   const told = first === undefined ? undefined : toldOf(first, first.candidates);
   const changed = contests.filter(({ announcement }) => announcement?.correction !== undefined).length;
   const ofFirst = [...(told?.sentences ?? []), ...(told?.outlook ?? [])];
