@@ -181,11 +181,33 @@ async function archiveAnswers(code, t) {
   await page.context().close();
 }
 
+/** What the phone knew when it was closed is not shown as true, until a majority has said it again. */
+async function storedStandingIsNotGreen(page) {
+  await page.route("**/head", (route) => route.abort());
+  await page.reload();
+  await heading(page, "✓ Received");
+  await page.unroute("**/head");
+  await page.reload();
+  await heading(page, "✓ Received. Your report counts.");
+}
+
+/** The phone's page gets the answers of an archive's web server. */
+async function usedPhoneLeadsToArchive({ page, code }) {
+  await page.route("**/v1/**", (route) => route.fulfill({ status: 404, body: "" }));
+  await page.route("**/results/totals.json", (route) => route.fulfill({ body: "{}" }));
+  await page.goto(`${night.pages}/report`);
+  await page.reload();
+  await page.locator(`a[href="/index.html#check=${code}"]`).waitFor();
+  assert.equal(await page.locator("main button").count(), 0);
+  await hold(page, "story-archived-phone");
+}
+
 test("every page tells what became of a chair's numbers, and the desks' tasks follow the log", async (t) => {
   const [rita, paul] = await staff();
   tally(`publish --all --reason open ${night.both("publisher")}`);
   await heading(paul, "Published. Waiting for the first report");
   const north = await report("P-1", 114, [52, 62]);
+  await storedStandingIsNotGreen(north.page);
   await correctionEndsQuestion(rita);
   await disputeIsTask(rita);
   for (const others of await Promise.all([rita, paul].map(requestsWhileIdle))) {
@@ -203,5 +225,6 @@ test("every page tells what became of a chair's numbers, and the desks' tasks fo
   await sees(north.page, "Two publishers certified the result.");
   await changeIsTold(north);
   await sheetLeadsToStory();
+  await usedPhoneLeadsToArchive(north);
   await archiveAnswers(north.code, t);
 });

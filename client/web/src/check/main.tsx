@@ -18,8 +18,11 @@ const hasReceipt = (): boolean => /[#&](code|leaf|receipt)=/.test(location.hash)
 const address = (hash: string): string => `${location.pathname}${location.search}${hash}`;
 
 async function leaveForArchive(): Promise<void> {
-  const code = /[#&]code=([\w-]+)/.exec(location.hash)?.[1] ?? "";
-  if (await isArchiveHere()) location.replace(`${ARCHIVE_CHECK}=${code}`);
+  if (!(await isArchiveHere())) return;
+  // She may have begun to type meanwhile.
+  const typed = document.querySelector<HTMLTextAreaElement>("#code")?.value ?? "";
+  const code = /[#&]code=([\w-]+)/.exec(location.hash)?.[1] ?? typed.replace(/[^\w-]/g, "");
+  location.replace(`${ARCHIVE_CHECK}=${code}`);
 }
 
 function Checker() {

@@ -7,7 +7,7 @@ import { useEffect, useState } from "preact/hooks";
 import { fromHash, hex } from "../../../verifier/src/bytes.ts";
 import { fingerprintOf } from "../../../verifier/src/code.ts";
 import { type CardOwner, Refused, type SheetOfUnit, formOf, get } from "../shared/api.ts";
-import { ARCHIVE_CHECK, isArchiveHere } from "../shared/archive.ts";
+import { isArchiveHere } from "../shared/archive.ts";
 import { type NodeStatus } from "../shared/submission/nodes.ts";
 import { Frame, Says, Unprotected, isUnprotected } from "../shared/frame.tsx";
 import { keepOffline } from "../shared/offline.ts";
@@ -16,6 +16,7 @@ import { learnNodes, members } from "../shared/submission/nodes.ts";
 import { label } from "../shared/words/labels.ts";
 import { words } from "../shared/words/report/index.ts";
 import { type BadCard, type Card, SLOTS, type Typed, readScanned, readTyped, unitOf } from "../shared/report/card.ts";
+import { Archived } from "./archived.tsx";
 import { useLoaded } from "./loaded.ts";
 import { hold, publicKey } from "../shared/report/note.ts";
 import { type Held, keys } from "../shared/report/storage.ts";
@@ -119,12 +120,12 @@ function App() {
 
   const place = unit === null ? null : { rehearsal: unit.rehearsal, title: label(/^title (.*)$/m.exec(unit.rules)?.[1] ?? unit.election) };
   if (isUnprotected(place)) return <Unprotected place={place} />;
+  if (problem === say.archived) return <Frame place={place}><Archived unit={id} /></Frame>;
   if (!isReady) return <Frame place={null}><p role="status">…</p></Frame>;
   return (
     <Frame place={place} kind={held === null ? "plain" : "calm"}>
       {/* With a stored form she needs no answer until she sends. */}
-      {problem === say.archived && <Says what="again"><a href={ARCHIVE_CHECK}>{problem}</a></Says>}
-      {problem !== null && problem !== say.archived && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
+      {problem !== null && (problem !== words.noAnswer || unit === null) && <Says what="wrong">{problem}</Says>}
       {held === null && left !== null && night !== null && <night.StillSending election={left.election} />}
       {held === null ? <TypeCard take={take} />
         : unit !== null && night !== null ? <night.Night held={held} unit={unit} form={latest?.unit === unit.unit ? latest : unit} readForm={() => void formOf(unit.unit, "no-cache").then(setLatest, () => undefined)} opensAt={opensAt} leave={leave} />

@@ -5,7 +5,14 @@ import { Calling } from "../shared/calling.tsx";
 import { Says } from "../shared/frame.tsx";
 import { kept } from "../shared/kept.ts";
 import { sheetIn } from "../shared/report/note.ts";
-import { type Held, PHOTOGRAPHS, type Received, type Report, type Sent } from "../shared/report/storage.ts";
+import {
+  checkedLeaves,
+  type Held,
+  PHOTOGRAPHS,
+  type Received,
+  type Report,
+  type Sent,
+} from "../shared/report/storage.ts";
 import { day, time, words } from "../shared/words/report/index.ts";
 import type { Place } from "./call.ts";
 import { CheckLink, DoNotShare } from "./embargo.tsx";
@@ -38,10 +45,12 @@ export const LOOK = {
 } as const;
 
 /** The report's state, as far as a majority of the nodes has confirmed it. */
-export function stateOf({ sent }: Report): keyof typeof LOOK {
+export function stateOf({ sent, leaf }: Report): keyof typeof LOOK {
   if (sent.state === "waiting")
     return sent.isUntried === true && !navigator.onLine ? "waiting" : sent.isLate === true ? "unconfirmed" : "sending";
-  return sent.state === "refused" ? "refused" : (sent.standing ?? "unknown");
+  if (sent.state === "refused") return "refused";
+  const standing = sent.standing ?? "unknown";
+  return LOOK[standing][0] === "done" && !checkedLeaves.has(leaf) ? "unknown" : standing;
 }
 
 export const receiptOf = ({ sent }: Report): Received | null =>

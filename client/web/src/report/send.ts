@@ -7,7 +7,7 @@ import { learnNodes, members, neededOf } from "../shared/submission/nodes.ts";
 import type { Head } from "../shared/report/note.ts";
 import { NEWS } from "./news.ts";
 import { areOfOneSeries, asSigned, isBehind, lastLeaf, newestFirst } from "./order.ts";
-import { type Held, type Report, type Sent, type Waiting, reports } from "../shared/report/storage.ts";
+import { type Held, type Report, type Sent, type Waiting, checkedLeaves, reports } from "../shared/report/storage.ts";
 
 /**
  * The shortest time between two attempts. A random part is added, so that the phones in a hall do not all call at the
@@ -16,7 +16,7 @@ import { type Held, type Report, type Sent, type Waiting, reports } from "../sha
 const PAUSE_MS = 4_000;
 
 /** The time between two checks whether a report counts. It doubles each time, and most while the page is hidden. News restarts it. */
-const [FIRST_LOOK_MS, VISIBLE_LOOK_MS, HIDDEN_LOOK_MS] = [4_000, 30_000, 60_000];
+const [FIRST_LOOK_MS, LONGEST_LOOK_MS] = [4_000, 56_000];
 
 /**
  * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
@@ -57,7 +57,7 @@ class Looks {
   isDue({ leaf }: Report): boolean {
     const { at, pause } = this.due.get(leaf) ?? { at: 0, pause: FIRST_LOOK_MS };
     if (performance.now() < at) return false;
-    this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, document.hidden ? HIDDEN_LOOK_MS : VISIBLE_LOOK_MS) });
+    this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, LONGEST_LOOK_MS) });
     return true;
   }
 
@@ -71,6 +71,7 @@ async function look({ unit, leaf, sent, entry }: Report): Promise<Sent> {
   if (sent.state !== "received" && sent.state !== "verified") return sent;
   const { standingOf } = await import("../shared/submission/standing.ts");
   const said = await standingOf({ unit, leaf, isEntry: entry !== undefined }, neededOf(sent));
+  if (said !== null) checkedLeaves.add(leaf);
   // The last majority's answer stays until another majority gives a different one.
   return said === null ? { ...sent, isUnchecked: true } : { ...sent, state: "received", ...said, isUnchecked: false };
 }
@@ -131,7 +132,11 @@ export function keepSending(held: Pick<Held, "election">, tell: (isKept: boolean
       note(tried, await attempt(tried, held.election).catch(() => late(tried.sent)));
     }
     for (const report of newest()) {
-      if (isSameLog && looks.isDue(report)) note(report, await look(report).catch(() => report.sent));
+      if (!isSameLog || !looks.isDue(report)) continue;
+      const wasChecked = checkedLeaves.has(report.leaf);
+      const unchecked = "receipt" in report.sent ? { ...report.sent, isUnchecked: true } : report.sent;
+      note(report, await look(report).catch(() => unchecked));
+      if (!wasChecked) tell(isKept);
     }
   };
   const go = (): void => {

@@ -77,3 +77,6 @@ export const reports = rows<Report>(own, "reports");
  * reports would change the version of that database.
  */
 export const photographs = rows<Photograph>(database("tally-photographs", { waiting: "hash" }), "waiting");
+
+/** The reports about which a majority has answered since the page was opened. A stored standing may be days old. */
+export const checkedLeaves = new Set<string>();
