@@ -15,6 +15,7 @@ mod idle;
 mod measurement;
 mod night;
 mod options;
+mod phones;
 mod reader;
 mod readers;
 mod report;
@@ -112,7 +113,11 @@ pub async fn run_readers(
     let binary = beside_this_program("tally-node")?;
     let within = folder.path().join("tally");
     let (mut tally, _notes) = tally::start(binary, &within, Some(readers)).await?;
-    readers::run(&mut tally, kind, readers, options.length()).await
+    let phones = options.phones.map(|count| phones::Phones {
+        count: count.into(),
+        are_earlier: options.earlier_phones,
+    });
+    readers::run(&mut tally, kind, (readers, phones), options.length()).await
 }
 
 /// Measures the results page behind a cache with this many connections.

@@ -44,6 +44,13 @@ pub struct BenchOptions {
     /// Like --readers, but with N results pages in browsers, each with its own connection
     #[arg(long, value_name = "N", conflicts_with_all = ["compare_etcd", "scale", "readers", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u16).range(1..=10_000))]
     pub boards: Option<u16>,
+    /// With --boards: N chairs' phones show their receipts, each results page shows a precinct, and ten reports a
+    /// second come in
+    #[arg(long, value_name = "N", requires = "boards", value_parser = clap::value_parser!(u16).range(1..=10_000))]
+    pub phones: Option<u16>,
+    /// With --phones: they ask like the pages of release 1.1
+    #[arg(long, requires = "phones")]
+    pub earlier_phones: bool,
     /// Measure instead a night with this many units, which all report at the same moment
     #[arg(long, value_name = "UNITS", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u32).range(100..=1_000_000))]
     pub night: Option<u32>,

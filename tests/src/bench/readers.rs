@@ -18,6 +18,7 @@ use tonic::Streaming;
 
 use super::generator::{LoadSettings, Pace};
 use super::measurement::Measurement;
+use super::phones::{self, Phones, Requests};
 use super::reader::{Got, Reader};
 use super::tally::TallyNodes;
 use super::target::{Nodes, Target};
@@ -37,6 +38,12 @@ const EVENING: LoadSettings = LoadSettings {
     ..RUSH
 };
 
+/// The same within three minutes, which gives enough receipts for a p99.
+const PEAK: LoadSettings = LoadSettings {
+    pace: Pace::Open { per_minute: 600 },
+    ..RUSH
+};
+
 /// Nodes that show the results.
 const NODES: u32 = 3;
 
@@ -48,6 +55,8 @@ const A_SET: usize = 500;
 pub struct Readers {
     kind: Reading,
     count: usize,
+    /// The answered and the failed requests of phones and of precincts' pages.
+    requests: [u64; 2],
     updates: u64,
     bytes: u64,
     /// The longest time that a reader still showed older figures than another.
@@ -80,13 +89,14 @@ struct ReaderMeasurements {
 pub(super) async fn run(
     target: &mut Target<TallyNodes>,
     kind: Reading,
-    readers: usize,
+    (readers, phones): (usize, Option<Phones>),
     length: Duration,
 ) -> anyhow::Result<Readers> {
     let load = LoadSettings {
         length,
         ..match kind {
             Reading::Streams => RUSH,
+            Reading::Boards if phones.is_some() => PEAK,
             Reading::Boards => EVENING,
         }
     };
@@ -98,8 +108,15 @@ pub(super) async fn run(
         Reading::Streams => watch(target.nodes(), readers, &got).await?,
         Reading::Boards => boards::watch(target.nodes(), readers, &got).await?,
     };
+    let requests = Arc::new(Requests::default());
+    let asking = phones.map(|it| phones::open(target.nodes(), it, readers, &requests));
+    let asking = asking.transpose()?;
+    if asking.is_some() {
+        // The pages first open their connections.
+        tokio::time::sleep(Duration::from_secs(3)).await;
+    }
     // The reports of the measurement start now. Earlier updates are not counted.
-    for counter in [&got.updates, &got.bytes, &got.behind_ms] {
+    for counter in [&got.updates, &got.bytes, &got.behind_ms, &requests.answered] {
         counter.store(0, Ordering::Relaxed);
     }
     let watched = measure(target, load).await?;
@@ -111,6 +128,7 @@ pub(super) async fn run(
     Ok(Readers {
         kind,
         count: readers,
+        requests: [seen(&requests.answered), seen(&requests.failed)],
         updates: seen(&got.updates),
         bytes: seen(&got.bytes),
         behind: Duration::from_millis(seen(&got.behind_ms)),
@@ -199,6 +217,8 @@ impl Readers {
         json!({
             "readers": self.count,
             "boards": self.kind == Reading::Boards,
+            "requests_answered": self.requests[0],
+            "requests_failed": self.requests[1],
             "updates": self.updates,
             "bytes_each": self.bytes_each(),
             "processor_us_each": self.processor_each().as_micros(),
@@ -228,6 +248,13 @@ impl fmt::Display for Readers {
             self.node_minute().as_millis(),
             milliseconds(self.behind),
             self.memory_kib / 1024,
-        )
+        )?;
+        match self.requests {
+            [0, 0] => Ok(()),
+            [answered, failed] => write!(
+                formatter,
+                "\n{answered} requests of pages were answered, and {failed} failed"
+            ),
+        }
     }
 }
