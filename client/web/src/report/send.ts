@@ -15,8 +15,8 @@ import { type Held, type Report, type Sent, type Waiting, checkedLeaves, reports
  */
 const PAUSE_MS = 4_000;
 
-/** The time between two checks whether a report counts. It doubles each time, and most while the page is hidden. News restarts it. */
-const [FIRST_LOOK_MS, LONGEST_LOOK_MS] = [4_000, 56_000];
+/** The time between two checks whether a report counts. It doubles each time. News restarts it. */
+const [FIRST_LOOK_MS, LONGEST_LOOK_MS, RETRY_MS] = [4_000, 56_000, 12_000];
 
 /**
  * Loads the code for sending and verifying while the chair types, since the network may be down when she signs. False
@@ -52,12 +52,14 @@ function newest(): Report[] {
 
 /** When each report is checked again. */
 class Looks {
-  private readonly due = new Map<string, { at: number; pause: number }>();
+  private readonly due = new Map<string, { at: number; pause: number; last: number }>();
 
-  isDue({ leaf }: Report): boolean {
-    const { at, pause } = this.due.get(leaf) ?? { at: 0, pause: FIRST_LOOK_MS };
-    if (performance.now() < at) return false;
-    this.due.set(leaf, { at: performance.now() + pause, pause: Math.min(2 * pause, LONGEST_LOOK_MS) });
+  isDue({ leaf, sent }: Report): boolean {
+    const { at, pause, last } = this.due.get(leaf) ?? { at: 0, pause: FIRST_LOOK_MS, last: 0 };
+    // A check that has failed is repeated sooner.
+    const isRetry = "isUnchecked" in sent && sent.isUnchecked === true && performance.now() > last + RETRY_MS;
+    if (performance.now() < at && !isRetry) return false;
+    this.due.set(leaf, { last: performance.now(), at: performance.now() + pause, pause: Math.min(2 * pause, LONGEST_LOOK_MS) });
     return true;
   }
 
