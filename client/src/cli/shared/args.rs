@@ -33,7 +33,7 @@ pub(crate) struct Network {
         hide_env_values = true
     )]
     pub(crate) nodes: Vec<NodeAddress>,
-    /// Certificate of the authority that signed the nodes' certificates (PEM).
+    /// Certificate of the authority that signed the nodes' certificates (PEM) [default: the system's].
     #[arg(long, env = "TALLY_CA", value_name = "FILE", hide_env_values = true)]
     pub(crate) ca: Option<PathBuf>,
 }
@@ -59,11 +59,22 @@ impl Network {
             return Err(Failure::new(Exit::Usage, "no nodes were given")
                 .now("give --nodes host:port,host:port or set TALLY_NODES"));
         }
-        self.ca.as_deref().ok_or_else(|| {
+        self.ca.as_deref().or_else(|| system_authorities().map(Path::new)).ok_or_else(|| {
             Failure::new(Exit::Usage, "no certificate to verify the nodes")
                 .now("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
     }
+}
+
+/// The file with the public authorities that this system trusts, if it has one.
+pub(crate) fn system_authorities() -> Option<&'static str> {
+    // Debian and Ubuntu, Fedora, macOS.
+    let files = [
+        "/etc/ssl/certs/ca-certificates.crt",
+        "/etc/pki/tls/certs/ca-bundle.crt",
+        "/etc/ssl/cert.pem",
+    ];
+    files.into_iter().find(|file| Path::new(file).is_file())
 }
 
 /// The election bundle and its fingerprint.
