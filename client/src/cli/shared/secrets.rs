@@ -234,7 +234,13 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
             opened => return opened.map_err(|error| failure(path, &error)),
         }
     }
-    attempt()?.map_err(|error| failure(path, &error))
+    attempt()?.map_err(|error| {
+        if !matches!(error, keyfile::Error::BadPassphrase) {
+            return failure(path, &error);
+        }
+        let what = format!("the key in `{}` was not opened", path.display());
+        Failure::new(Exit::Usage, what).why("the passphrase is wrong")
+    })
 }
 
 fn needed(path: &Path, file: &KeyFile) -> Failure {
