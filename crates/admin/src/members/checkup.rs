@@ -185,7 +185,7 @@ fn nodes(view: &View) -> Check {
         format!("all {} nodes answer", view.nodes.len()),
         (Verdict::Failed, health::silent(view).collect()),
         "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
-         If the node runs, check the firewall for its public port (usually 7100), and the MTU of its network",
+         If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network",
     )
 }
 

@@ -19,8 +19,8 @@ use super::view::{self, Seen, View};
 /// What to restart, and how.
 #[derive(Debug, Clone)]
 pub struct Restart {
-    /// A shell command. `{id}` and `{ordinal}` are replaced by the node's in the manifest, and
-    /// `{address}` by the address that was given for it. Each becomes one word of the command.
+    /// A shell command. `{id}` and `{ordinal}` are replaced by the node's in the manifest, `{address}` by the address
+    /// that was given for it, and `{host}` by that address without its port. Each becomes one word of the command.
     pub command: String,
     /// The ids of the nodes; if there are none, all voters.
     pub only: Vec<String>,
@@ -188,7 +188,9 @@ impl Controls<'_> {
 
 /// The operator's command for a node. The id and the ordinal are those of the manifest.
 fn command_for(command: &str, node: Seen<'_>) -> String {
+    let (host, _) = node.address.as_str().rsplit_once(':').unwrap_or_default();
     command
+        .replace("{host}", &shell::word(host.trim_matches(['[', ']'])))
         .replace("{id}", &shell::word(&node.says.node))
         .replace("{ordinal}", &node.says.ordinal.to_string())
         .replace("{address}", &shell::word(node.address.as_str()))

@@ -21,12 +21,13 @@ command runs. The next node follows only when the new process is ready and has c
 every other node is healthy. If a node is not healthy in time, the command stops and changes
 nothing more. With --force it restarts the nodes that answer, and waits only for each of them.
 
-In the command, {id} and {ordinal} are replaced by the node's id and ordinal in the manifest, and
-{address} by its address as you gave it. They are quoted for the shell if needed.
+In the command, {id} and {ordinal} are replaced by the node's id and ordinal in the manifest,
+{address} by its address as you gave it, and {host} by that address without its port. They are
+quoted for the shell if needed.
 
 Example:
   tally cluster restart --key admin-1.key \\
-      --with 'ssh {id} systemctl restart tally-node@{id}'")]
+      --with 'ssh admin@{host} sudo systemctl restart tally-node@{id}'")]
 pub(crate) struct Restart {
     /// A shell command that stops the node's process and starts it again.
     #[arg(long = "with", value_name = "COMMAND")]
