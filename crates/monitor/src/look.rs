@@ -62,9 +62,21 @@ pub(crate) struct Outside {
     /// The first and the second address on the cards.
     pub(crate) addresses: [Option<AddressLook>; 2],
     pub(crate) readers: String,
+    /// The certificates behind the readers' address.
+    pub(crate) readers_certificates: Option<AddressLook>,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results: Option<Result<u64, String>>,
     pub(crate) backup: Option<Backup>,
+}
+
+impl Outside {
+    /// The addresses whose certificates are watched.
+    pub(crate) fn with_certificates(&self) -> impl Iterator<Item = &AddressLook> {
+        self.addresses
+            .iter()
+            .chain([&self.readers_certificates])
+            .flatten()
+    }
 }
 
 #[derive(Debug, Clone)]

@@ -19,8 +19,8 @@ pub(crate) fn encode(look: &Look) -> String {
         ),
         gauge(
             "tally_canary_certificate_expiry_timestamp_seconds",
-            "When the certificate of this machine behind an address of the cards expires.",
-            addresses().flat_map(certificates),
+            "When the certificate of this machine behind an address of the cards or for readers expires.",
+            outside.with_certificates().flat_map(certificates),
         ),
         gauge(
             "tally_canary_scripts_changed",

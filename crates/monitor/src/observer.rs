@@ -117,10 +117,14 @@ async fn visit(web: &Web, targets: &Targets) -> Outside {
     let [first, second] = &targets.addresses;
     let open = |site| OptionFuture::from(Option::as_ref(site).map(|it| web.try_address(it)));
     let results = OptionFuture::from(targets.readers.as_ref().map(|it| web.results_age(it)));
-    let (first, second, results) = futures::join!(open(first), open(second), results);
+    let certificates =
+        OptionFuture::from(targets.readers.as_ref().map(|it| web.certificates_at(it)));
+    let (first, second, results, readers_certificates) =
+        futures::join!(open(first), open(second), results, certificates);
     Outside {
         addresses: [first, second],
         readers: targets.readers.iter().map(Site::to_string).collect(),
+        readers_certificates,
         results,
         backup: targets.backups.as_deref().map(newest_backup),
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use admin::members::phones::{CertificateReader, machines_behind};
 use client_core::cause;
 use client_core::clock::{Clock as _, SystemClock};
-use futures::future::{OptionFuture, join_all};
+use futures::future::join_all;
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
@@ -70,10 +70,32 @@ impl Web {
         }
     }
 
+    /// Reads only the certificates of the machines behind an address.
+    pub(crate) async fn certificates_at(&self, site: &Site) -> AddressLook {
+        let look = async |address| MachineLook {
+            address,
+            node: None,
+            fault: None,
+            certificate_ends: self.certificate_end(site, address).await,
+        };
+        let machines = match resolve(site).await {
+            Ok(found) => Ok(join_all(found.into_iter().map(look)).await),
+            Err(cause) => Err(cause),
+        };
+        AddressLook {
+            site: site.clone(),
+            machines,
+        }
+    }
+
+    async fn certificate_end(&self, site: &Site, address: SocketAddr) -> Option<u64> {
+        let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
+        Some(self.certificates.ends(host, address).await?.get())
+    }
+
     async fn try_machine(&self, site: &Site, address: SocketAddr) -> MachineLook {
         let page = within(|| self.load_page(site, address));
-        let host = site.0.host_str().filter(|_| site.0.scheme() == "https");
-        let ends = OptionFuture::from(host.map(|host| self.certificates.ends(host, address)));
+        let ends = self.certificate_end(site, address);
         let (loaded, node, ends) =
             futures::join!(page, within(|| self.node_at(site, address)), ends);
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
@@ -82,7 +104,7 @@ impl Web {
             address,
             node: nodes.get(&address).cloned(),
             fault: loaded.err(),
-            certificate_ends: ends.flatten().map(note::UnixSeconds::get),
+            certificate_ends: ends,
         }
     }
 

@@ -39,7 +39,7 @@ pub(super) fn judge(outside: &Outside, findings: &mut Findings) -> Vec<Row> {
 }
 
 pub(super) fn certificates(look: &Look, findings: &mut Findings) {
-    for address in look.outside.addresses.iter().flatten() {
+    for address in look.outside.with_certificates() {
         for machine in machines(address) {
             let left = machine
                 .certificate_ends

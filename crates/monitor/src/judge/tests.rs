@@ -73,6 +73,7 @@ fn healthy() -> Look {
                 Some(address("b.example", &[3])),
             ],
             readers: "https://results.example".to_owned(),
+            readers_certificates: None,
             results: Some(Ok(2)),
             backup: Some(Backup::AgeSeconds(300)),
         },
@@ -328,5 +329,8 @@ fn health_names_a_certificate_in_its_last_week() {
     second.machines.as_mut().unwrap()[0].certificate_ends = Some(NOW + 3 * 86_400);
     let problems = health(&look, &History::default()).problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
+    assert_eq!(problems[0].says, expected);
+    look.outside.readers_certificates = look.outside.addresses[1].take();
+    let problems = health(&look, &History::default()).problems;
     assert_eq!(problems[0].says, expected);
 }
