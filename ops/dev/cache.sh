@@ -22,10 +22,10 @@ for kind in client_body proxy fastcgi uwsgi scgi; do temporary+="${kind}_temp_pa
 sed -e "s,^user www-data;,user $(id -un) $(id -gn);," \
     -e "s,/run/\|/var/log/nginx/\|/var/lib/nginx/,$folder/," \
     -e "s,^http {,& $temporary," \
-    -e "s,192.0.2.1:7100,${nodes[0]},; s,192.0.2.2:7100,${nodes[1]},; s,192.0.2.3:7100,${nodes[2]}," \
-    -e "s,/etc/nginx/tally-ca.crt,${TALLY_CA:?}," \
-    -e "s,proxy_ssl_name report.example,proxy_ssl_name localhost,; s,https://report.example,https://${nodes[0]}," \
-    -e "s,/etc/nginx/results,$election/nodes/n1/api," \
+    -e "s,192.0.2.1:443,${nodes[0]},; s,192.0.2.2:443,${nodes[1]},; s,192.0.2.3:443,${nodes[2]}," \
+    -e "s,/etc/ssl/certs/ca-certificates.crt,${TALLY_CA:?}," \
+    -e "s,proxy_ssl_name n[123].example,proxy_ssl_name localhost,; s,https://report.example,https://${nodes[0]}," \
+    -e "s,/etc/letsencrypt/.*/fullchain.pem,$election/nodes/n1/api.crt,; s,/etc/letsencrypt/.*/privkey.pem,$election/nodes/n1/api.key," \
     -e "s,listen 443,listen 127.0.0.1:$port," \
     "$(dirname "$0")/../nginx/nginx.conf" >"$folder/nginx.conf"
 PATH=$PATH:/usr/sbin exec nginx -c "$folder/nginx.conf" -e "$folder/error.log" -g 'daemon off;'
