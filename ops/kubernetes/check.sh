@@ -131,7 +131,7 @@ check_readiness() {
     fi
     for n in 1 3; do set_ready "$namespace" $n False; done
     until_true "no node got calls" serves_by "$namespace" tally 0
-    until_true "all nodes served the pages" serves_by "$namespace" tally-pages 3
+    until_true "n1 and n2 served the pages" serves_by "$namespace" tally-pages 2
     for n in 1 2 3; do set_ready "$namespace" $n True; done
 }
 

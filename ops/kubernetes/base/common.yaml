@@ -22,8 +22,10 @@ spec:
   type: LoadBalancer
   externalTrafficPolicy: Local
   publishNotReadyAddresses: true
+  # A pod that keeps crashing still gets callers here. So the node of the cards' second address, n3, is left out.
   selector:
     app.kubernetes.io/name: tally
+    tally.example/address: first
   ports:
     - { name: https, port: 443, targetPort: api }
 ---

@@ -14,3 +14,6 @@ patches:
       - op: replace
         path: /spec/template/spec/volumes/0/secret/secretName
         value: tally-n1
+      - op: add
+        path: /spec/template/metadata/labels/tally.example~1address
+        value: first
