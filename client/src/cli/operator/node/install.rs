@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::material::Material;
 use super::node_id;
-use super::settings::{Settings, WitnessAddress};
+use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
 use crate::cli::operator::package_settings::Etc;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::calendar::Calendar;
@@ -45,6 +45,21 @@ pub(crate) struct Install {
     /// The port for clients. The other nodes use the next port, and Prometheus the one after it.
     #[arg(long, value_name = "PORT", default_value_t = 7100, value_parser = clap::value_parser!(u16).range(1..=65_533))]
     port: u16,
+    /// The port that clients are told, if the firewall leads it to --port, such as 443 [default: that of --port].
+    #[arg(long, value_name = "PORT", value_parser = clap::value_parser!(u16).range(1..))]
+    public_port: Option<u16>,
+    /// The address to listen on; `::` is for both IPv6 and IPv4.
+    #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0")]
+    listen: IpAddr,
+    /// An address on the cards, such as `https://report.example`. Repeat it for each that the certificate may lack.
+    #[arg(long = "page", value_name = "URL", value_parser = page)]
+    pages: Vec<String>,
+    /// The slowest round trip between two machines. It chooses the timeouts, so give the same for every node.
+    #[arg(long, value_name = "MILLISECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=SLOWEST_ROUND_TRIP_MS))]
+    round_trip: u64,
+    /// A network from which people may work at headquarters. Repeat it for each [default: all].
+    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = network)]
+    desk_networks: Vec<String>,
     /// The address of a proxy in front of the nodes that uses the PROXY protocol. Repeat it for each.
     #[arg(long = "proxy", value_name = "ADDRESS")]
     proxies: Vec<IpAddr>,
@@ -87,7 +102,12 @@ impl Install {
             election: election.id(),
             genesis: election.genesis(),
             host: &self.host,
+            listen: self.listen,
             port: self.port,
+            public_port: self.public_port.unwrap_or(self.port),
+            pages: &self.pages,
+            round_trip_ms: self.round_trip,
+            desk_networks: &self.desk_networks,
             has_passphrase: passphrase.is_some(),
             proxies: &self.proxies,
             witnesses: &self.witnesses,
@@ -118,4 +138,21 @@ pub(crate) fn host(text: &str) -> Result<String, String> {
     rustls_pki_types::ServerName::try_from(text)
         .map(|_| text.to_owned())
         .map_err(|_| "write a name such as n1.example, or an address, without a port".to_owned())
+}
+
+/// Parses an address, or a network such as `192.0.2.0/24`.
+pub(crate) fn network(text: &str) -> Result<String, String> {
+    let (address, prefix) = text.split_once('/').unwrap_or((text, "0"));
+    match (address.parse(), prefix.parse::<u8>()) {
+        (Ok(IpAddr::V4(_)), Ok(..=32)) | (Ok(IpAddr::V6(_)), Ok(..=128)) => Ok(text.to_owned()),
+        _ => Err("write an address, or a network such as 192.0.2.0/24".to_owned()),
+    }
+}
+
+fn page(text: &str) -> Result<String, String> {
+    let address = reqwest::Url::parse(text)
+        .ok()
+        .filter(|it| it.scheme() == "https");
+    let origin = address.map(|it| it.origin().ascii_serialization());
+    origin.ok_or_else(|| "write an address such as https://report.example".to_owned())
 }

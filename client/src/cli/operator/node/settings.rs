@@ -8,6 +8,9 @@ use merkle::Hash;
 use note::b64;
 use receipt::NodeId;
 
+/// No timeouts are known to work for machines that are further apart.
+pub(crate) const SLOWEST_ROUND_TRIP_MS: u64 = 80;
+
 /// An outside witness and its address.
 #[derive(Debug, Clone)]
 pub(super) struct WitnessAddress {
@@ -39,6 +42,11 @@ pub(super) struct Settings<'s> {
     pub(super) host: &'s str,
     /// The port for clients. The next port is for the other nodes, and the one after it for Prometheus.
     pub(super) port: u16,
+    pub(super) public_port: u16,
+    pub(super) listen: IpAddr,
+    pub(super) pages: &'s [String],
+    pub(super) round_trip_ms: u64,
+    pub(super) desk_networks: &'s [String],
     pub(super) has_passphrase: bool,
     pub(super) proxies: &'s [IpAddr],
     pub(super) witnesses: &'s [WitnessAddress],
@@ -66,6 +74,11 @@ impl Settings<'_> {
             id = self.id,
             election = self.election,
             port = self.port,
+            public_port = self.public_port,
+            listen = bracketed(&self.listen.to_string()),
+            pages = toml::Value::from(self.pages.to_vec()),
+            desks = self.desks(),
+            raft = self.raft(),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
             host = bracketed(self.host),
@@ -74,6 +87,30 @@ impl Settings<'_> {
             proxies = proxies.join(", "),
             calendar = self.publisher(),
             witnesses = witnesses,
+        )
+    }
+
+    fn desks(&self) -> String {
+        if self.desk_networks.is_empty() {
+            return "# [desks]\n# networks = [\"10.20.0.0/16\"]".to_owned();
+        }
+        format!(
+            "[desks]\nnetworks = {}",
+            toml::Value::from(self.desk_networks.to_vec())
+        )
+    }
+
+    /// The row of "Machines far apart" in `docs/configuration.md`.
+    fn raft(&self) -> String {
+        let [heartbeat, least, most] = match self.round_trip_ms {
+            ..=10 => return String::new(),
+            11..=45 => [160, 500, 700],
+            _ => [320, 1000, 1400],
+        };
+        format!(
+            "\n# For round trips of {} ms. Use the same on all nodes.\n[raft]\nheartbeat_ms = {heartbeat}\n\
+             election_min_ms = {least}\nelection_max_ms = {most}\n",
+            self.round_trip_ms
         )
     }
 
