@@ -21,9 +21,10 @@ route:
     - matchers: ['alertname = "TallyCardsUnopened"']
       receiver: desk
       repeat_interval: 12h
+    # ntfy.sh allows 250 messages a day, and one alert every five minutes would make 288.
     - matchers: ['severity = "page"']
       receiver: pager
-      repeat_interval: 5m
+      repeat_interval: 15m
 
 inhibit_rules:
   # These alerts follow from a missing leader, so one call is enough.

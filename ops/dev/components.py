@@ -13,6 +13,7 @@ import re
 import subprocess
 import sys
 import time
+import uuid
 from collections import defaultdict
 from collections.abc import Iterator
 from pathlib import Path
@@ -29,6 +30,14 @@ C_LIBRARIES = {
     "librocksdb-sys": ("rocksdb", "Apache-2.0 OR GPL-2.0-only", None),
     "lz4-sys": ("lz4", "BSD-2-Clause", None),
     "tikv-jemalloc-sys": ("jemalloc", "BSD-2-Clause", None),
+}
+# Scanners find a C library's advisories by its repository, or by its vendor and product in the names of CPE.
+C_SOURCES = {
+    "aws-lc": ("aws/aws-lc", "v", "amazon:aws_libcrypto"),
+    "jemalloc": ("jemalloc/jemalloc", "", "jemalloc:jemalloc"),
+    "lz4": ("lz4/lz4", "v", "lz4_project:lz4"),
+    "mimalloc": ("microsoft/mimalloc", "v", "microsoft:mimalloc"),
+    "rocksdb": ("facebook/rocksdb", "v", "facebook:rocksdb"),
 }
 # What this version of mdBook copies into every book.
 MDBOOK_VERSION = "0.5.2"
@@ -56,16 +65,20 @@ def main() -> None:
     rust = component("generic", "rust-std", run("rustc", "--version").split()[1], "MIT OR Apache-2.0")
     found = [rust, *crate_components(crates), *npm_components(bundles), *font_components(), *manual_components()]
     tools = {name: run(name, "--version").splitlines()[0] for name in ["rustc", "cc", "strip", "node", "dpkg-deb"]}
+    parts = {part["purl"]: part for part in found}
+    tally = component("generic", "tally", version, "MIT OR Apache-2.0") | {"type": "application"}
     document = {
         "bomFormat": "CycloneDX",
         "specVersion": "1.6",
+        "serialNumber": uuid.uuid5(uuid.NAMESPACE_URL, tally["purl"]).urn,
         "version": 1,
         "metadata": {
             "timestamp": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(int(os.environ["SOURCE_DATE_EPOCH"]))),
-            "component": component("generic", "tally", version, "MIT OR Apache-2.0") | {"type": "application"},
+            "component": tally,
             "tools": {"components": [{"type": "application", "name": n, "version": v} for n, v in tools.items()]},
         },
-        "components": [part for _, part in sorted({part["purl"]: part for part in found}.items())],
+        "components": [parts[purl] for purl in sorted(parts)],
+        "dependencies": [{"ref": tally["purl"], "dependsOn": sorted(parts)}],
     }
     list_file.write_text(json.dumps(document, indent=2) + "\n", encoding="utf-8")
     heading = "Tally contains code of the following packages, under the licences below their names.\n"
@@ -93,7 +106,16 @@ def crate_components(crates: list[dict[str, Any]]) -> Iterator[Component]:
                 sys.exit(f"`{name}` links a C library: add it to C_LIBRARIES in {__file__}")
             library, own_licence, header = C_LIBRARIES[name]
             stated = header_version(Path(crate["manifest_path"]).parent / header) if header else version.split("+")[1]
-            yield component("generic", library, stated.removeprefix(f"{library}-"), own_licence or licence)
+            yield c_library(library, stated.removeprefix(f"{library}-"), own_licence or licence)
+
+
+def c_library(name: str, version: str, licence: str) -> Component:
+    repository, tag_prefix, product = C_SOURCES[name]
+    # jemalloc's version goes on with the commits since its release.
+    release = version.split("-", maxsplit=1)[0]
+    purl = f"pkg:github/{repository}@{tag_prefix}{release}"
+    names = {"purl": purl, "bom-ref": purl, "cpe": f"cpe:2.3:a:{product}:{release}:*:*:*:*:*:*:*"}
+    return component("generic", name, version, licence) | names
 
 
 def header_version(header: Path) -> str:
@@ -130,7 +152,8 @@ def manual_components() -> Iterator[Component]:
 
 def component(registry: str, name: str, version: str, licence: str) -> Component:
     purl = f"pkg:{registry}/{quote(name)}@{quote(version)}"
-    return {"type": "library", "name": name, "version": version, "purl": purl, "licenses": [{"expression": licence}]}
+    names = {"name": name, "version": version, "purl": purl, "bom-ref": purl}
+    return {"type": "library", **names, "licenses": [{"expression": licence}]}
 
 
 def hashed(algorithm: str, checksum: str) -> Component:

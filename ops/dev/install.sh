@@ -45,7 +45,7 @@ declare -A groups=(
 )
 groups[test]="${groups[build]} ${groups[pages]} ${groups[download]} ${groups[browser]} git venv xz ip? Dovecot? faketime?
     HAProxy? libheif? Prometheus? systemd?"
-groups[ops]="${groups[test]} ${groups[package]} buildah mmdebstrap systemd-nspawn"
+groups[ops]="${groups[test]} ${groups[package]} buildah lintian mmdebstrap systemd-nspawn"
 
 # Debian's packages of each tool whose name differs.
 declare -A packages=(

@@ -116,8 +116,8 @@ fn every_alert_has_a_runbook() {
 #[test]
 fn prometheus_serves_runbooks_alone() {
     let ops = xtask::root().join("ops");
-    let guide = fs::read_to_string(xtask::root().join("docs/monitoring.md")).unwrap();
-    let served: BTreeSet<&str> = guide
+    let script = fs::read_to_string(ops.join("prepare-machine")).unwrap();
+    let served: BTreeSet<&str> = script
         .split("--web.user-assets=")
         .skip(1)
         .filter_map(|rest| {
@@ -125,10 +125,7 @@ fn prometheus_serves_runbooks_alone() {
                 .next()
         })
         .collect();
-    assert_eq!(
-        served,
-        BTreeSet::from(["/usr/share/tally/prometheus/assets"])
-    );
+    assert_eq!(served, BTreeSet::from(["$share/prometheus/assets"]));
     let folder = |path: &str| {
         fs::read_dir(ops.join(path))
             .unwrap()

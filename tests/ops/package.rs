@@ -70,6 +70,7 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     }
     checksums_match(&package, &installed.root);
     components_are_listed(&package);
+    debian_accepts(&package, &node);
     recount_confirms_a_stored_night(&installed.root);
 
     let mut stage = Stage::prepare(4, 3).unwrap();
@@ -126,9 +127,25 @@ fn components_are_listed(package: &Path) {
     for name in ["rocksdb", "aws-lc", "@mermaid-js/tiny", "highlight.js"] {
         assert!(find(name).unwrap()["licenses"].is_array(), "{name}");
     }
+    for name in ["rocksdb", "aws-lc"] {
+        let [purl, cpe] = ["purl", "cpe"].map(|field| find(name).unwrap()[field].as_str().unwrap());
+        assert!(
+            purl.starts_with("pkg:github/") && cpe.starts_with("cpe:2.3:a:"),
+            "{name}"
+        );
+    }
     for name in ["proptest", "serde_derive", "bindgen", "esbuild"] {
         assert!(find(name).is_none(), "{name}");
     }
+}
+
+fn debian_accepts(package: &Path, node: &Path) {
+    run(
+        "lintian",
+        &[OsStr::new("--fail-on=error"), package.as_os_str()],
+    );
+    let segments = run("readelf", &[OsStr::new("--segments"), node.as_os_str()]);
+    assert!(segments.contains("GNU_RELRO"), "{segments}");
 }
 
 /// The package's recount has no `node_modules` beside it.

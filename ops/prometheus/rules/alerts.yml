@@ -1,5 +1,5 @@
 # The alerts. Each has a test in ../tests and a page in ../../runbooks. `runbook_url` leads to that page if Prometheus
-# is started with `--web.user-assets` (docs/monitoring.md).
+# is started with `--web.user-assets` (ops/prepare-machine).
 #
 # A node checks its own health (`/readyz?verbose`). These rules use the results of those checks, and conditions that
 # only show when all nodes are compared. Timestamps come from a node's own clock and are compared with that clock.
