@@ -115,7 +115,7 @@ pub async fn run_readers(
     let (mut tally, _notes) = tally::start(binary, &within, Some(readers)).await?;
     let phones = options.phones.map(|count| phones::Phones {
         count: count.into(),
-        are_earlier: options.earlier_phones,
+        are_earlier: options.phones_of.is_some(),
     });
     readers::run(&mut tally, kind, (readers, phones), options.length()).await
 }

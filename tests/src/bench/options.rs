@@ -48,9 +48,9 @@ pub struct BenchOptions {
     /// second come in
     #[arg(long, value_name = "N", requires = "boards", value_parser = clap::value_parser!(u16).range(1..=10_000))]
     pub phones: Option<u16>,
-    /// With --phones: they ask like the pages of release 1.1
-    #[arg(long, requires = "phones")]
-    pub earlier_phones: bool,
+    /// With --phones: they ask like the pages of this release, which had no story
+    #[arg(long, value_name = "RELEASE", requires = "phones", value_parser = ["1.1"])]
+    pub phones_of: Option<String>,
     /// Measure instead a night with this many units, which all report at the same moment
     #[arg(long, value_name = "UNITS", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u32).range(100..=1_000_000))]
     pub night: Option<u32>,

@@ -38,7 +38,8 @@ pub(super) struct Requests {
 #[derive(Clone)]
 struct Page {
     client: Client,
-    /// The addresses of all nodes, with the page's own first.
+    /// The address of the node that has served it.
+    own_node: String,
     nodes: Vec<String>,
     unit: String,
     /// Its part of a pause, so that the pages do not ask at the same moment.
@@ -94,6 +95,7 @@ impl Page {
             addresses.rotate_left(1);
             pages.push(Self {
                 client: client.clone(),
+                own_node: addresses.first().cloned().unwrap_or_default(),
                 nodes: addresses.clone(),
                 unit: unit.id.to_string(),
                 phase: f64::from(number) / f64::from(u32::try_from(count)?),
@@ -133,7 +135,7 @@ impl Page {
         );
         loop {
             timer.tick().await;
-            self.get(&self.nodes[0], &path).await;
+            self.get(&self.own_node, &path).await;
         }
     }
 
@@ -154,9 +156,9 @@ impl Page {
         let mut known = None;
         loop {
             timer.tick().await;
-            let state = self.get(&self.nodes[0], &format!("{path}/head")).await;
+            let state = self.get(&self.own_node, &format!("{path}/head")).await;
             if known.is_some() && state != known {
-                tokio::join!(self.get(&self.nodes[0], &path), self.ask_all_nodes());
+                tokio::join!(self.get(&self.own_node, &path), self.ask_all_nodes());
             }
             known = state;
         }
