@@ -81,6 +81,11 @@ impl Cluster {
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
     pub(super) fn write_environment(&self, pages: &CardAddresses) -> Outcome<()> {
+        self.folder.write("tally.env", self.environment(pages)?)
+    }
+
+    /// The lines of `tally.env`.
+    pub(super) fn environment(&self, pages: &CardAddresses) -> Outcome<String> {
         let absolute = |path: &Path| {
             std::path::absolute(path)
                 .map(shell::path)
@@ -100,6 +105,6 @@ impl Cluster {
             || "unset TALLY_SECOND_PAGES\n".to_owned(),
             |second| format!("export TALLY_SECOND_PAGES={}\n", shell::word(second)),
         );
-        self.folder.write("tally.env", lines.concat() + &second)
+        Ok(lines.concat() + &second)
     }
 }

@@ -4,9 +4,10 @@ use std::ffi::{OsStr, OsString};
 
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
+use crate::cli::operator::doctor::Doctor;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
-use crate::cli::{Cli, dispatch};
+use crate::cli::{Cli, TallyCommand, dispatch};
 
 /// A command line. It reads no `TALLY_` variable, because the shell may be set up for another election.
 #[derive(Debug)]
@@ -43,6 +44,18 @@ impl Step {
         self
     }
 
+    pub(super) fn flag(mut self, name: &str) -> Self {
+        self.options.push(name.into());
+        self
+    }
+
+    pub(super) fn has_option(&self, name: &str) -> bool {
+        let start = format!("{name}=");
+        self.options
+            .iter()
+            .any(|it| it.as_encoded_bytes().starts_with(start.as_bytes()))
+    }
+
     /// Adds the option once for each value.
     pub(super) fn options(self, name: &str, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
         values
@@ -65,16 +78,9 @@ impl Step {
 
     /// Runs it, and shows its messages too.
     pub(super) fn run_aloud(self, output: Output) -> Outcome<()> {
-        let failed = format!("`tally {}` has failed", self.command);
-        let fixed = std::iter::once("tally").chain(self.command.split(' '));
-        let words = fixed.map(OsString::from).chain(self.options);
-        let words = words.chain(["--".into()]).chain(self.operands);
-        let cli = without_variables(Cli::command())
-            .try_get_matches_from(words)
-            .and_then(|matches| Cli::from_arg_matches(&matches))
-            .or_fail(Exit::Usage, &failed)?;
+        let failed = self.failed();
         let exit = dispatch(
-            cli.verb,
+            self.parse()?,
             Output {
                 is_step: true,
                 ..output
@@ -85,6 +91,30 @@ impl Step {
         } else {
             Err(Failure::new(exit, failed))
         }
+    }
+
+    /// The command `tally doctor`, for a caller that needs its findings as data.
+    pub(super) fn into_doctor(self) -> Outcome<Doctor> {
+        let failed = self.failed();
+        let TallyCommand::Doctor(doctor) = self.parse()? else {
+            return Err(Failure::new(Exit::Usage, failed));
+        };
+        Ok(doctor)
+    }
+
+    fn failed(&self) -> String {
+        format!("`tally {}` has failed", self.command)
+    }
+
+    fn parse(self) -> Outcome<TallyCommand> {
+        let failed = self.failed();
+        let fixed = std::iter::once("tally").chain(self.command.split(' '));
+        let words = fixed.map(OsString::from).chain(self.options);
+        let words = words.chain(["--".into()]).chain(self.operands);
+        let cli = without_variables(Cli::command())
+            .try_get_matches_from(words)
+            .and_then(|matches| Cli::from_arg_matches(&matches));
+        Ok(cli.or_fail(Exit::Usage, &failed)?.verb)
     }
 }
 

@@ -4,7 +4,7 @@
 
 mod alerts;
 mod backups;
-mod checklist;
+pub(crate) mod checklist;
 mod health;
 mod monitoring;
 mod readiness;
@@ -19,6 +19,7 @@ use clap::Args;
 use client_core::bundle;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{BadAddress, Connections, NodeAddress};
+use headquarters::readiness::Readiness;
 use monitor::Site;
 use note::UnixSeconds;
 use proto::v1::EarlyReport;
@@ -71,6 +72,30 @@ pub(crate) struct Checkup {
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
+        let (view, checkup) = self.examine(output).await?;
+        if self.checklist.readiness {
+            let list = self.judge(output, &view, &checkup).await?;
+            return readiness::show(output, &list, &view);
+        }
+        output.result("tally.doctor/v1", &checkup.json(), || checkup.words())?;
+        Ok(ended(checkup.is_healthy(), &view))
+    }
+
+    /// The list that `--readiness` prints.
+    pub(crate) async fn readiness(self, output: Output) -> Outcome<Readiness> {
+        let (view, checkup) = self.examine(output).await?;
+        self.judge(output, &view, &checkup).await
+    }
+
+    async fn judge(&self, output: Output, view: &View, checkup: &Checkup) -> Outcome<Readiness> {
+        let found = (view, checkup.checks.as_slice());
+        let list = self
+            .checklist
+            .list(output, &self.network, &self.pages, found);
+        Box::pin(list).await.map(readiness::with_installed_paths)
+    }
+
+    async fn examine(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
         let mut checkup = Checkup::of(&connections, &view, &self.pages).await;
@@ -83,16 +108,7 @@ impl Doctor {
         if !output.json && !checkup.early.is_empty() {
             checkup.reword(&Wording::default().with_zone_of(&self.network).await);
         }
-        if self.checklist.readiness {
-            let found = (&view, checkup.checks.as_slice());
-            return Box::pin(
-                self.checklist
-                    .run(output, &self.network, &self.pages, found),
-            )
-            .await;
-        }
-        output.result("tally.doctor/v1", &checkup.json(), || checkup.words())?;
-        Ok(ended(checkup.is_healthy(), &view))
+        Ok((view, checkup))
     }
 }
 

@@ -104,7 +104,8 @@ impl LogMemory {
         }
     }
 
-    async fn check(&mut self) -> Comparison {
+    /// Compares the log once, and remembers its newest checkpoint.
+    pub(crate) async fn check(&mut self) -> Comparison {
         // A folder that cannot be used must not hide a loss, so the check is made all the same.
         let read = self.read();
         let proven = self.compare().await;

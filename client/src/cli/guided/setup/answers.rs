@@ -54,16 +54,22 @@ impl Answers {
         }
     }
 
-    /// The host names on the cards, each with the machines to which the DNS should lead it. They share none.
-    pub(super) fn page_hosts(&self) -> Vec<(String, &[String])> {
-        let shared = self
-            .second_pages
-            .as_ref()
-            .map_or(0, |_| self.machines.len() / 2);
-        let (first, second) = self.machines.split_at(self.machines.len() - shared);
-        let addresses = [&self.pages].into_iter().chain(&self.second_pages);
-        let hosts = addresses.filter_map(|address| host_of(address));
-        hosts.zip([first, second]).collect()
+    /// The host names on the cards.
+    pub(super) fn page_hosts(&self) -> Vec<String> {
+        self.page_addresses()
+            .filter_map(|address| host_of(address))
+            .collect()
+    }
+
+    /// An address on the cards that names another port than 443.
+    pub(super) fn page_with_port(&self) -> Option<&String> {
+        let has_port =
+            |address: &&String| reqwest::Url::parse(address).is_ok_and(|it| it.port().is_some());
+        self.page_addresses().find(has_port)
+    }
+
+    pub(super) fn page_addresses(&self) -> impl Iterator<Item = &String> {
+        [&self.pages].into_iter().chain(&self.second_pages)
     }
 }
 

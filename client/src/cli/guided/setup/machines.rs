@@ -9,7 +9,7 @@ use client_core::clock::{Clock as _, SystemClock};
 use client_core::random::{Random as _, SystemRandom};
 use client_core::shell;
 use keyfile::{Passphrase, SecretKey};
-use note::{CosignerKey, Origin};
+use note::{CosignerKey, Origin, VerifierKey};
 use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
 
@@ -20,13 +20,17 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::operator::node::settings::bracketed;
 use crate::cli::operator::package_settings::Etc;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets};
+use crate::cli::shared::{
+    Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets, warn,
+};
 
 /// The file that marks a machine's folder.
 pub(super) const LABEL: &str = "machine.toml";
 
 /// The port for clients that `tally node install` chooses.
 const PORT: u16 = 7100;
+
+const UNNAMED: &str = "the nodes' keys cannot be named";
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Label {
@@ -35,6 +39,9 @@ struct Label {
     is_spare: bool,
     time_zone: String,
     fingerprint: String,
+    /// The addresses on the cards. Earlier releases wrote none.
+    #[serde(default)]
+    pages: Vec<String>,
 }
 
 /// A node or the spare.
@@ -45,7 +52,51 @@ pub(super) struct Machine<'a> {
     is_spare: bool,
 }
 
-/// Where clients reach the node on a machine.
+impl<'a> Machine<'a> {
+    pub(super) fn numbered(ordinal: u64, host: &'a str) -> Self {
+        Self {
+            ordinal,
+            id: format!("n{ordinal}"),
+            host,
+            is_spare: false,
+        }
+    }
+}
+
+/// The key that all nodes of a log share.
+pub(super) struct LogKey {
+    /// The text of its encrypted file.
+    sealed: String,
+    public: VerifierKey,
+}
+
+impl LogKey {
+    pub(super) fn new(origin: &Origin, passphrase: &Passphrase) -> Outcome<Self> {
+        let key = SecretKey::Signer(ceremony::make_log_key(origin, &mut SystemRandom));
+        Ok(Self {
+            sealed: secrets::seal(&key, passphrase)?,
+            public: key.verifier().clone(),
+        })
+    }
+
+    pub(super) fn read(file: &Path) -> Outcome<Self> {
+        Ok(Self {
+            sealed: secrets::read_text(file)?,
+            public: secrets::read(file)?.verifier().clone(),
+        })
+    }
+}
+
+/// The host of the machine with this id; `None` if its folder is unfinished.
+pub(super) fn host_in_label(election: &Folder, id: &str) -> Outcome<Option<String>> {
+    let file = format!("{MACHINES}/{id}/{LABEL}");
+    let label = election
+        .has(&file)
+        .then(|| election.read_toml::<Label>(&file));
+    Ok(label.transpose()?.map(|it| it.host))
+}
+
+/// Where clients reach the node on a machine that is installed by hand.
 pub(super) fn address(host: &str) -> String {
     format!("{}:{PORT}", bracketed(host))
 }
@@ -59,10 +110,8 @@ impl Run<'_> {
         (1..)
             .zip(machines.iter().chain(spare))
             .map(|(ordinal, host)| Machine {
-                ordinal,
-                id: format!("n{ordinal}"),
-                host,
                 is_spare: spare.as_ref() == Some(host),
+                ..Machine::numbered(ordinal, host)
             })
     }
 
@@ -83,84 +132,108 @@ impl Run<'_> {
             || {
                 Stage::MachineKeys.announce(self.output);
                 self.output.say(
-                    "The administrator chooses a passphrase, and types it again on each machine.",
+                    "The administrator chooses a passphrase. It is needed again to install each machine.",
                 );
                 let passphrase = self.options.new_passphrase(self.output, MACHINES)?;
                 self.folder.remove(MACHINES)?;
-                self.write_certificates(&passphrase)?;
-                self.write_node_keys(&passphrase)
+                self.write_machines(&passphrase)
             },
         )
     }
 
-    fn write_node_keys(&self, passphrase: &Passphrase) -> Outcome<()> {
-        let unnamed = "the nodes' keys cannot be named";
-        let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, unnamed)?;
-        let log = SecretKey::Signer(ceremony::make_log_key(&origin, &mut SystemRandom));
-        let sealed_log = secrets::seal(&log, passphrase)?;
-        let mut lines = Vec::new();
-        for machine in self.machines() {
-            let name = origin.cosigner(&machine.id).or_fail(Exit::Usage, unnamed)?;
-            let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-            let own = self.folder_for(&machine);
-            own.write("log.key", &sealed_log)?;
-            own.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
-            let keyword = if machine.is_spare { "spare" } else { "node" };
-            let Machine { ordinal, id, .. } = machine;
-            lines.push(format!(
-                "{keyword} {ordinal} {id} {} {}\n",
-                log.verifier(),
-                cosigner.verifier()
-            ));
-        }
-        self.folder.write("machines.txt", lines.concat())
+    fn write_machines(&self, passphrase: &Passphrase) -> Outcome<()> {
+        let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, UNNAMED)?;
+        let authority = Authority::new(&self.election_id()?, SystemClock::start().unix())?;
+        write_pair(&self.folder, "ca/ca", authority.pair(), passphrase)?;
+        let log = LogKey::new(&origin, passphrase)?;
+        let lines = self
+            .machines()
+            .map(|it| self.write_machine(&it, &log, &authority, passphrase));
+        self.folder
+            .write("machines.txt", lines.collect::<Outcome<String>>()?)
     }
 
-    fn write_certificates(&self, passphrase: &Passphrase) -> Outcome<()> {
-        let write = |folder: &Folder, name: &str, pair: &Pair| {
-            folder.write(&format!("{name}.crt"), &pair.certificate)?;
-            folder.write(
-                &format!("{name}.key"),
-                secrets::seal_pem(&pair.key, passphrase)?,
-            )
+    /// Writes a machine's encrypted keys and its certificates. Returns its line for the manifest.
+    pub(super) fn write_machine(
+        &self,
+        machine: &Machine<'_>,
+        log: &LogKey,
+        authority: &Authority,
+        passphrase: &Passphrase,
+    ) -> Outcome<String> {
+        let (Machine { ordinal, id, .. }, own) = (machine, self.folder_for(machine));
+        let node = NodeName {
+            election: &self.election_id()?,
+            id,
+            ordinal: *ordinal,
         };
-        let election = ElectionId::parse(&self.answers.election)
-            .or_fail(Exit::Usage, "the election's name cannot be used")?;
+        // Every node has both names, so that it answers pages from either, and can take over either.
+        let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
         let now = SystemClock::start().unix();
-        let authority = Authority::new(&election, now)?;
-        write(&self.folder, "ca/ca", authority.pair())?;
-        for machine in self.machines() {
-            let node = NodeName {
-                election: &election,
-                id: &machine.id,
-                ordinal: machine.ordinal,
-            };
-            // Every node has both names, so that it answers pages from either, and can take over either.
-            let pages = self.answers.page_hosts().into_iter().map(|(host, _)| host);
-            let hosts: Vec<String> = pages.chain([machine.host.to_owned()]).collect();
-            let own = self.folder_for(&machine);
-            write(&own, "api", &authority.api(&node, &hosts, now)?)?;
-            write(&own, "peer", &authority.peer(&node, now)?)?;
-            own.write("ca.crt", &authority.pair().certificate)?;
+        write_pair(&own, "api", &authority.api(&node, &hosts, now)?, passphrase)?;
+        write_pair(&own, "peer", &authority.peer(&node, now)?, passphrase)?;
+        own.write("ca.crt", &authority.pair().certificate)?;
+        let origin = Origin::parse(log.public.name().as_str()).or_fail(Exit::Usage, UNNAMED)?;
+        let name = origin.cosigner(id).or_fail(Exit::Usage, UNNAMED)?;
+        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
+        own.write("log.key", &log.sealed)?;
+        own.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
+        let keyword = if machine.is_spare { "spare" } else { "node" };
+        Ok(format!(
+            "{keyword} {ordinal} {id} {} {}\n",
+            log.public,
+            cosigner.verifier()
+        ))
+    }
+
+    fn election_id(&self) -> Outcome<ElectionId> {
+        ElectionId::parse(&self.answers.election)
+            .or_fail(Exit::Usage, "the election's name cannot be used")
+    }
+
+    /// Gets the machines' passphrase, and proves it by opening the private authority.
+    pub(super) fn machines_passphrase(&self) -> Outcome<(String, Authority)> {
+        const TRIES: usize = 3;
+        let source = self.options.expect_passphrase(self.output, MACHINES)?;
+        let (file, mut tries) = (self.folder.path("ca/ca.key"), 1);
+        loop {
+            let typed = source.text(self.output, std::iter::empty())?;
+            match secrets::open_pem(&file, &secrets::read_text(&file)?, &typed) {
+                Ok(key) => {
+                    let certificate = self.folder.read("ca/ca.crt")?;
+                    return Ok((typed, Authority::open(Pair { certificate, key })?));
+                }
+                Err(_) if source.are_typed() && tries < TRIES => {
+                    warn("wrong passphrase; type it again");
+                }
+                Err(failure) => return Err(failure),
+            }
+            tries += 1;
         }
-        Ok(())
     }
 
     /// Adds the signed election to each machine's folder.
     pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
-        for machine in self.machines() {
-            let own = self.folder_for(&machine);
-            self.folder.copy("bundle", &own)?;
-            let label = Label {
-                id: machine.id,
-                host: machine.host.to_owned(),
-                is_spare: machine.is_spare,
-                time_zone: self.answers.time_zone.clone(),
-                fingerprint: fingerprint.to_string(),
-            };
-            own.write_toml(LABEL, &label)?;
-        }
-        Ok(())
+        self.machines()
+            .try_for_each(|it| self.pack_machine(&it, fingerprint))
+    }
+
+    pub(super) fn pack_machine(
+        &self,
+        machine: &Machine<'_>,
+        fingerprint: Fingerprint,
+    ) -> Outcome<()> {
+        let own = self.folder_for(machine);
+        self.folder.copy("bundle", &own)?;
+        let label = Label {
+            id: machine.id.clone(),
+            host: machine.host.to_owned(),
+            is_spare: machine.is_spare,
+            time_zone: self.answers.time_zone.clone(),
+            fingerprint: fingerprint.to_string(),
+            pages: self.answers.page_addresses().cloned().collect(),
+        };
+        own.write_toml(LABEL, &label)
     }
 
     /// The commands that bring a machine's folder there and install it.
@@ -179,6 +252,14 @@ impl Run<'_> {
     }
 }
 
+fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase) -> Outcome<()> {
+    folder.write(&format!("{name}.crt"), &pair.certificate)?;
+    folder.write(
+        &format!("{name}.key"),
+        secrets::seal_pem(&pair.key, passphrase)?,
+    )
+}
+
 /// Does a machine's part: installs the node and starts its service.
 pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<Next> {
     let Label {
@@ -187,6 +268,7 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
         is_spare,
         time_zone,
         fingerprint,
+        pages,
     } = own.read_toml(LABEL)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
@@ -196,6 +278,7 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
             .operand(&id)
             .option("--host", &host)
             .option("--time-zone", time_zone)
+            .options("--page", pages)
             .option("--from", own.root())
             .option("--bundle", own.path("bundle"))
             .option("--fingerprint", &fingerprint)

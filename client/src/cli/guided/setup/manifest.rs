@@ -24,7 +24,7 @@ impl Run<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
         let folder = &self.folder;
-        folder.write("election.toml", plan(&self.answers))?;
+        folder.write("election.toml", plan(&self.answers, &self.answers.origin))?;
         folder.once("chairs", &folder.read("roster.txt")?, || {
             self.output.say("making the chairs' keys");
             folder.remove("sealed")?;
@@ -274,10 +274,9 @@ fn note_file(version: &str, holder: &Holder) -> String {
 }
 
 /// The plan, as `tally election new` and `next` read it.
-fn plan(answers: &Answers) -> String {
+pub(super) fn plan(answers: &Answers, origin: &str) -> String {
     let Answers {
         election,
-        origin,
         opens,
         closes,
         ..

@@ -9,6 +9,7 @@
 mod answers;
 mod elsewhere;
 mod holders;
+mod hosting;
 mod machines;
 mod manifest;
 mod next;
@@ -25,6 +26,7 @@ use keyfile::Passphrase;
 
 pub(super) use self::answers::ANSWERS;
 use self::answers::Answers;
+use self::hosting::HostingOptions;
 use self::next::{Next, Stage};
 use self::questions::AnswerOptions;
 use super::folder::Folder;
@@ -42,13 +44,19 @@ Until the manifest is signed, a list or an option that you give again replaces t
 It writes one folder for each key holder and each machine. Run the same command on such a folder
 to do that person's or machine's part. Holders' keys are encrypted with their passphrases.
 
+With your user on the machines, it checks and installs them through `ssh`: firewall, node,
+certificate, backups and alerts. Each later run does what is missing, and says whether all is READY.
+It never restarts a node. In scripts, --yes also accepts the terms of Let's Encrypt, sends the test
+alert, and freezes the build on the eve.
+
 Examples:
   tally election setup precincts.xlsx
   tally election setup rehearsal
   tally election setup rehearsal --embargo --first-results '9:00 PM'
   tally election setup live
   tally election setup live --hand-in /media/stick/public-cleo-marsh.txt
-  tally election setup n1          # on the machine n1, as root")]
+  tally election setup live --ssh-user admin
+  tally election setup n1          # by hand, on the machine n1, as root")]
 pub(crate) struct Setup {
     /// A list of precincts, the folder of a rehearsal, or a folder that this command wrote.
     #[arg(value_name = "LIST|DIR")]
@@ -67,6 +75,8 @@ pub(crate) struct Setup {
     passphrases: Option<PathBuf>,
     #[command(flatten, next_help_heading = "The night")]
     answers: AnswerOptions,
+    #[command(flatten, next_help_heading = "The machines")]
+    hosting: HostingOptions,
     #[command(flatten, next_help_heading = "The list")]
     list: ListOptions,
 }

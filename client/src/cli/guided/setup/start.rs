@@ -12,7 +12,6 @@ use super::next::{HERE, Next, Stage};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
-use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
 /// The signed lists of headquarters' cards. They exist once the cards work.
@@ -32,12 +31,13 @@ impl Run<'_> {
             ca: self.folder.path("ca/ca.crt"),
             fingerprint: Fingerprint::of(*election.genesis()),
         };
+        if let Some(hosting) = self.hosting()? {
+            return self.host(hosting, cluster, election.genesis());
+        }
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
         if self.folder.is_done("headquarters") {
-            return Ok(self.before_the_night(
-                &cluster,
-                "Setup is finished. `tally status` shows the cluster.",
-            ));
+            let state = "Setup is finished. `tally status` shows the cluster.";
+            return Ok(self.after_installation_by_hand(&cluster, state));
         }
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
@@ -49,10 +49,12 @@ impl Run<'_> {
         if view.seen().count() < view.nodes.len() {
             return Ok(self.wait_for_machines(&cluster, Some(&view)));
         }
-        self.start_nodes(&cluster, &view)
+        let next = self.start_nodes(&cluster, &view)?;
+        Ok(next.unwrap_or_else(|| self.after_installation_by_hand(&cluster, &healthy(&cluster))))
     }
 
-    fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Next> {
+    /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
+    pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<Next>> {
         Stage::Start.announce(self.output);
         if view.seen().any(|node| node.says.tree_size == 0) {
             let Some(step) = self.signed(
@@ -62,7 +64,11 @@ impl Run<'_> {
                 "to start the cluster",
             )?
             else {
-                return Ok(self.wait_for_holders("All machines answer.", Role::Admin, 1));
+                return Ok(Some(self.wait_for_holders(
+                    "All machines answer.",
+                    Role::Admin,
+                    1,
+                )));
             };
             step.run(self.output)?;
         }
@@ -76,10 +82,6 @@ impl Run<'_> {
                 .why_each(problems)
                 .now(advice));
         }
-        let healthy = format!(
-            "The cluster of {} machines is healthy.",
-            cluster.nodes.len()
-        );
         let step = cluster
             .step("headquarters cards --yes")
             .operand(self.folder.path("staff.csv"))
@@ -94,17 +96,21 @@ impl Run<'_> {
             "to sign a card for each line of staff.csv",
         )?
         else {
-            return Ok(self.wait_for_holders(&healthy, Role::Registrar, SIGNERS));
+            return Ok(Some(self.wait_for_holders(
+                &healthy(cluster),
+                Role::Registrar,
+                SIGNERS,
+            )));
         };
         self.folder.once("headquarters", "", || {
             self.folder.remove(HEADQUARTERS_CARDS)?;
             step.run_aloud(self.output)
         })?;
-        Ok(self.before_the_night(cluster, &healthy))
+        Ok(None)
     }
 
     /// Gives a step the keys of `count` holders of a role; nothing if too few are here.
-    fn signed(
+    pub(super) fn signed(
         &self,
         mut step: Step,
         role: Role,
@@ -152,6 +158,8 @@ impl Run<'_> {
             hosts.push(machine.host);
         }
         instructions.extend([
+            "Or let setup do all this through `ssh`: add --ssh-user USER to the last command."
+                .to_owned(),
             format!(
                 "For names on headquarters' cards, edit {} first. Then, with two key holders:",
                 self.folder.quoted("staff.csv")
@@ -179,45 +187,66 @@ impl Run<'_> {
     }
 
     /// A sentence for each file with secret cards that is still on the disk.
-    fn unprinted(&self) -> impl Iterator<Item = String> {
+    pub(super) fn unprinted(&self) -> impl Iterator<Item = String> {
         let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
             .into_iter()
             .filter(|file| self.folder.has(file));
         files.map(|file| format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.", self.folder.quoted(file)))
     }
 
-    fn before_the_night(&self, cluster: &Cluster, state: &str) -> Next {
-        let hosts = self.answers.page_hosts().into_iter();
-        let names = hosts.map(|(host, machines)| format!("{host} to {}", machines.join(" and ")));
-        let CardAddresses { first, second } = self.answers.addresses();
-        let pages = [first].into_iter().chain(second);
+    fn after_installation_by_hand(&self, cluster: &Cluster, state: &str) -> Next {
+        let pages = self.answers.page_addresses();
         let pages = pages.map(|page| format!("--page {}", page.trim_start_matches("https://")));
-        let mut text = format!(
+        let mut advice = format!(
+            "Phones can open {} only after \"Nodes that run already\" in by-hand.md (in /usr/share/doc/tally):\n\
+             the firewall, alerts and a public certificate. This shows what is missing:\n  . {}\n  tally doctor --readiness {}\n",
+            self.answers.pages,
+            self.folder.quoted("tally.env"),
+            pages.collect::<Vec<_>>().join(" "),
+        );
+        if self.folder.has(READ_KEY) {
+            advice.extend([
+                &self.folder.quoted(READ_KEY),
+                " reads all figures in spite of the embargo. Move it to the machine for backups, and run there:\n  tally node service backup --read-key ",
+                READ_KEY,
+                "\n",
+            ]);
+        }
+        let state = std::iter::once(state.to_owned()).chain(self.unprinted());
+        self.before_the_night(cluster, state.collect(), &advice)
+    }
+
+    /// `advice` has whole lines about the machines.
+    pub(super) fn before_the_night(
+        &self,
+        cluster: &Cluster,
+        state: Vec<String>,
+        advice: &str,
+    ) -> Next {
+        let text = format!(
             include_str!("before_the_night.txt"),
-            pages = self.answers.pages,
-            names = names.collect::<Vec<_>>().join(", and "),
-            page_options = pages.collect::<Vec<_>>().join(" "),
             fingerprint = cluster.fingerprint,
-            environment = self.folder.quoted("tally.env"),
             holders = self.folder.quoted("holders"),
             print = self.folder.quoted("print"),
             lists = self.folder.quoted(LISTS),
         );
-        if self.folder.has(READ_KEY) {
-            text.extend([
-                &self.folder.quoted(READ_KEY),
-                " reads all figures in spite of the embargo. Move it to the machine for backups, and run there:\n  tally node service backup --read-key ",
-                READ_KEY,
-            ]);
-        }
         Next {
-            state: std::iter::once(state.to_owned())
-                .chain(self.unprinted())
-                .collect(),
+            state,
             stage: Stage::Done,
             who: "the administrator and the party".to_owned(),
             place: HERE.to_owned(),
-            instructions: text.lines().map(str::to_owned).collect(),
+            instructions: advice
+                .lines()
+                .chain(text.lines())
+                .map(str::to_owned)
+                .collect(),
         }
     }
+}
+
+fn healthy(cluster: &Cluster) -> String {
+    format!(
+        "The cluster of {} machines is healthy.",
+        cluster.nodes.len()
+    )
 }

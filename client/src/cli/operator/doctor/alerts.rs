@@ -86,7 +86,7 @@ impl AlertFlags {
 }
 
 fn not_set_up(says: &str) -> Check {
-    let remedy = "follow step 2 of docs/monitoring.md; after a start, wait two minutes";
+    let remedy = "set it up as docs/monitoring.md says; after a start, wait two minutes";
     Check::missing(Topic::Alerts, says, remedy)
 }
 

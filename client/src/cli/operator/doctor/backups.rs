@@ -26,7 +26,7 @@ const RECENT_SECONDS: u64 = 3_600;
 const AHEAD_SECONDS: u64 = 60;
 
 const SAVE: &str =
-    "keep `tally backup keep --to DIR` running; step 8 of docs/install.md makes it a service";
+    "keep `tally backup keep --to DIR` running; docs/monitoring.md says how it becomes a service";
 const NAME_FOLDER: &str =
     "run `tally doctor --readiness --backups DIR` as a user who can read the backups";
 

@@ -64,13 +64,8 @@ impl<'l> Checklist<'l> {
     }
 }
 
-fn headline(check: &Check, now: u64) -> String {
-    let (mark, state) = match check.state {
-        State::Proven => ('✓', "proven"),
-        State::Missing => ('✗', "MISSING"),
-        State::NotChecked => ('?', "not checked"),
-    };
-    let title = match check.topic {
+pub(crate) const fn title(topic: Topic) -> &'static str {
+    match topic {
         Topic::Nodes => "a healthy cluster",
         Topic::Phones => "certificates that phones accept",
         Topic::Build => "a frozen build",
@@ -79,7 +74,16 @@ fn headline(check: &Check, now: u64) -> String {
         Topic::Alerts => "alerts that reach somebody",
         Topic::Chairs => "chairs who have practised",
         Topic::Staff => "people for each role",
+    }
+}
+
+fn headline(check: &Check, now: u64) -> String {
+    let (mark, state) = match check.state {
+        State::Proven => ('✓', "proven"),
+        State::Missing => ('✗', "MISSING"),
+        State::NotChecked => ('?', "not checked"),
     };
+    let title = title(check.topic);
     let age = check
         .checked
         .map(|time| format!(" (as of {} ago)", age_in_words(now.saturating_sub(time))));

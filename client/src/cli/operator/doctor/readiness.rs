@@ -41,13 +41,13 @@ pub(super) struct ReadinessFlags {
 }
 
 impl ReadinessFlags {
-    pub(super) async fn run(
-        self,
+    pub(super) async fn list(
+        &self,
         output: Output,
         network: &Network,
         pages: &[NodeAddress],
         (view, checks): (&View, &[checkup::Check]),
-    ) -> Outcome {
+    ) -> Outcome<Readiness> {
         let connections = network.connect()?;
         let key = self
             .key
@@ -59,7 +59,7 @@ impl ReadinessFlags {
 
         let has_log = view.seen().find(|node| node.says.tree_size > 0);
         let Some(node) = view.leader().ok().or(has_log) else {
-            return show(output, without_nodes().with(found), view);
+            return Ok(without_nodes().with(found));
         };
         let prometheus = self.alerts.prometheus()?;
         found.extend(match (&self.backups, &prometheus) {
@@ -79,11 +79,10 @@ impl ReadinessFlags {
             .map(|it| it.address.clone())
             .collect();
         let desks = responding.desks()?;
-        let list = match key {
-            Some(key) => share(output, &desks, node.says, found, &key).await?,
-            None => fetch(&desks).await.with(found),
-        };
-        show(output, list, view)
+        match key {
+            Some(key) => share(output, &desks, node.says, found, &key).await,
+            None => Ok(fetch(&desks).await.with(found)),
+        }
     }
 }
 
@@ -177,7 +176,7 @@ fn first(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone>
     first.unwrap_or_else(|| Err(NotDone::Unavailable("there are no nodes".to_owned())))
 }
 
-fn show(output: Output, mut list: Readiness, view: &View) -> Outcome {
+pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
     let program = std::env::current_exe().unwrap_or_default();
     for remedy in list
         .checks
@@ -186,8 +185,12 @@ fn show(output: Output, mut list: Readiness, view: &View) -> Outcome {
     {
         *remedy = name_documents(remedy, &program);
     }
+    list
+}
+
+pub(super) fn show(output: Output, list: &Readiness, view: &View) -> Outcome {
     let node = view.seen().max_by_key(|node| node.says.tree_size);
-    let checklist = checklist::Checklist::new(node.map(|node| node.says), &list);
+    let checklist = checklist::Checklist::new(node.map(|node| node.says), list);
     let now = SystemClock::start().unix().get();
     output.result("tally.readiness/v1", &checklist, || checklist.words(now))?;
     Ok(match list.verdict {

@@ -1,0 +1,170 @@
+//! What a machine says about itself, and whether it can run Tally.
+
+use std::net::Ipv6Addr;
+
+use serde::Deserialize;
+
+use super::settings::Package;
+
+const OLDEST_DEBIAN: u32 = 12;
+
+/// A node signs nothing while its clock is a minute ahead. A synchronised clock is far closer than this.
+const CLOCK_SECONDS: u64 = 10;
+
+/// The cores, the MiB of memory and the MiB of free disk without which a machine is refused. A machine that is sold
+/// with 2 GiB has less.
+const LEAST: [u64; 3] = [2, 1_700, 5_000];
+
+/// The lines that `inspect.sh` prints.
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct MachineFacts {
+    system: String,
+    /// Empty for Debian's next release.
+    release: String,
+    processor: String,
+    cores: u64,
+    memory_mib: u64,
+    free_mib: u64,
+    /// The version of the installed package; empty without one.
+    pub(super) version: String,
+    pub(super) has_firewall: bool,
+    pub(super) busy_ports: Vec<u16>,
+    time: u64,
+    pub(super) ipv6_addresses: Vec<Ipv6Addr>,
+    pub(super) installed_nodes: Vec<String>,
+    enabled_nodes: Vec<String>,
+    fingerprints: Vec<String>,
+}
+
+/// What a machine must fit.
+pub(super) struct Expected<'e> {
+    pub(super) package: &'e Package,
+    /// The election's whole fingerprint, as in `node.toml`.
+    pub(super) fingerprint: &'e str,
+    pub(super) node: Option<&'e str>,
+    /// This computer's time when the facts came, in Unix seconds.
+    pub(super) time: u64,
+}
+
+impl MachineFacts {
+    /// Each fault with its cure.
+    pub(super) fn faults(&self, expected: &Expected<'_>) -> Vec<String> {
+        let Self {
+            system,
+            release,
+            processor,
+            ..
+        } = self;
+        let mut faults = Vec::new();
+        if system != "debian" || release.parse().is_ok_and(|it: u32| it < OLDEST_DEBIAN) {
+            faults.push(format!(
+                "it runs {system} {release}; install Debian {OLDEST_DEBIAN} or newer"
+            ));
+        }
+        if *processor != expected.package.processor {
+            faults.push(format!(
+                "its processor is {processor}; rent a machine with {}",
+                expected.package.processor
+            ));
+        }
+        if !self.has_firewall && self.is_below(LEAST) {
+            faults.push(format!(
+                "it has only {}; rent 4 cores, 4 GiB and a disk of 20 GiB",
+                self.size()
+            ));
+        }
+        let skew = self.time.abs_diff(expected.time);
+        if skew > CLOCK_SECONDS {
+            faults.push(format!("its clock differs by {skew} s from this computer's; install `chrony` on the one that is wrong"));
+        }
+        for port in &self.busy_ports {
+            faults.push(format!(
+                "another program uses port {port}; `sudo ss -ltnp` there names it; remove it"
+            ));
+        }
+        if self
+            .fingerprints
+            .iter()
+            .any(|it| it != expected.fingerprint)
+        {
+            faults.push("it has a node of another election; follow \"Remove everything\" in operations.md there".to_owned());
+        } else {
+            let others = self
+                .enabled_nodes
+                .iter()
+                .filter(|id| Some(id.as_str()) != expected.node);
+            faults.extend(others.map(|id| {
+                format!("it still runs the node {id}; if that is replaced, run `sudo systemctl disable --now tally-node@{id}` there")
+            }));
+        }
+        faults
+    }
+
+    fn is_below(&self, [cores, memory_mib, free_mib]: [u64; 3]) -> bool {
+        self.cores < cores || self.memory_mib < memory_mib || self.free_mib < free_mib
+    }
+
+    fn size(&self) -> String {
+        let cores = caucus::counted(self.cores, "core");
+        format!(
+            "{cores}, {} MiB of memory and {} GiB free on its disk",
+            self.memory_mib,
+            self.free_mib / 1024
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    type Change = fn(&mut MachineFacts);
+
+    #[test]
+    fn faults_names_each_fault_of_a_machine() {
+        let package = Package {
+            version: "1".to_owned(),
+            processor: "amd64".to_owned(),
+        };
+        let expected = Expected {
+            package: &package,
+            fingerprint: "ours",
+            node: Some("n5"),
+            time: 1_000,
+        };
+        let good = || MachineFacts {
+            system: "debian".to_owned(),
+            release: "13".to_owned(),
+            processor: "amd64".to_owned(),
+            cores: 2,
+            memory_mib: 1_900,
+            free_mib: 8_000,
+            time: 1_003,
+            fingerprints: vec!["ours".to_owned()],
+            enabled_nodes: vec!["n5".to_owned()],
+            ..MachineFacts::default()
+        };
+        assert_eq!(good().faults(&expected), [""; 0]);
+        let changes: [(Change, &str); 7] = [
+            (|it| it.release = "11".to_owned(), "runs debian 11"),
+            (|it| it.processor = "arm64".to_owned(), "is arm64"),
+            (|it| it.memory_mib = 900, "900 MiB"),
+            (|it| it.time = 900, "by 100 s"),
+            (|it| it.busy_ports.push(80), "uses port 80"),
+            (
+                |it| it.fingerprints.push("drill".to_owned()),
+                "another election",
+            ),
+            (|it| it.enabled_nodes.push("n1".to_owned()), "tally-node@n1"),
+        ];
+        for (change, fault) in changes {
+            let mut facts = good();
+            change(&mut facts);
+            let faults = facts.faults(&expected);
+            assert!(
+                matches!(&faults[..], [only] if only.contains(fault)),
+                "{faults:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,246 @@
+//! Gives each machine its files and settings, and lets `prepare-machine` do what is missing there.
+
+use client_core::shell;
+
+use super::Hosted;
+use super::settings::{PACKAGE, Package};
+use super::ssh::SentFile;
+use super::survey::{Server, Survey};
+use crate::cli::guided::setup::answers::MACHINES;
+use crate::cli::guided::setup::holders::READ_KEY;
+use crate::cli::shared::{Exit, Failure, Outcome, files};
+
+const TERMS: &str = "https://letsencrypt.org/repository/";
+
+const NODE_FILES: [&str; 6] = [
+    "log.key",
+    "cosigner.key",
+    "api.crt",
+    "api.key",
+    "peer.crt",
+    "peer.key",
+];
+
+impl Hosted<'_> {
+    /// Prepares every machine that answers. A new machine with a fault is left out.
+    pub(super) fn install(&mut self, survey: &mut Survey, package: &Package) -> Outcome<()> {
+        let is_fit = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
+        let new: Vec<&str> = survey
+            .servers
+            .iter()
+            .filter(|it| it.is_new() && is_fit(it))
+            .map(Server::title)
+            .collect();
+        let passphrase = (!new.is_empty()).then(|| self.confirm(&new)).transpose()?;
+        for index in 0..survey.servers.len() {
+            let Some(server) = survey.servers.get(index).filter(|it| is_fit(it)) else {
+                continue;
+            };
+            if server.is_new() {
+                self.run.output.say(&format!(
+                    "installing {}, which takes a few minutes",
+                    server.title()
+                ));
+            }
+            let mut files = self.common_files(server, survey)?;
+            let is_other = server
+                .facts()
+                .is_some_and(|it| it.version != package.version);
+            if is_other && (server.is_new() || self.options().package.is_some()) {
+                files.push(self.file(PACKAGE, PACKAGE)?);
+            }
+            if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
+                for name in NODE_FILES {
+                    files.push(self.file(name, &format!("{MACHINES}/{id}/{name}"))?);
+                }
+                files.push(("passphrase".to_owned(), passphrase.clone().into_bytes()));
+            }
+            self.prepare(survey, index, &files)?;
+        }
+        Ok(())
+    }
+
+    /// Starts the alerts, which would have fired while the cluster had not begun.
+    pub(super) fn start_watchers(&mut self, survey: &mut Survey) -> Outcome<()> {
+        self.run.output.say("adding backups and alerts");
+        for index in 0..survey.servers.len() {
+            if let Some(server) = survey
+                .servers
+                .get(index)
+                .filter(|it| !self.watch_of(it).is_empty())
+            {
+                let files = self.common_files(server, survey)?;
+                self.prepare(survey, index, &files)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Asks before the first change. Returns the machines' passphrase.
+    fn confirm(&mut self, new: &[&str]) -> Outcome<String> {
+        let (run, output) = (self.run, self.run.output);
+        let ask = |question: &str| -> Outcome<()> {
+            if run.options.list.yes || output.ask(question)? {
+                return Ok(());
+            }
+            let failure = Failure::new(Exit::Interrupted, "no machine was changed");
+            Err(if output.can_ask() {
+                failure
+            } else {
+                failure.why("without a terminal, installing needs --yes")
+            })
+        };
+        if !self.has_begun() {
+            output.say(&format!(
+                "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
+                run.folder.quoted("staff.csv")
+            ));
+        }
+        let terms = if self.hosting.accepts_terms {
+            String::new()
+        } else {
+            format!(", and accept the terms of Let's Encrypt ({TERMS})")
+        };
+        ask(&format!("Install Tally on {}{terms}?", new.join(", ")))?;
+        self.hosting.accepts_terms = true;
+        self.save()?;
+        run.machines_passphrase().map(|(typed, _)| typed)
+    }
+
+    /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.
+    fn prepare(&mut self, survey: &mut Survey, index: usize, files: &[SentFile]) -> Outcome<()> {
+        let Some(server) = survey.servers.get_mut(index) else {
+            return Ok(());
+        };
+        let Some(Err(error)) = server.ssh().map(|ssh| ssh.prepare(files)) else {
+            let parts = [
+                (true, "firewall"),
+                (server.id.is_some(), "node, certificate"),
+                (!self.watch_of(server).is_empty(), "backups, alerts"),
+                (self.watch_of(server) == "canary", "canary"),
+            ];
+            let parts: Vec<&str> = parts
+                .into_iter()
+                .filter_map(|(is_there, part)| is_there.then_some(part))
+                .collect();
+            self.run
+                .output
+                .say(&format!("✓ {}: {}", server.title(), parts.join(", ")));
+            self.hosting.installed.extend(server.id.clone());
+            self.hosting.installed.sort();
+            self.hosting.installed.dedup();
+            return self.save();
+        };
+        let log = "/var/log/tally-prepare.log on that machine has the whole output";
+        if server.is_needed && !self.has_begun() {
+            let what = format!("{} could not be installed", server.title());
+            return Err(Failure::new(Exit::Failed, what)
+                .why_each(error.to_string().lines())
+                .now(log));
+        }
+        server
+            .faults
+            .push(format!("it could not be prepared; {log}:\n{error}"));
+        Ok(())
+    }
+
+    fn watch_of(&self, server: &Server) -> &'static str {
+        match self
+            .hosting
+            .watchers
+            .iter()
+            .position(|it| *it == server.name.text)
+        {
+            Some(0) if self.has_begun() => "canary",
+            Some(_) if self.has_begun() => "backups",
+            Some(_) | None => "",
+        }
+    }
+
+    fn file(&self, name: &str, path: &str) -> Outcome<SentFile> {
+        Ok((name.to_owned(), files::read(&self.run.folder.path(path))?))
+    }
+
+    fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
+        let (folder, watch) = (&self.run.folder, self.watch_of(server));
+        let mut names: Vec<String> = folder
+            .list("bundle")
+            .iter()
+            .map(|it| format!("bundle/{it}"))
+            .collect();
+        names.extend((watch == "canary").then(|| "canary.key".to_owned()));
+        names.extend((!watch.is_empty() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        let settings = (
+            "settings".to_owned(),
+            self.settings(server, survey).into_bytes(),
+        );
+        let files = names.iter().map(|name| self.file(name, name));
+        files
+            .chain([self.file("ca.crt", "ca/ca.crt"), Ok(settings)])
+            .collect()
+    }
+
+    /// The variables that `prepare-machine` lists.
+    fn settings(&self, server: &Server, survey: &Survey) -> String {
+        let answers = &self.run.answers;
+        let hosts: Vec<&str> = survey
+            .servers
+            .iter()
+            .map(|it| it.name.text.as_str())
+            .collect();
+        let own_pages = survey.pages.iter().filter(|it| it.leads_like(&server.name));
+        let names: Vec<&str> = own_pages
+            .chain([&server.name])
+            .map(|it| it.text.as_str())
+            .collect();
+        // A name that has no answer now may still be this machine's, so its certificate stays.
+        let is_known = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
+        let variables = [
+            ("FINGERPRINT", self.cluster.fingerprint.to_string()),
+            ("NODES", self.cluster.nodes.join(",")),
+            ("MACHINES", hosts.join(" ")),
+            ("PAGES", answers.pages.clone()),
+            (
+                "SECOND_PAGES",
+                answers.second_pages.clone().unwrap_or_default(),
+            ),
+            ("ID", server.id.clone().unwrap_or_default()),
+            ("HOST", server.name.text.clone()),
+            ("NODE_OPTIONS", self.node_options(survey)),
+            (
+                "CERTIFICATE_NAMES",
+                if is_known && server.id.is_some() {
+                    names.join(" ")
+                } else {
+                    String::new()
+                },
+            ),
+            ("WATCH", self.watch_of(server).to_owned()),
+            ("ALERTS", self.hosting.alerts.clone()),
+        ];
+        variables
+            .map(|(name, value)| format!("{name}={}\n", shell::word(&value)))
+            .concat()
+    }
+
+    fn node_options(&self, survey: &Survey) -> String {
+        let mut networks = self.hosting.desk_networks.clone();
+        if !networks.is_empty() {
+            // Any machine may later run the canary, which reads headquarters' queues.
+            networks.extend(
+                survey
+                    .servers
+                    .iter()
+                    .filter_map(|it| Some(it.name.address()?.to_string())),
+            );
+        }
+        let zone = format!("--time-zone {}", self.run.answers.time_zone);
+        let round_trip = format!("--round-trip {}", self.hosting.round_trip_ms);
+        let networks = networks.iter().map(|it| format!("--desk-network {it}"));
+        [zone, round_trip]
+            .into_iter()
+            .chain(networks)
+            .collect::<Vec<_>>()
+            .join(" ")
+    }
+}

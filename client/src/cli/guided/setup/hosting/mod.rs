@@ -1,0 +1,368 @@
+//! Installs the machines through `ssh`, and leads to READY. Each run looks at the machines, and does what is missing.
+//!
+//! ```text
+//! settings ─► survey (names, facts) ─► install ─► start of the cluster ─► readiness
+//! ```
+
+mod facts;
+mod install;
+mod names;
+mod new_nodes;
+mod readiness;
+mod settings;
+mod ssh;
+mod survey;
+
+use admin::members::view::Seen;
+use dialoguer::Input;
+use monitor::Comparison;
+use note::b64;
+use receipt::Fingerprint;
+
+use self::names::Name;
+pub(super) use self::settings::HostingOptions;
+use self::settings::{HOSTING, Hosting, Package};
+use self::survey::{Server, Survey, Surveyor};
+use super::Run;
+use super::answers::MACHINES;
+use super::machines::host_in_label;
+use super::next::{Next, Stage};
+use crate::cli::guided::cluster::Cluster;
+use crate::cli::on_network;
+use crate::cli::operator::log_memory::LogMemory;
+use crate::cli::shared::args::system_authorities;
+use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
+
+/// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
+const TRUSTED: &str = "ca/trusted.crt";
+
+/// A run that installs the machines itself.
+struct Hosted<'r> {
+    run: &'r Run<'r>,
+    hosting: Hosting,
+    cluster: Cluster,
+}
+
+impl Run<'_> {
+    /// The settings, unless the machines are installed by hand.
+    pub(super) fn hosting(&self) -> Outcome<Option<Hosting>> {
+        let options = &self.options.hosting;
+        let mut hosting = if self.folder.has(HOSTING) {
+            self.folder.read_toml(HOSTING)?
+        } else {
+            let Some(user) = self.first_user()? else {
+                return Ok(None);
+            };
+            let nodes = self.machines().take(self.answers.machines.len());
+            Hosting::new(user, nodes.map(|it| it.id).collect())
+        };
+        hosting.update(options)?;
+        Ok(Some(hosting))
+    }
+
+    fn first_user(&self) -> Outcome<Option<String>> {
+        let options = &self.options.hosting;
+        if options.recover.is_some() {
+            let missing = || {
+                Failure::new(Exit::Usage, "the new nodes are installed through `ssh`")
+                    .now("add --ssh-user USER")
+            };
+            return options.ssh_user.clone().map(Some).ok_or_else(missing);
+        }
+        // The cluster remembers its nodes' addresses, which have another port.
+        if self.folder.is_done("headquarters") {
+            if options.ssh_user.is_some() || options.package.is_some() || options.new_node.is_some()
+            {
+                warn(
+                    "this cluster was installed by hand, so setup leaves its machines alone; see by-hand.md",
+                );
+            }
+            return Ok(None);
+        }
+        let asks = self.output.can_ask() && !self.options.list.yes && !self.folder.is_done("pack");
+        if options.ssh_user.is_some() || !asks {
+            return Ok(options.ssh_user.clone());
+        }
+        let typed: String = Input::new()
+            .with_prompt(
+                "Your user on the machines, such as admin (leave empty to install by hand)",
+            )
+            .allow_empty(true)
+            .validate_with(|typed: &String| {
+                if typed.is_empty() {
+                    Ok(())
+                } else {
+                    settings::user(typed).map(drop)
+                }
+            })
+            .interact_text()?;
+        Ok(settings::user(&typed).ok())
+    }
+
+    pub(super) fn host(
+        &self,
+        hosting: Hosting,
+        cluster: Cluster,
+        genesis: &merkle::Hash,
+    ) -> Outcome<Next> {
+        self.folder
+            .once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
+        let system = system_authorities().ok_or_else(|| {
+            Failure::new(Exit::Failed, "this computer knows no public authorities")
+                .now("install the package `ca-certificates`")
+        })?;
+        self.folder.write(
+            TRUSTED,
+            [files::read(&cluster.ca)?, files::read(system.as_ref())?].concat(),
+        )?;
+        let cluster = Cluster {
+            ca: self.folder.path(TRUSTED),
+            ..cluster
+        };
+        let mut hosted = Hosted {
+            run: self,
+            hosting,
+            cluster,
+        };
+        hosted.list_nodes()?;
+        match (&hosted.options().recover, &hosted.options().new_node) {
+            (Some(copy), _) => hosted.recover(copy),
+            (None, Some(host)) => hosted.add_node(host),
+            (None, None) => hosted.serve(&b64::encode_hash(genesis)),
+        }
+    }
+}
+
+impl<'r> Hosted<'r> {
+    const fn options(&self) -> &'r HostingOptions {
+        &self.run.options.hosting
+    }
+
+    fn save(&self) -> Outcome<()> {
+        self.run.folder.write_toml(HOSTING, &self.hosting)
+    }
+
+    /// From then on one machine's fault does not keep setup from serving the others.
+    fn has_begun(&self) -> bool {
+        self.run.folder.is_done("headquarters")
+    }
+
+    fn serve(&mut self, whole_fingerprint: &str) -> Outcome<Next> {
+        let (run, output) = (self.run, self.run.output);
+        if self.has_begun() {
+            self.follow_members()?;
+            self.compare_log()?;
+        } else {
+            Stage::Machines.announce(output);
+        }
+        self.save()?;
+        run.folder.write(
+            "tally.env",
+            format!(
+                "{}ssh_user={}\n",
+                self.cluster.environment(&run.answers.addresses())?,
+                self.hosting.ssh_user
+            ),
+        )?;
+        let package = Package::keep(self.options().package.as_deref(), &run.folder)?;
+        let mut survey = self.survey(&package, whole_fingerprint)?;
+        self.install(&mut survey, &package)?;
+        if !self.has_begun() {
+            let view = self
+                .cluster
+                .view_when(|view| view.seen().count() == view.nodes.len())?;
+            if let Some(next) = run.start_nodes(&self.cluster, &view)? {
+                return Ok(next);
+            }
+            self.start_watchers(&mut survey)?;
+        }
+        Stage::Done.announce(output);
+        let list = self.check_readiness(&survey)?;
+        let mut state: Vec<String> = survey
+            .faults(|_| true)
+            .iter()
+            .map(|it| format!("✗ {it}"))
+            .collect();
+        state.push(self.compare_log()?);
+        state.extend(run.unprinted());
+        state.extend(readiness::verdict_lines(&list, &run.command()));
+        let desks = if self.hosting.desk_networks.is_empty() {
+            "/desk opens from every network, and only cards protect it."
+        } else {
+            "/desk opens only from headquarters' networks."
+        };
+        let advice = format!("{}.\n{desks}\n", self.alerts_target());
+        Ok(run.before_the_night(&self.cluster, state, &advice))
+    }
+
+    /// Checks all machines. Before the start, any fault ends the run.
+    fn survey(&mut self, package: &Package, fingerprint: &str) -> Outcome<Survey> {
+        let output = self.run.output;
+        output.say("checking the machines");
+        let pages = self.run.answers.page_hosts();
+        let pages = pages.iter().map(|host| Name::resolve(host)).collect();
+        let surveyor = Surveyor {
+            hosting: &self.hosting,
+            package,
+            fingerprint,
+            output,
+        };
+        let mut survey = surveyor.survey(self.servers()?, pages);
+        if self.has_begun() {
+            self.mark_lost_nodes(&mut survey);
+        } else {
+            let mut faults = survey.faults(|it| it.is_needed);
+            faults.extend(self.run.answers.page_with_port().map(|page| {
+                format!("{page} has a port, and setup opens only 443; install by hand")
+            }));
+            if !faults.is_empty() {
+                return Err(Failure::new(
+                    Exit::Unhealthy,
+                    "the machines are not ready; nothing was changed on them",
+                )
+                .why_each(faults));
+            }
+        }
+        if !self
+            .hosting
+            .nodes
+            .iter()
+            .any(|id| self.hosting.installed.contains(id))
+            && survey
+                .servers
+                .iter()
+                .all(|it| it.access.is_none() || it.is_new())
+        {
+            self.hosting.round_trip_ms = self.hosting.round_trip_ms.max(survey.round_trip_ms);
+            output.say(&format!(
+                "the slowest round trip between two machines takes {} ms",
+                self.hosting.round_trip_ms
+            ));
+        }
+        Ok(survey)
+    }
+
+    /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
+    fn mark_lost_nodes(&self, survey: &mut Survey) {
+        const REPLACE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
+        for server in survey.servers.iter_mut().filter(|it| it.is_needed) {
+            let was_installed = server
+                .id
+                .as_ref()
+                .is_some_and(|id| self.hosting.installed.contains(id));
+            if was_installed && server.is_new() {
+                server
+                    .faults
+                    .push(format!("its node's files are gone; {REPLACE}"));
+            } else if was_installed && server.access.is_none() {
+                server
+                    .faults
+                    .push(format!("if it is lost for good, {REPLACE}"));
+            }
+        }
+    }
+
+    /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
+    fn servers(&self) -> Outcome<Vec<Server>> {
+        let mut servers = Vec::new();
+        for id in self.run.folder.list(MACHINES) {
+            if let Some(host) = host_in_label(&self.run.folder, &id)? {
+                let is_needed = self.hosting.nodes.contains(&id);
+                servers.push(Server::new(Some(id), &host, is_needed));
+            }
+        }
+        servers.extend(
+            self.hosting
+                .monitor
+                .iter()
+                .map(|host| Server::new(None, host, true)),
+        );
+        servers.retain(|it| it.is_needed || !it.name.ipv4.is_empty());
+        servers.sort_by_key(|it| !it.is_needed);
+        Ok(servers)
+    }
+
+    fn node_hosts(&self) -> Outcome<Vec<String>> {
+        let host = |id: &String| {
+            let missing = || {
+                Failure::new(
+                    Exit::Usage,
+                    format!("`{MACHINES}/{id}` is missing in the election's folder"),
+                )
+            };
+            host_in_label(&self.run.folder, id)?
+                .ok_or_else(|| missing().now("put it back; setup reads the node's host name there"))
+        };
+        self.hosting.nodes.iter().map(host).collect()
+    }
+
+    fn list_nodes(&mut self) -> Outcome<()> {
+        let hosts = self.node_hosts()?;
+        self.cluster.nodes = hosts.iter().map(|host| format!("{host}:443")).collect();
+        self.hosting
+            .choose_watchers(&hosts.iter().map(String::as_str).collect::<Vec<_>>());
+        Ok(())
+    }
+
+    /// Takes the list of nodes from the cluster, in which a node may have been replaced.
+    fn follow_members(&mut self) -> Outcome<()> {
+        // A node that was just added gets its vote within seconds.
+        let is_changing = |leader: Seen<'_>| {
+            let mut members = leader.says.members.iter();
+            leader.says.joint || members.any(|it| it.line == "node" && !it.voter)
+        };
+        let view = self
+            .cluster
+            .view_when(|view| !view.leader().is_ok_and(is_changing))?;
+        let folder = &self.run.folder;
+        let Some(leader) = view.leader().ok().filter(|it| !it.says.joint) else {
+            return Ok(());
+        };
+        let mut voters: Vec<_> = leader.says.members.iter().filter(|it| it.voter).collect();
+        voters.sort_by_key(|it| it.ordinal);
+        let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
+        let known = folder.list(MACHINES);
+        if voters == self.hosting.nodes || !voters.iter().all(|id| known.contains(id)) {
+            return Ok(());
+        }
+        self.cluster.fetch_bundle(self.run.output)?;
+        let before = std::mem::replace(&mut self.hosting.nodes, voters);
+        self.list_nodes()?;
+        self.save()?;
+        self.run.output.say(&format!(
+            "the nodes are now {}",
+            self.hosting.nodes.join(", ")
+        ));
+        before
+            .iter()
+            .filter(|id| !self.hosting.nodes.contains(id))
+            .try_for_each(|id| self.retire(id))
+    }
+
+    /// Compares the log with the checkpoint on this computer, which no restore of the machines brings back.
+    fn compare_log(&self) -> Outcome<String> {
+        let comparison = on_network(async {
+            let connections = self.cluster.network()?.connect()?;
+            let mut memory = LogMemory::new(
+                self.run.folder.path("checkpoints"),
+                connections,
+                self.cluster.fingerprint,
+            );
+            Ok(Box::pin(memory.check()).await)
+        })?;
+        match comparison {
+            Comparison::Same(says) => Ok(format!(
+                "The log was compared with this computer's checkpoint: {says}."
+            )),
+            Comparison::Unknown(why) => Ok(format!(
+                "The log was not compared with this computer's checkpoint: {why}."
+            )),
+            Comparison::Differs(how) => Err(Failure::new(
+                Exit::Invalid,
+                "the log has lost entries that this computer has seen",
+            )
+            .why(how)
+            .now("follow /usr/share/tally/runbooks/TallyLogLost.md")),
+        }
+    }
+}

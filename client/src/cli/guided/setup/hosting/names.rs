@@ -1,0 +1,159 @@
+//! Checks the DNS. Each name must lead to one machine, because only that machine can prove it to Let's Encrypt.
+
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs as _};
+
+/// A name with its addresses.
+#[derive(Debug, Clone)]
+pub(super) struct Name {
+    pub(super) text: String,
+    pub(super) ipv4: Vec<Ipv4Addr>,
+    ipv6: Vec<Ipv6Addr>,
+}
+
+/// A node to which a name on the cards may lead.
+pub(super) struct PageServer<'s> {
+    pub(super) name: &'s Name,
+    /// `None` if the machine does not answer.
+    pub(super) ipv6_addresses: Option<&'s [Ipv6Addr]>,
+}
+
+impl Name {
+    pub(super) fn resolve(text: &str) -> Self {
+        let found = (text, 0).to_socket_addrs().into_iter().flatten();
+        Self::with(text, found.map(|it| it.ip()))
+    }
+
+    fn with(text: &str, addresses: impl Iterator<Item = IpAddr>) -> Self {
+        let (mut ipv4, mut ipv6) = (Vec::new(), Vec::new());
+        for address in addresses {
+            match address {
+                IpAddr::V4(address) if !ipv4.contains(&address) => ipv4.push(address),
+                IpAddr::V6(address) if !ipv6.contains(&address) => ipv6.push(address),
+                IpAddr::V4(_) | IpAddr::V6(_) => {}
+            }
+        }
+        Self {
+            text: text.to_owned(),
+            ipv4,
+            ipv6,
+        }
+    }
+
+    /// Its only IPv4 address.
+    pub(super) fn address(&self) -> Option<Ipv4Addr> {
+        self.ipv4.first().copied().filter(|_| self.ipv4.len() == 1)
+    }
+
+    /// Whether both lead to the same, single machine.
+    pub(super) fn leads_like(&self, other: &Self) -> bool {
+        self.address().is_some() && self.address() == other.address()
+    }
+
+    /// What is wrong with a machine's own name.
+    pub(super) fn fault_as_host(&self) -> Option<String> {
+        let name = &self.text;
+        match self.ipv4.len() {
+            _ if name.parse::<IpAddr>().is_ok() => Some(format!(
+                "{name} is no name, so it gets no certificate; install by hand"
+            )),
+            0 => Some(format!(
+                "{name} leads nowhere; add an A record with the machine's IPv4 address to the DNS"
+            )),
+            1 => None,
+            _ => Some(format!(
+                "{name} leads to several machines; keep only one of its A records"
+            )),
+        }
+    }
+
+    /// Phones and Let's Encrypt prefer IPv6, so each such address must be the machine's.
+    pub(super) fn ipv6_fault(&self, own: &[Ipv6Addr]) -> Option<String> {
+        let foreign = self.ipv6.iter().find(|it| !own.contains(it))?;
+        Some(format!(
+            "{} has the AAAA record {foreign}, which is not its machine's address; correct or delete it",
+            self.text
+        ))
+    }
+}
+
+/// What is wrong with the names on the cards, each fault with its cure.
+pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<String> {
+    let is_free = |it: &&PageServer<'_>| {
+        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.leads_like(it.name))
+    };
+    let mut free = servers.iter().filter(is_free);
+    let mut faults = Vec::new();
+    for (index, page) in pages.iter().enumerate() {
+        let server = servers.iter().find(|it| page.leads_like(it.name));
+        let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
+            None if page.ipv4.is_empty() => "leads nowhere".to_owned(),
+            None if page.ipv4.len() > 1 => "leads to several machines".to_owned(),
+            None => "leads to a machine that runs no node".to_owned(),
+            Some((host, None)) => format!("leads to {}, which does not answer", host.text),
+            Some((host, Some(_))) if pages.iter().take(index).any(|it| it.leads_like(page)) => {
+                format!(
+                    "leads to {} like the cards' first name, so one failure would block both",
+                    host.text
+                )
+            }
+            Some((_, Some(own))) => {
+                faults.extend(page.ipv6_fault(own));
+                continue;
+            }
+        };
+        let target = free.next().map_or("ANOTHER-NODE", |it| &it.name.text);
+        faults.push(format!(
+            "{name} {fault}; set this record in the DNS: {name} CNAME {target}",
+            name = page.text
+        ));
+    }
+    faults
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn name(text: &str, addresses: &str) -> Name {
+        Name::with(
+            text,
+            addresses
+                .split_terminator(' ')
+                .map(|it| it.parse().unwrap()),
+        )
+    }
+
+    #[test]
+    fn page_faults_names_a_free_machine_that_answers() {
+        let hosts = [1, 2, 3].map(|n| name(&format!("n{n}"), &format!("192.0.2.{n}")));
+        let own = ["2001:db8::3".parse().unwrap()];
+        let addresses = [Some(&[][..]), None, Some(&own[..])];
+        let servers: Vec<_> = hosts
+            .iter()
+            .zip(addresses)
+            .map(|(name, ipv6_addresses)| PageServer {
+                name,
+                ipv6_addresses,
+            })
+            .collect();
+        for (second, expected) in [
+            ("192.0.2.3 2001:db8::3", ""),
+            (
+                "",
+                "b leads nowhere; set this record in the DNS: b CNAME n3",
+            ),
+            ("192.0.2.2 192.0.2.3", "b leads to several machines"),
+            ("192.0.2.9", "b leads to a machine that runs no node"),
+            ("192.0.2.2", "b leads to n2, which does not answer"),
+            ("192.0.2.1", "b leads to n1 like the cards' first name"),
+            ("192.0.2.3 2001:db8::9", "b has the AAAA record 2001:db8::9"),
+        ] {
+            let faults =
+                page_faults(&[name("a", "192.0.2.1"), name("b", second)], &servers).concat();
+            assert!(
+                faults.starts_with(expected) && faults.is_empty() == expected.is_empty(),
+                "{faults}"
+            );
+        }
+    }
+}

@@ -1,0 +1,165 @@
+//! Makes the keys of nodes that the signed election does not name yet: for one lost node, or for a recovery.
+
+use std::path::Path;
+
+use note::Origin;
+
+use super::Hosted;
+use crate::cli::guided::folder::Folder;
+use crate::cli::guided::setup::answers::MACHINES;
+use crate::cli::guided::setup::machines::{LogKey, Machine};
+use crate::cli::guided::setup::manifest::plan;
+use crate::cli::guided::setup::next::{HERE, Next, Stage};
+use crate::cli::guided::step::Step;
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, trust};
+
+/// The folders of the nodes that no longer take part.
+const RETIRED: &str = "retired";
+
+/// The unsigned version of a recovery.
+const RECOVERY: &str = "recovery";
+
+impl Hosted<'_> {
+    pub(super) fn add_node(&mut self, host: &str) -> Outcome<Next> {
+        let folder = &self.run.folder;
+        self.follow_members()?;
+        self.cluster.fetch_bundle(self.run.output)?;
+        let first = self
+            .hosting
+            .nodes
+            .first()
+            .map(String::as_str)
+            .unwrap_or_default();
+        let log = LogKey::read(&folder.path(&format!("{MACHINES}/{first}/log.key")))?;
+        let (typed, authority) = self.run.machines_passphrase()?;
+        let machine = Machine::numbered(self.next_ordinal(), host);
+        let line = self
+            .run
+            .write_machine(&machine, &log, &authority, &passphrase(&typed)?)?;
+        folder.write("machines.txt", self.present_lines()? + &line)?;
+        self.run.pack_machine(&machine, self.cluster.fingerprint)?;
+        let state = format!(
+            "The node {} on {host} has its keys, and its line in machines.txt.",
+            machine.id
+        );
+        Ok(next(state, "Replace a lost node"))
+    }
+
+    pub(super) fn recover(&mut self, copy: &Path) -> Outcome<Next> {
+        let (run, folder) = (self.run, &self.run.folder);
+        if let Ok(leader) = self.cluster.view_when(|_| true)?.leader() {
+            let what = format!(
+                "the cluster still has a leader, {}; nothing was changed",
+                leader.says.node
+            );
+            return Err(Failure::new(Exit::Usage, what).now(
+                "replace single nodes instead; if the log itself is lost, stop all nodes first",
+            ));
+        }
+        let (hosts, first) = (self.node_hosts()?, self.next_ordinal());
+        let origin = format!("{}/r{first}", run.answers.origin);
+        let parsed =
+            Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
+        let (typed, authority) = run.machines_passphrase()?;
+        let passphrase = passphrase(&typed)?;
+        let log = LogKey::new(&parsed, &passphrase)?;
+        let machines: Vec<Machine<'_>> = (first..)
+            .zip(&hosts)
+            .map(|(ordinal, host)| Machine::numbered(ordinal, host))
+            .collect();
+        folder.remove(RECOVERY)?;
+        let mut step = Step::new("recover manifest")
+            .option("--from", copy)
+            .option("--origin", &origin)
+            .option("--fingerprint", self.cluster.fingerprint.to_string())
+            .option("--out", folder.path(RECOVERY));
+        let mut lines = String::new();
+        for machine in &machines {
+            let (file, line) = (
+                format!("{MACHINES}/{}/line", machine.id),
+                run.write_machine(machine, &log, &authority, &passphrase)?,
+            );
+            folder.write(&file, &line)?;
+            step = step.option("--line", folder.path(&file));
+            lines += &line;
+        }
+        step.run(run.output)?;
+        // Until here the old nodes' folders are untouched.
+        machines
+            .iter()
+            .try_for_each(|it| run.pack_machine(it, self.cluster.fingerprint))?;
+        self.hosting.nodes = machines.iter().map(|it| it.id.clone()).collect();
+        self.save()?;
+        folder.write("machines.txt", lines)?;
+        folder.write("election.toml", plan(&run.answers, &origin))?;
+        let old = folder.list(MACHINES).into_iter();
+        old.filter(|id| !self.hosting.nodes.contains(id))
+            .try_for_each(|id| self.retire(&id))?;
+        let state = format!(
+            "The new nodes {} have their keys. {} has the version that names them, which is not signed yet.",
+            self.hosting.nodes.join(", "),
+            folder.quoted(RECOVERY)
+        );
+        Ok(next(state, "Go on from a backup"))
+    }
+
+    /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
+    fn present_lines(&self) -> Outcome<String> {
+        let folder = &self.run.folder;
+        let election = trust::open_at(&folder.path("bundle"), None)?.election;
+        let manifest = election.latest().manifest();
+        let nodes = manifest.nodes.iter().map(|it| ("node", it));
+        let all = nodes.chain(manifest.spares.iter().map(|it| ("spare", it)));
+        let lines = all.map(|(keyword, it)| {
+            format!(
+                "{keyword} {} {} {} {}",
+                it.ordinal, it.id, it.log, it.cosigner
+            )
+        });
+        let before = folder.read("machines.txt")?;
+        let witnesses = before
+            .lines()
+            .filter(|it| it.starts_with("witness "))
+            .map(str::to_owned);
+        Ok(lines.chain(witnesses).map(|line| line + "\n").collect())
+    }
+
+    /// Moves a node's folder aside, so that it is not installed again.
+    pub(super) fn retire(&self, id: &str) -> Outcome<()> {
+        let folder = &self.run.folder;
+        Folder::at(folder.path(RETIRED)).create()?;
+        std::fs::rename(
+            folder.path(MACHINES).join(id),
+            folder.path(RETIRED).join(id),
+        )
+        .or_unwritable(folder.root())
+    }
+
+    /// An ordinal is never used twice.
+    fn next_ordinal(&self) -> u64 {
+        let ids = [MACHINES, RETIRED]
+            .map(|name| self.run.folder.list(name))
+            .concat();
+        let ordinals = ids
+            .iter()
+            .filter_map(|id| id.strip_prefix('n')?.parse::<u64>().ok());
+        ordinals.max().unwrap_or_default().saturating_add(1)
+    }
+}
+
+fn passphrase(typed: &str) -> Outcome<keyfile::Passphrase> {
+    keyfile::Passphrase::parse(typed)
+        .or_fail(Exit::Usage, "the machines' passphrase cannot be used")
+}
+
+fn next(state: String, section: &str) -> Next {
+    Next {
+        state: vec![state],
+        stage: Stage::Signatures,
+        who: "two key holders".to_owned(),
+        place: HERE.to_owned(),
+        instructions: vec![format!(
+            "Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally)."
+        )],
+    }
+}

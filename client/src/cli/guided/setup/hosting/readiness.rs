@@ -1,0 +1,287 @@
+//! The end of a run: proves that alerts arrive, offers the freeze, fetches backups, and gives the verdict.
+
+use std::time::{Duration, Instant};
+
+use client_core::clock::{Clock as _, SystemClock};
+use dialoguer::Input;
+use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
+use receipt::leaf::Role;
+
+use super::Hosted;
+use super::settings::NTFY;
+use super::ssh::Ssh;
+use super::survey::Survey;
+use crate::cli::guided::setup::questions::opening;
+use crate::cli::guided::step::Step;
+use crate::cli::on_network;
+use crate::cli::operator::doctor::checklist;
+use crate::cli::shared::{Outcome, warn};
+
+/// The canary needs two reports, a minute apart.
+const STARTING: Duration = Duration::from_secs(150);
+const PAUSE: Duration = Duration::from_secs(5);
+
+/// The freeze is offered from this long before the night.
+const EVE_SECONDS: u64 = 48 * 3_600;
+
+const NEWEST_BACKUP: &str = "cd /var/lib/tally-backups && name=$(ls tally-*.tar | tail --lines 1) && echo \"$name\" && cat \"$name\"";
+
+/// A machine that sends alerts.
+struct Watcher<'w> {
+    title: &'w str,
+    ssh: &'w Ssh,
+}
+
+impl Watcher<'_> {
+    /// Lets a doctor ask this machine. Without a tunnel, its items stay unchecked.
+    fn join(&self, doctor: Step) -> Step {
+        match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
+            (Ok(prometheus), Ok(alertmanager)) => doctor
+                .option("--prometheus", prometheus.to_string())
+                .option("--alertmanager", alertmanager.to_string()),
+            (Err(error), _) | (_, Err(error)) => {
+                warn(&format!("no tunnel to Prometheus: {error}"));
+                doctor
+            }
+        }
+    }
+}
+
+impl Hosted<'_> {
+    pub(super) fn check_readiness(&mut self, survey: &Survey) -> Outcome<Readiness> {
+        let of_host = |host: &String| survey.servers.iter().find(|it| it.name.text == *host);
+        let watchers = self.hosting.watchers.iter().filter_map(of_host);
+        let watchers: Vec<Watcher<'_>> = watchers
+            .filter_map(|it| {
+                Some(Watcher {
+                    title: it.title(),
+                    ssh: it.ssh()?,
+                })
+            })
+            .collect();
+        let view = self.cluster.view_when(|_| true)?;
+        let frozen = view
+            .leader()
+            .ok()
+            .map(|it| !it.says.allowed_builds.is_empty());
+        let mut list = self.checklist(&watchers, self.doctor())?;
+        if frozen.is_some() && survey.faults(|it| it.is_needed).is_empty() {
+            list = self.wait_for_services(&watchers, list)?;
+            if state_of(&list, Topic::Alerts) == Some(State::NotChecked) {
+                self.test_alerts(&watchers)?;
+            }
+            if frozen == Some(false) {
+                self.offer_freeze()?;
+            }
+            list = self.checklist(&watchers, self.last_doctor()?)?;
+        }
+        watchers
+            .iter()
+            .try_for_each(|it| self.fetch_backup(it.ssh))?;
+        Ok(list)
+    }
+
+    fn doctor(&self) -> Step {
+        let addresses = self.run.answers.addresses();
+        Step::new("doctor --readiness")
+            .option("--nodes", self.cluster.nodes.join(","))
+            .option("--ca", &self.cluster.ca)
+            .options(
+                "--page",
+                [addresses.first].into_iter().chain(addresses.second),
+            )
+    }
+
+    /// Outside headquarters' networks the nodes show their own items only to an administrator.
+    fn last_doctor(&self) -> Outcome<Step> {
+        if self.hosting.desk_networks.is_empty() {
+            return Ok(self.doctor());
+        }
+        let signed = self
+            .run
+            .signed(self.doctor(), Role::Admin, 1, "to read the nodes' checks")?;
+        Ok(signed.unwrap_or_else(|| self.doctor()))
+    }
+
+    /// The checklist, in which every watcher must pass. `doctor` asks the first.
+    fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
+        let Some((first, others)) = watchers.split_first() else {
+            return self.ask(doctor);
+        };
+        let with_code = |step: Step| {
+            let code = self
+                .hosting
+                .alert_code
+                .filter(|_| step.has_option("--prometheus"));
+            step.options("--alert-code", code.map(|it| it.to_string()))
+        };
+        let mut list = self.ask(with_code(first.join(doctor)))?;
+        for watcher in others {
+            let own = self
+                .ask(with_code(watcher.join(self.doctor())))?
+                .checks
+                .into_iter();
+            let is_worse = |it: &Check| {
+                [Topic::Alerts, Topic::Backup].contains(&it.topic)
+                    && it.state != State::Proven
+                    && state_of(&list, it.topic) != Some(State::Missing)
+            };
+            let worse: Vec<Check> = own.filter(is_worse).collect();
+            list = list.with(worse);
+        }
+        Ok(list)
+    }
+
+    fn ask(&self, doctor: Step) -> Outcome<Readiness> {
+        let doctor = doctor.into_doctor()?;
+        on_network(Box::pin(doctor.readiness(self.run.output)))
+    }
+
+    fn wait_for_services(
+        &self,
+        watchers: &[Watcher<'_>],
+        mut list: Readiness,
+    ) -> Outcome<Readiness> {
+        let is_starting = |list: &Readiness| {
+            let topics = [Topic::Phones, Topic::Canary, Topic::Alerts];
+            topics
+                .iter()
+                .any(|it| state_of(list, *it) == Some(State::Missing))
+                || state_of(list, Topic::Backup) != Some(State::Proven)
+        };
+        let began = Instant::now();
+        if is_starting(&list) {
+            self.run.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
+        }
+        while is_starting(&list) && began.elapsed() < STARTING {
+            std::thread::sleep(PAUSE);
+            list = self.checklist(watchers, self.doctor())?;
+        }
+        Ok(list)
+    }
+
+    pub(super) fn alerts_target(&self) -> String {
+        match self.hosting.alerts.strip_prefix(NTFY) {
+            Some(topic) => format!(
+                "Alerts go to whoever subscribes to the secret topic {topic} in the app ntfy"
+            ),
+            None => "Alerts go to the webhook in hosting.toml".to_owned(),
+        }
+    }
+
+    fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> Outcome<()> {
+        let output = self.run.output;
+        output.say(&format!(
+            "{}. Warn the person on call.",
+            self.alerts_target()
+        ));
+        let is_wanted = self.options().alert_code.is_none()
+            && (self.run.options.list.yes
+                || output.ask_with_default("Send a test alert now?", true)?);
+        if !is_wanted {
+            return Ok(());
+        }
+        for watcher in watchers {
+            let list = self.ask(watcher.join(self.doctor()).flag("--test-alert"))?;
+            let alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
+            alerts.for_each(|it| output.say(&format!("{}: {}", watcher.title, it.says)));
+        }
+        while output.can_ask()
+            && state_of(&self.checklist(watchers, self.doctor())?, Topic::Alerts)
+                != Some(State::Proven)
+        {
+            let question = format!(
+                "The code in the {} test alerts, six digits (leave empty if one is missing)",
+                watchers.len()
+            );
+            let typed: String = Input::new()
+                .with_prompt(question)
+                .allow_empty(true)
+                .interact_text()?;
+            if typed.trim().is_empty() {
+                break;
+            }
+            self.hosting.alert_code = typed.replace([' ', '.'], "").parse().ok();
+            self.save()?;
+        }
+        Ok(())
+    }
+
+    fn offer_freeze(&self) -> Outcome<()> {
+        let (run, now) = (self.run, SystemClock::start().unix().get());
+        let question = "Freeze the build, so that no update changes the nodes before the night?";
+        let is_eve = opening(&run.answers)?.0.get().saturating_sub(now) <= EVE_SECONDS;
+        if !is_eve || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
+            return Ok(());
+        }
+        let step = run.signed(
+            self.cluster.step("cluster freeze"),
+            Role::Admin,
+            1,
+            "to freeze the build",
+        )?;
+        step.map_or(Ok(()), |step| step.run(run.output))
+    }
+
+    /// A machine that has no backup yet is no failure here; the checklist names it.
+    fn fetch_backup(&self, ssh: &Ssh) -> Outcome<()> {
+        let answer = ssh.run(NEWEST_BACKUP).unwrap_or_default();
+        let mut parts = answer.splitn(2, |byte| *byte == b'\n');
+        let is_plain = |name: &&str| name.starts_with("tally-") && !name.contains('/');
+        let name = parts
+            .next()
+            .and_then(|it| std::str::from_utf8(it).ok())
+            .filter(is_plain);
+        match (name, parts.next()) {
+            (Some(name), Some(bytes)) => self.run.folder.write(&format!("backups/{name}"), bytes),
+            (None, _) | (_, None) => Ok(()),
+        }
+    }
+}
+
+fn state_of(list: &Readiness, topic: Topic) -> Option<State> {
+    list.checks
+        .iter()
+        .find(|it| it.topic == topic)
+        .map(|it| it.state)
+}
+
+/// The verdict, and each item that is not proven with its remedy. `command` runs setup again.
+pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
+    let word = if list.verdict == Verdict::Ready {
+        "READY"
+    } else {
+        "NOT READY"
+    };
+    let (proven, all) = (list.count(State::Proven), list.checks.len());
+    let mut lines = vec![format!("{word}: {proven} of {all} items are proven.")];
+    for check in list.checks.iter().filter(|it| it.state != State::Proven) {
+        let remedy = match (check.topic, check.state) {
+            (Topic::Build, State::Missing) => {
+                format!(
+                    "on the eve, run `{command}` with a key holder; if her folder is on a stick, add --keys DIR"
+                )
+            }
+            (Topic::Alerts, State::NotChecked) => {
+                format!(
+                    "run `{command}` at a terminal, and type the code of its test alert; a script gives --alert-code CODE"
+                )
+            }
+            (Topic::Alerts | Topic::Backup | Topic::Canary | Topic::Phones, _) => {
+                format!(
+                    "fix any fault that is named above, and run `{command}`; docs/monitoring.md lists the services"
+                )
+            }
+            (Topic::Nodes | Topic::Build | Topic::Chairs | Topic::Staff, _) => {
+                check.remedy.clone().unwrap_or_default()
+            }
+        };
+        lines.push(format!(
+            "  {}: {}",
+            checklist::title(check.topic),
+            check.says
+        ));
+        lines.push(format!("    now: {remedy}"));
+    }
+    lines
+}

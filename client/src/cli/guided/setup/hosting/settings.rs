@@ -1,0 +1,219 @@
+//! How the machines are reached and watched. It is kept in `hosting.toml`, and may change after signing.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use clap::Args;
+use client_core::random::{Random as _, SystemRandom};
+use serde::{Deserialize, Serialize};
+
+use crate::cli::guided::folder::Folder;
+use crate::cli::operator::node::install::{host, network};
+use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
+
+pub(in crate::cli::guided::setup) const HOSTING: &str = "hosting.toml";
+
+/// The copy of the Debian package in the election's folder.
+pub(super) const PACKAGE: &str = "tally.deb";
+
+/// The service that gets the alerts by default. It needs no account.
+pub(super) const NTFY: &str = "https://ntfy.sh/";
+
+/// So many machines send alerts, so that the death of one of them is reported too.
+const WATCHERS: usize = 2;
+
+#[derive(Debug, Args)]
+pub(in crate::cli::guided::setup) struct HostingOptions {
+    /// Install the machines through `ssh`, as this user. She must be allowed to run `sudo` without a password.
+    #[arg(long, value_name = "USER", value_parser = user)]
+    pub(super) ssh_user: Option<String>,
+    /// The Debian package to install, also for an upgrade [default: the newest `tally_*.deb` in the current folder].
+    #[arg(long, value_name = "FILE")]
+    pub(super) package: Option<PathBuf>,
+    /// The webhook that gets the alerts [default: a new, secret topic at ntfy.sh].
+    #[arg(long, value_name = "URL", value_parser = webhook)]
+    alerts: Option<String>,
+    /// The code of a test alert, as the person on call has read it.
+    #[arg(long, value_name = "CODE")]
+    pub(super) alert_code: Option<u32>,
+    /// A network of headquarters, such as 192.0.2.0/24. Repeat it for each [default: /desk opens from everywhere].
+    #[arg(long = "desk-network", value_name = "NETWORK", value_parser = network)]
+    desk_networks: Vec<String>,
+    /// A machine without a node that runs the canary, backups and alerts.
+    #[arg(long, value_name = "HOST", value_parser = host)]
+    monitor: Option<String>,
+    /// Make the keys of a new node on this machine, if a node is lost and there is no spare.
+    #[arg(long, value_name = "HOST", value_parser = host, conflicts_with = "recover")]
+    pub(super) new_node: Option<String>,
+    /// If most nodes are lost: make new nodes for the same host names, which go on from this unpacked backup.
+    #[arg(long, value_name = "DIR")]
+    pub(super) recover: Option<PathBuf>,
+}
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(in crate::cli::guided::setup) struct Hosting {
+    pub(super) ssh_user: String,
+    pub(super) alerts: String,
+    pub(super) alert_code: Option<u32>,
+    pub(super) accepts_terms: bool,
+    pub(super) desk_networks: Vec<String>,
+    pub(super) monitor: Option<String>,
+    /// The slowest round trip before the first node was installed. It decides the timeouts of all nodes.
+    pub(super) round_trip_ms: u64,
+    /// The ids of the nodes that vote.
+    pub(super) nodes: Vec<String>,
+    /// The ids of the nodes that were installed once. Such a node must not begin again with an empty disk.
+    pub(super) installed: Vec<String>,
+    /// The hosts that save backups and send alerts. The first also runs the canary.
+    pub(super) watchers: Vec<String>,
+}
+
+impl Hosting {
+    pub(super) fn new(ssh_user: String, nodes: Vec<String>) -> Self {
+        let mut topic = merkle::sha256(&SystemRandom.seed()).to_hex();
+        topic.truncate(16);
+        Self {
+            ssh_user,
+            alerts: format!("{NTFY}tally-{topic}"),
+            nodes,
+            ..Self::default()
+        }
+    }
+
+    /// Replaces earlier answers by the options of this run.
+    pub(super) fn update(&mut self, options: &HostingOptions) -> Outcome<()> {
+        if !options.desk_networks.is_empty() && options.desk_networks != self.desk_networks {
+            if !self.installed.is_empty() {
+                return Err(Failure::new(
+                    Exit::Usage,
+                    "the nodes have their networks already; nothing was changed",
+                )
+                .now("change `desks.networks` in each node's node.toml, and restart the nodes"));
+            }
+            self.desk_networks.clone_from(&options.desk_networks);
+        }
+        if let Some(alerts) = options.alerts.clone().filter(|it| *it != self.alerts) {
+            (self.alerts, self.alert_code) = (alerts, None);
+        }
+        self.ssh_user = options
+            .ssh_user
+            .clone()
+            .unwrap_or_else(|| self.ssh_user.clone());
+        self.monitor = options.monitor.clone().or_else(|| self.monitor.take());
+        self.alert_code = options.alert_code.or(self.alert_code);
+        Ok(())
+    }
+
+    /// Keeps the watchers that remain, because they remember the log. The last nodes fill the gaps.
+    pub(super) fn choose_watchers(&mut self, node_hosts: &[&str]) {
+        if let Some(monitor) = self
+            .monitor
+            .clone()
+            .filter(|it| !self.watchers.contains(it))
+        {
+            self.watchers
+                .splice(..self.watchers.len().min(1), [monitor]);
+        }
+        let monitor = self.monitor.as_ref();
+        self.watchers
+            .retain(|it| node_hosts.contains(&it.as_str()) || monitor == Some(it));
+        for host in node_hosts.iter().rev() {
+            if self.watchers.len() < WATCHERS && !self.watchers.iter().any(|it| it == host) {
+                self.watchers.push((*host).to_owned());
+            }
+        }
+    }
+}
+
+/// The Debian package that the machines get.
+pub(super) struct Package {
+    pub(super) version: String,
+    pub(super) processor: String,
+}
+
+impl Package {
+    /// Copies a given or found package into the election's folder, and describes the one that is there.
+    pub(super) fn keep(given: Option<&Path>, folder: &Folder) -> Outcome<Self> {
+        let here = Folder::at(".").list("").into_iter();
+        let mut found = here.filter(|it| {
+            it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
+        });
+        let found = found.next_back().filter(|_| !folder.has(PACKAGE));
+        match given.or_else(|| found.as_deref().map(Path::new)) {
+            Some(file) => {
+                let package = Self::read(file)?;
+                folder.write(PACKAGE, files::read(file)?).map(|()| package)
+            }
+            None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
+            None => Err(
+                Failure::new(Exit::Usage, "Tally's Debian package is missing")
+                    .now("put it into the current folder, or give --package FILE"),
+            ),
+        }
+    }
+
+    fn read(file: &Path) -> Outcome<Self> {
+        let failed = format!("`{}` is not Tally's Debian package", file.display());
+        let read = Command::new("dpkg-deb")
+            .args([
+                "--showformat=${Package} ${Version} ${Architecture}",
+                "--show",
+                "--",
+            ])
+            .arg(file)
+            .output();
+        let read = read.or_fail(
+            Exit::Failed,
+            "cannot run `dpkg-deb`, which every Debian computer has",
+        )?;
+        match String::from_utf8_lossy(&read.stdout)
+            .split(' ')
+            .collect::<Vec<_>>()[..]
+        {
+            ["tally", version, processor] => Ok(Self {
+                version: version.to_owned(),
+                processor: processor.to_owned(),
+            }),
+            _ => Err(Failure::new(Exit::Usage, failed)
+                .why_each(String::from_utf8_lossy(&read.stderr).lines())),
+        }
+    }
+}
+
+pub(super) fn user(text: &str) -> Result<String, String> {
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
+    let is_name = !text.is_empty() && !text.starts_with('-') && text.chars().all(is_plain);
+    is_name
+        .then(|| text.to_owned())
+        .ok_or_else(|| "write only the user's name, such as admin".to_owned())
+}
+
+fn webhook(text: &str) -> Result<String, String> {
+    let address = reqwest::Url::parse(text)
+        .ok()
+        .filter(|it| matches!(it.scheme(), "http" | "https"));
+    address
+        .map(String::from)
+        .ok_or_else(|| "write an address such as https://ntfy.sh/TOPIC".to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn choose_watchers_keeps_those_that_remain() {
+        let mut hosting = Hosting::default();
+        for (monitor, hosts, expected) in [
+            (None, ["n1", "n2", "n3"], ["n3", "n2"]),
+            (None, ["n2", "n3", "n4"], ["n3", "n2"]),
+            (None, ["n2", "n4", "n5"], ["n2", "n5"]),
+            (Some("own"), ["n2", "n4", "n5"], ["own", "n5"]),
+        ] {
+            hosting.monitor = monitor.map(str::to_owned);
+            hosting.choose_watchers(&hosts);
+            assert_eq!(hosting.watchers, expected);
+        }
+    }
+}

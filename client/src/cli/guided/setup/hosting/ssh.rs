@@ -1,0 +1,181 @@
+//! Runs commands as root on a machine, through the system's `ssh`. Host keys and passwords stay its own questions.
+
+use std::io::{self, BufRead as _, BufReader, Write as _};
+use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::process::{self, Child, ChildStdout, Command, Stdio};
+use std::time::Duration;
+
+use client_core::shell;
+use tempfile::TempDir;
+
+/// The exit code of `ssh` for its own errors.
+const SSH_FAILED: i32 = 255;
+
+/// A file for a machine: its name and its content.
+pub(super) type SentFile = (String, Vec<u8>);
+
+/// One connection, which all commands share. It ends when it is dropped.
+pub(super) struct Ssh {
+    destination: String,
+    is_root: bool,
+    can_ask: bool,
+    sockets: TempDir,
+}
+
+/// Why a command has failed, with the last lines that it printed.
+#[derive(Debug, derive_more::Display)]
+pub(super) enum SshError {
+    Connection(String),
+    Command(String),
+}
+
+impl From<io::Error> for SshError {
+    fn from(error: io::Error) -> Self {
+        Self::Connection(format!("cannot run `ssh`: {error}"))
+    }
+}
+
+impl Ssh {
+    pub(super) fn new(user: &str, host: &str, can_ask: bool) -> Result<Self, SshError> {
+        Ok(Self {
+            destination: format!("{user}@{host}"),
+            is_root: user == "root",
+            can_ask,
+            // The path of a socket must be short.
+            sockets: tempfile::Builder::new()
+                .prefix("tally-")
+                .tempdir_in("/tmp")?,
+        })
+    }
+
+    /// Runs lines of bash, and returns what they print.
+    pub(super) fn run(&self, script: &str) -> Result<Vec<u8>, SshError> {
+        finish(self.start(script)?)
+    }
+
+    /// Copies the files to the machine, and runs `prepare-machine` with them.
+    pub(super) fn prepare(&self, files: &[SentFile]) -> Result<(), SshError> {
+        let mut child = self.start(include_str!("receive.sh"))?;
+        if let Some(mut input) = child.stdin.take() {
+            let sent = files.iter().try_for_each(|(name, bytes)| {
+                writeln!(input, "{} {name}", bytes.len())?;
+                input.write_all(bytes)
+            });
+            // If the script has ended early, its exit code and its message say why.
+            let _ = sent.and_then(|()| writeln!(input, "end"));
+        }
+        finish(child).map(drop)
+    }
+
+    /// Starts `inspect.sh`, and returns the text of the machine's facts.
+    pub(super) fn inspect(&self) -> Result<(String, Prober), SshError> {
+        let mut child = self.start(include_str!("inspect.sh"))?;
+        let mut answers = BufReader::new(
+            child
+                .stdout
+                .take()
+                .ok_or_else(|| io::Error::from(io::ErrorKind::BrokenPipe))?,
+        );
+        let mut facts = String::new();
+        for line in (&mut answers).lines() {
+            match line?.as_str() {
+                // A user's shell may print a greeting first.
+                "# facts" => facts.clear(),
+                "# end" => return Ok((facts, Prober { child, answers })),
+                line => facts.extend([line, "\n"]),
+            }
+        }
+        finish(child)?;
+        Err(SshError::Command("it has printed no facts".to_owned()))
+    }
+
+    /// Forwards a free port of this computer to a port that only the machine itself can reach.
+    pub(super) fn tunnel(&self, port: u16) -> Result<SocketAddr, SshError> {
+        // The shared connection may have ended during a question.
+        self.run("true")?;
+        let own = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let ports = format!("{own}:127.0.0.1:{port}");
+        finish(self.command(&["-O", "forward", "-L", &ports]).spawn()?)?;
+        Ok(own)
+    }
+
+    fn start(&self, script: &str) -> io::Result<Child> {
+        let sudo = if self.is_root { "" } else { "sudo -n " };
+        let line = format!("{sudo}bash -c '{}'", script.replace('\'', r"'\''"));
+        self.command(&[]).arg(line).spawn()
+    }
+
+    fn command(&self, options: &[&str]) -> Command {
+        let socket = format!(
+            "ControlPath={}",
+            shell::path(self.sockets.path().join("ssh"))
+        );
+        let batch = if self.can_ask {
+            "BatchMode=no"
+        } else {
+            "BatchMode=yes"
+        };
+        let settings = [
+            &socket,
+            batch,
+            "ControlMaster=auto",
+            "ControlPersist=120",
+            "ConnectTimeout=10",
+            "ServerAliveInterval=10",
+        ];
+        let mut command = Command::new("ssh");
+        // A wrong AAAA record must not hide the machine's other faults.
+        command.args(["-4", "-T"]).args(options);
+        command.args(settings.into_iter().flat_map(|setting| ["-o", setting]));
+        command.args(["--", &self.destination]);
+        command
+            .stdin(Stdio::piped())
+            .stdout(Stdio::piped())
+            .stderr(Stdio::piped());
+        command
+    }
+}
+
+impl Drop for Ssh {
+    fn drop(&mut self) {
+        // Without this, the connection ends by itself when it is idle.
+        let _ = self.command(&["-O", "exit"]).output();
+    }
+}
+
+/// A machine that listens on its ports, and tries those of others. It stops when this is dropped.
+pub(super) struct Prober {
+    child: Child,
+    answers: BufReader<ChildStdout>,
+}
+
+impl Prober {
+    /// How long the machine takes to open a connection; `None` if it cannot.
+    pub(super) fn round_trip(&mut self, address: Ipv4Addr, port: u16) -> Option<Duration> {
+        writeln!(self.child.stdin.as_mut()?, "{address} {port}").ok()?;
+        let mut answer = String::new();
+        self.answers.read_line(&mut answer).ok()?;
+        answer.trim().parse().ok().map(Duration::from_micros)
+    }
+}
+
+impl Drop for Prober {
+    fn drop(&mut self) {
+        // Waiting closes the script's input. Port 80 must be free before certbot runs.
+        let _ = self.child.wait();
+    }
+}
+
+fn finish(child: Child) -> Result<Vec<u8>, SshError> {
+    let process::Output {
+        status,
+        stdout,
+        stderr,
+    } = child.wait_with_output()?;
+    let message = String::from_utf8_lossy(&stderr).trim().to_owned();
+    match status.code() {
+        Some(0) => Ok(stdout),
+        Some(SSH_FAILED) | None => Err(SshError::Connection(message)),
+        Some(_) => Err(SshError::Command(message)),
+    }
+}

@@ -1,0 +1,253 @@
+//! Looks at all machines, and lists all their faults at once. It changes nothing.
+
+use std::net::{SocketAddr, TcpStream};
+use std::time::Duration;
+
+use client_core::clock::{Clock as _, SystemClock};
+
+use super::facts::{Expected, MachineFacts};
+use super::names::{Name, PageServer, page_faults};
+use super::settings::{Hosting, Package};
+use super::ssh::{Prober, Ssh, SshError};
+use crate::cli::operator::node::settings::SLOWEST_ROUND_TRIP_MS;
+use crate::cli::shared::Output;
+
+/// The ports for certbot and for phones.
+const PUBLIC_PORTS: [u16; 2] = [80, 443];
+
+/// The ports for consensus and for metrics.
+const PRIVATE_PORTS: [u16; 2] = [7101, 7102];
+
+const CONNECT: Duration = Duration::from_secs(3);
+
+/// A round trip is the shortest of so many, because a busy machine adds its own delay.
+const TRIES: usize = 5;
+
+/// A machine of the cluster.
+pub(super) struct Server {
+    /// Its node; `None` for the machine that only watches.
+    pub(super) id: Option<String>,
+    /// False for a spare, and for a new node that does not vote yet.
+    pub(super) is_needed: bool,
+    pub(super) name: Name,
+    /// `None` until it has answered.
+    pub(super) access: Option<(Ssh, MachineFacts)>,
+    pub(super) faults: Vec<String>,
+}
+
+impl Server {
+    pub(super) fn new(id: Option<String>, host: &str, is_needed: bool) -> Self {
+        let name = Name::resolve(host);
+        Self {
+            id,
+            is_needed,
+            name,
+            access: None,
+            faults: Vec::new(),
+        }
+    }
+
+    pub(super) fn title(&self) -> &str {
+        self.id.as_deref().unwrap_or(&self.name.text)
+    }
+
+    pub(super) fn ssh(&self) -> Option<&Ssh> {
+        self.access.as_ref().map(|(ssh, _)| ssh)
+    }
+
+    pub(super) fn facts(&self) -> Option<&MachineFacts> {
+        self.access.as_ref().map(|(_, facts)| facts)
+    }
+
+    /// Whether it has answered, and lacks its node or its firewall.
+    pub(super) fn is_new(&self) -> bool {
+        let lacks_node = |it: &MachineFacts| {
+            self.id
+                .as_ref()
+                .is_some_and(|id| !it.installed_nodes.contains(id))
+        };
+        self.facts()
+            .is_some_and(|it| !it.has_firewall || lacks_node(it))
+    }
+}
+
+/// All machines and the names on the cards.
+pub(super) struct Survey {
+    pub(super) servers: Vec<Server>,
+    pub(super) pages: Vec<Name>,
+    /// The slowest between two machines, as far as one of them is bare.
+    pub(super) round_trip_ms: u64,
+}
+
+/// What a survey needs besides the names.
+pub(super) struct Surveyor<'s> {
+    pub(super) hosting: &'s Hosting,
+    pub(super) package: &'s Package,
+    pub(super) fingerprint: &'s str,
+    pub(super) output: Output,
+}
+
+impl Surveyor<'_> {
+    pub(super) fn survey(&self, mut servers: Vec<Server>, pages: Vec<Name>) -> Survey {
+        let mut probers: Vec<Option<Prober>> = Vec::new();
+        let mut taken: Vec<Name> = Vec::new();
+        for server in &mut servers {
+            let twin = taken.iter().find(|it| it.leads_like(&server.name));
+            let twin = twin.map(|it| {
+                format!(
+                    "{} leads to the same machine as {}; correct its A record",
+                    server.name.text, it.text
+                )
+            });
+            server.faults.extend(server.name.fault_as_host().or(twin));
+            taken.push(server.name.clone());
+            probers.push(
+                server
+                    .faults
+                    .is_empty()
+                    .then(|| self.inspect(server))
+                    .flatten(),
+            );
+        }
+        let mut round_trip_ms = 0;
+        for (index, server) in servers.iter_mut().enumerate() {
+            check_public_ports(server);
+            let others = probers
+                .iter_mut()
+                .zip(&taken)
+                .enumerate()
+                .filter(|(other, _)| *other != index);
+            for (_, (prober, source)) in others {
+                let measured = prober
+                    .as_mut()
+                    .and_then(|it| check_private_ports(server, it, source));
+                round_trip_ms = round_trip_ms.max(measured.unwrap_or_default());
+            }
+        }
+        Survey {
+            servers,
+            pages,
+            round_trip_ms,
+        }
+    }
+
+    fn inspect(&self, server: &mut Server) -> Option<Prober> {
+        let (user, host) = (&self.hosting.ssh_user, &server.name.text);
+        let answered = Ssh::new(user, host, self.output.can_ask()).and_then(|ssh| {
+            let (text, prober) = ssh.inspect()?;
+            let facts =
+                toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
+            Ok((ssh, facts, prober))
+        });
+        let (ssh, facts, prober): (Ssh, MachineFacts, Prober) = match answered {
+            Ok(answered) => answered,
+            Err(error) => {
+                server.faults.push(login_fault(&error, user, host));
+                return None;
+            }
+        };
+        let expected = Expected {
+            package: self.package,
+            fingerprint: self.fingerprint,
+            node: server.id.as_deref(),
+            time: SystemClock::start().unix().get(),
+        };
+        server.faults.extend(facts.faults(&expected));
+        server
+            .faults
+            .extend(server.name.ipv6_fault(&facts.ipv6_addresses));
+        server.access = Some((ssh, facts));
+        Some(prober)
+    }
+}
+
+impl Survey {
+    /// The faults of the machines that `is_wanted` accepts, and of the names on the cards.
+    pub(super) fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
+        let servers = self.servers.iter().filter(|it| is_wanted(it));
+        let own = servers.flat_map(|it| {
+            it.faults
+                .iter()
+                .map(|fault| format!("{}: {fault}", it.title()))
+        });
+        let nodes = self
+            .servers
+            .iter()
+            .filter(|it| it.is_needed && it.id.is_some());
+        let nodes = nodes.map(|it| PageServer {
+            name: &it.name,
+            ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
+        });
+        own.chain(page_faults(&self.pages, &nodes.collect::<Vec<_>>()))
+            .collect()
+    }
+}
+
+fn login_fault(error: &SshError, user: &str, host: &str) -> String {
+    let message = error.to_string();
+    let cause = message
+        .lines()
+        .last()
+        .unwrap_or_default()
+        .trim_end_matches('.');
+    match error {
+        SshError::Connection(_) => {
+            format!(
+                "no login ({cause}); start the machine, and try `ssh {user}@{host}` until it works"
+            )
+        }
+        SshError::Command(_) => format!(
+            "{user} cannot run commands as root ({cause}); as root there, install `sudo` and run: \
+             echo '{user} ALL=(ALL) NOPASSWD: ALL' > /etc/sudoers.d/tally"
+        ),
+    }
+}
+
+/// The ports among these on which `inspect.sh` listens.
+fn listening(server: &Server, ports: [u16; 2]) -> Vec<u16> {
+    let listens = |port: &u16| {
+        server
+            .facts()
+            .is_some_and(|it| (*port == 80 || !it.has_firewall) && !it.busy_ports.contains(port))
+    };
+    ports.into_iter().filter(listens).collect()
+}
+
+fn check_public_ports(server: &mut Server) {
+    let (Some(address), true) = (server.name.address(), server.id.is_some()) else {
+        return;
+    };
+    for port in listening(server, PUBLIC_PORTS) {
+        if TcpStream::connect_timeout(&SocketAddr::from((address, port)), CONNECT).is_err() {
+            server.faults.push(format!(
+                "port {port} is closed; open it to everybody in your provider's firewall"
+            ));
+        }
+    }
+}
+
+/// Returns the round trip in milliseconds, if a port is open.
+fn check_private_ports(server: &mut Server, prober: &mut Prober, source: &Name) -> Option<u64> {
+    let (address, source) = (
+        server.name.address().filter(|_| server.id.is_some())?,
+        &source.text,
+    );
+    let mut times = Vec::new();
+    for port in listening(server, PRIVATE_PORTS) {
+        let before = times.len();
+        times.extend((0..TRIES).map_while(|_| prober.round_trip(address, port)));
+        if times.len() == before {
+            server.faults.push(format!(
+                "port {port} is closed to {source}; open it in your provider's firewall"
+            ));
+        }
+    }
+    let shortest = u64::try_from(times.into_iter().min()?.as_millis()).ok()?;
+    if shortest > SLOWEST_ROUND_TRIP_MS {
+        server.faults.push(format!(
+            "a round trip to {source} takes {shortest} ms, and {SLOWEST_ROUND_TRIP_MS} ms is the limit; rent machines that are closer together"
+        ));
+        return None;
+    }
+    Some(shortest)
+}
