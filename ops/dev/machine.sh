@@ -4,17 +4,20 @@
 set -euo pipefail
 
 packages=(systemd systemd-sysv dbus udev iproute2 iputils-ping procps curl ca-certificates adduser libstdc++6
-    openssh-server openssh-client)
+    openssh-server openssh-client sudo)
 # For `apt-get install` on the machines.
-downloads=(prometheus prometheus-alertmanager haproxy chrony nftables poppler-utils)
+downloads=(prometheus prometheus-alertmanager haproxy chrony nftables poppler-utils certbot pebble nginx-light)
 
-# Runs on the machine. Its administrator's home has one key, which opens every other machine.
+# Runs on the machine. Root's key opens every other machine as the user admin. As in cloud images, root cannot log in.
 administrator='
     mkdir -p -m 700 ~root/.ssh
     cd ~root/.ssh
     ssh-keygen -q -t ed25519 -N "" -C tests -f id_ed25519
-    cp id_ed25519.pub authorized_keys
-    printf "* %s\n" "$(cut -d " " -f 1-2 /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts'
+    printf "* %s\n" "$(cut -d " " -f 1-2 /etc/ssh/ssh_host_ed25519_key.pub)" >known_hosts
+    useradd --create-home --shell /bin/bash admin
+    install -D -m 644 id_ed25519.pub ~admin/.ssh/authorized_keys
+    echo "admin ALL=(ALL) NOPASSWD: ALL" >/etc/sudoers.d/admin
+    echo "PermitRootLogin no" >/etc/ssh/sshd_config.d/root.conf'
 export administrator
 
 say() { printf '%s\n' "$*" >&2; }

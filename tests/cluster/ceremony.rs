@@ -31,7 +31,7 @@ const TYPED: [(&str, &str); 5] = [
 /// The pages on the election, on a lost node, and on expiring certificates and backups.
 const PAGES: [&str; 3] = [
     include_str!("../../docs/ceremony.md"),
-    include_str!("../../docs/recovery.md"),
+    include_str!("../../docs/by-hand.md"),
     include_str!("../../docs/operations.md"),
 ];
 

@@ -1,4 +1,4 @@
-//! Follows `docs/drill.md` on the machines of `docs/install.md`, with 1,765 precincts, and switches the leader off.
+//! Follows `docs/drill.md` on the machines of `docs/by-hand.md`, with 1,765 precincts, and switches the leader off.
 
 use std::time::Duration;
 
@@ -6,17 +6,17 @@ use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::figures::Figures;
 
-use crate::guide::{INSTALL, follow, run};
-use crate::machine::{Host, Machine, wait_until};
-use crate::package;
+use crate::guide::{BY_HAND, follow, install_by_hand, run};
+use crate::machine::{Machine, wait_until};
+use crate::party::Party;
 
 const PAGE: &str = include_str!("../../docs/drill.md");
 
 /// Installs a rehearsal with a full roster, which replaces the guide's three precincts.
-fn install(desk: &Machine) {
+fn install(party: &Party) {
+    let desk = &party.desk;
     let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
     let roster = lists::import::with_canary(&night.roster, lists::import::Night::Iowa2020).unwrap();
-    desk.copy(&package::package(), "tally_1.deb");
     // These machines leave out the packages that `tally` recommends.
     desk.run("apt-get install --yes -qq poppler-utils; mkdir ours");
     desk.write("ours/roster.txt", &roster.to_string());
@@ -26,10 +26,8 @@ fn install(desk: &Machine) {
         "players.csv",
         "Name,Phone\nAna,515 555 0101\nBen,515 555 0102\n",
     );
-    let page = INSTALL.replace("cat > election.toml", "cp ours/* .\ncat > election.toml");
-    follow(desk, "desk", &page, |section| {
-        section.starts_with(['1', '2', '3', '4', '5', '6'])
-    });
+    let page = BY_HAND.replace("cat > election.toml", "cp ours/* .\ncat > election.toml");
+    install_by_hand(party, &page);
 }
 
 /// Waits for the line of `tally drill run` that has these words.
@@ -50,10 +48,9 @@ fn line_with(desk: &Machine, words: &str) -> String {
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
-    let host = Host::open();
-    let desk = host.boot("desk");
-    let mut nodes = Vec::from(["n1", "n2", "n3"].map(|name| (name, host.boot(name))));
-    install(&desk);
+    let mut party = Party::rent();
+    install(&party);
+    let desk = &party.desk;
     let page = PAGE
         .replace(" --key=", " --yes --key=")
         .replace("--minutes 60", "--minutes 4")
@@ -61,31 +58,30 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
             "drill run drill",
             "drill run drill > said 2>&1 < /dev/null &",
         );
-    follow(&desk, "desk", &page, |section| {
+    follow(desk, "desk", &page, |section| {
         section.starts_with(['1', '2', '3'])
     });
     run(
-        &desk,
-        &line_with(&desk, "headquarters chairs").replace("REGISTRAR", "registrar-1"),
+        desk,
+        &line_with(desk, "headquarters chairs").replace("REGISTRAR", "registrar-1"),
     );
 
-    let cue = line_with(&desk, "Switch off the leading node");
-    let (_, leader) = nodes.remove(
-        nodes
-            .iter()
-            .position(|(name, _)| cue.contains(name))
-            .unwrap(),
-    );
-    leader.cut_power();
-    line_with(&desk, "Switch it on again");
-    line_with(&desk, "The chairs have finished");
+    let cue = line_with(desk, "Switch off the leading node");
+    let leader = *party
+        .machines
+        .keys()
+        .find(|name| cue.contains(*name))
+        .unwrap();
+    party.machines.remove(leader).unwrap().cut_power();
+    line_with(desk, "Switch it on again");
+    line_with(desk, "The chairs have finished");
     println!(
         "{}",
-        run(&desk, "cat said; tally drill score drill | tail --lines 30")
+        run(desk, "cat said; tally drill score drill | tail --lines 30")
     );
 
     let score: Value =
-        serde_json::from_str(&run(&desk, "tally drill score drill --json || test $? = 1")).unwrap();
+        serde_json::from_str(&run(desk, "tally drill score drill --json || test $? = 1")).unwrap();
     let number = |path: &str| score.pointer(path).unwrap().as_u64().unwrap();
     assert_eq!(
         [&score["system"], &score["headquarters"]],

@@ -1,7 +1,7 @@
 #!/bin/bash
-# Runs the machines of one test, as the first process of its own namespaces. It reads orders: `boot NAME`, and `wipe
-# NAME` for a machine that has ended. Its input ends when the test has ended or was killed. It then ends all machines
-# and removes all their files.
+# Runs the machines of one test, as the first process of its own namespaces. It reads orders: `boot NAME`, `wipe NAME`
+# for a machine that has ended, and `delay NAME` for one that runs. Its input ends when the test has ended or was killed.
+# It then ends all machines and removes all their files.
 #
 #   host.sh ROOT FOLDER   the shared root file system, and the folder for the changes of each machine
 root=$1 folder=$2
@@ -19,10 +19,13 @@ identify() {
     cat >"$etc/hosts" <<END
 127.0.0.1 localhost
 10.32.0.11 n1.example n1 report.example
-10.32.0.12 n2.example n2 report.example
-10.32.0.13 n3.example n3 report2.example
+10.32.0.12 n2.example n2 report2.example
+10.32.0.13 n3.example n3
 10.32.0.14 n4.example n4
 10.32.0.15 desk.example desk
+10.32.0.16 outside.example outside acme.example ntfy.sh
+10.32.0.17 results.example results
+10.32.0.18 n5.example n5
 END
     address=$(awk -v name="$name" '$3 == name { print $1 }' "$etc/hosts")
     printf '[Match]\nName=host0\n[Network]\nAddress=%s/24\nIPv6AcceptRA=no\n' "$address" >"$etc/systemd/network/10-host0.network"
@@ -51,6 +54,19 @@ boot() {
     echo "$name has ended with $status"
 }
 
+# Leads a machine's packets through delay.py, because not every kernel has netem.
+delay() {
+    local name=$1
+    ip link add "via-$name" type bridge
+    ip tuntap add mode tap name "near-$name"
+    ip tuntap add mode tap name "far-$name"
+    python3 -B "$(dirname "$0")/delay.py" 10 "near-$name" "far-$name" &
+    ip link set "near-$name" master "via-$name" up
+    ip link set "far-$name" master machines up
+    ip link set "vb-$name" master "via-$name"
+    ip link set "via-$name" up
+}
+
 # systemd-nspawn stores files of each machine in /run, identified only by the machine's name.
 mount -t tmpfs tmpfs /run
 ip link set lo up
@@ -58,6 +74,10 @@ ip link add machines type bridge
 ip address add 10.32.0.1/24 dev machines
 ip link set machines up
 while read -r order name; do
+    if [ "$order" = delay ]; then
+        delay "$name"
+        continue
+    fi
     # An earlier machine with this name must have ended.
     if [ -n "${lives[$name]:-}" ]; then wait "${lives[$name]}"; fi
     case $order in

@@ -58,7 +58,7 @@ impl Host {
         Self { process, folder }
     }
 
-    /// Boots a machine, `n1` to `n4` or `desk`, from the bare root file system. A machine whose power was cut keeps its
+    /// Boots a machine, `n1` to `n5`, `desk`, `outside` or `results`, from the bare root file system. A machine whose power was cut keeps its
     /// disk.
     pub(crate) fn boot(&self, name: &'static str) -> Machine {
         self.order("boot", name);
@@ -73,6 +73,11 @@ impl Host {
         let name = machine.name;
         machine.cut_power();
         self.order("wipe", name);
+    }
+
+    /// Delays a machine's packets by 10 ms in each direction. A round trip between two such machines takes 40 ms.
+    pub(crate) fn delay(&self, machine: &Machine) {
+        self.order("delay", machine.name);
     }
 
     fn order(&self, order: &str, name: &str) {

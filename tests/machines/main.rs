@@ -8,13 +8,19 @@ mod drill;
 #[cfg(test)]
 mod guide;
 #[cfg(test)]
-mod machine;
+mod internet;
 #[cfg(test)]
-mod monitor;
+mod machine;
 #[cfg(test)]
 mod package;
 #[cfg(test)]
+mod party;
+#[cfg(test)]
+mod proxy;
+#[cfg(test)]
 mod services;
+#[cfg(test)]
+mod setup;
 #[cfg(test)]
 mod straw_poll;
 #[cfg(test)]

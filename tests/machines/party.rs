@@ -1,0 +1,191 @@
+//! A party's volunteer with her computer, who has rented machines and runs `tally election setup`.
+
+use std::collections::BTreeMap;
+use std::time::{SystemTime, UNIX_EPOCH};
+
+use headquarters::{ChairRequest, Wish, signed_text};
+use note::SignedNote;
+use serde_json::json;
+
+use crate::guide::{RESUME, follow, run};
+use crate::internet::Internet;
+use crate::machine::{Host, Machine};
+use crate::package;
+
+/// Stands in for the people who type passphrases.
+pub(crate) const PASSPHRASES: &str = "(umask 077; mkdir typed; cd typed
+echo 'correct horse battery' | tee ana ben cleo machines tally-passphrase)
+export CREDENTIALS_DIRECTORY=~/typed";
+
+/// Stands in for the answers at the terminal. The night is tomorrow.
+pub(crate) const ANSWERS: &str = "--election poll --time-zone America/Chicago \
+    --opens \"$(date --date tomorrow --iso-8601=seconds)\" --pages report.example --second-pages report2.example \
+    --machines n1.example,n2.example,n3.example --spare n4.example --holder Ana --holder Ben --holder Cleo";
+
+pub(crate) const PRECINCTS: &str = "County,Precinct\nAlder,Library\nBirchwood,Library\n";
+
+/// The first command, without a rehearsal before it.
+pub(crate) const FROM_LIST: &str =
+    "precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park'";
+
+pub(crate) const NODES: [&str; 3] = ["n1", "n2", "n3"];
+
+/// The volunteer's network lets only these ports out.
+const FIREWALL: &str = "apt-get install --yes -qq nftables
+nft 'table inet home { chain out { type filter hook output priority 0; oif host0 tcp dport != { 22, 80, 443 } reject; }; }'";
+
+/// The fields are dropped in this order, and the host ends all machines.
+pub(crate) struct Party {
+    pub(crate) desk: Machine,
+    pub(crate) machines: BTreeMap<&'static str, Machine>,
+    pub(crate) internet: Internet,
+    pub(crate) host: Host,
+}
+
+/// A text of the manual, with options in place of what people type at prompts.
+pub(crate) fn without_prompts(text: &str) -> String {
+    text.replace(
+        "setup rehearsal",
+        &format!("setup rehearsal {ANSWERS} --ssh-user admin"),
+    )
+    .replace(
+        "election setup ",
+        "election setup --yes --passphrases ~/typed ",
+    )
+    .replace("election sign ", "election sign --yes ")
+    .replace(
+        " --key=holders/{ana,ben}/admin",
+        " --key holders/ana/admin.key --key holders/ben/admin",
+    )
+    .replace(" --key=holders/{", " --yes --key=holders/{")
+}
+
+impl Party {
+    /// Three bare machines. The spare's name is not in the DNS yet.
+    pub(crate) fn rent() -> Self {
+        let host = Host::open();
+        let internet = Internet::start(&host);
+        let desk = internet.rent(&host, "desk");
+        package::install(&desk);
+        desk.run("mv tally.deb tally_1.deb; sed --in-place /n4.example/d /etc/hosts 2>/dev/null");
+        desk.run(FIREWALL);
+        desk.write("precincts.csv", PRECINCTS);
+        run(&desk, PASSPHRASES);
+        let machines = NODES.map(|name| (name, internet.rent(&host, name))).into();
+        Self {
+            desk,
+            machines,
+            internet,
+            host,
+        }
+    }
+
+    /// Runs setup with these words. Returns its exit code and all that it has printed.
+    pub(crate) fn try_setup(&self, words: &str) -> (Option<i32>, String) {
+        let command = without_prompts(&format!("tally election setup {words} 2>&1"));
+        let output = self.desk.try_run(&format!("{RESUME}{command}"));
+        let said = String::from_utf8_lossy(&output.stdout).into_owned();
+        println!("$ tally election setup {words}\n{said}");
+        (output.status.code(), said)
+    }
+
+    pub(crate) fn setup(&self, words: &str) -> String {
+        let (code, said) = self.try_setup(words);
+        assert_eq!(code, Some(0), "{said}");
+        said
+    }
+
+    /// Signs the election, installs the machines, and goes to the election's folder.
+    pub(crate) fn install(&self) -> String {
+        let said = self.setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
+        run(&self.desk, "cd live; . ./tally.env");
+        said
+    }
+
+    /// Pastes the blocks below these headings of a page.
+    pub(crate) fn follow(&self, page: &str, is_wanted: fn(&str) -> bool) {
+        follow(&self.desk, "desk", &without_prompts(page), is_wanted);
+        run(&self.desk, ". ./tally.env");
+    }
+
+    /// Edits the DNS, which is the file `hosts` of each machine.
+    pub(crate) fn edit_names(&self, script: &str) {
+        for machine in self
+            .machines
+            .values()
+            .chain([&self.desk, &self.internet.outside])
+        {
+            machine.run(&format!("sed --in-place '{script}' /etc/hosts"));
+        }
+    }
+
+    pub(crate) fn add_machine(&mut self, name: &'static str) {
+        self.machines
+            .insert(name, self.internet.rent(&self.host, name));
+    }
+
+    pub(crate) fn destroy(&mut self, name: &str) {
+        self.host.destroy(self.machines.remove(name).unwrap());
+    }
+
+    pub(crate) fn get_receipt(&self) {
+        run(&self.desk, "tally canary --key canary.key --reports 1");
+    }
+
+    /// Gives each chair a new card, whose page reports that she has practised.
+    pub(crate) fn practise(&self) {
+        let genesis = run(&self.desk, "tally election fingerprint | tail --lines 1");
+        for unit in ["alder-library", "birchwood-library"] {
+            let replace = format!(
+                "tally key replace --unit {unit} --out {unit}.key --reason lost --key=holders/{{ana,ben}}/registrar.key"
+            );
+            let file = tempfile::NamedTempFile::new().unwrap();
+            let script = format!("{} >&2; cat {unit}.key", without_prompts(&replace));
+            std::fs::write(&file, run(&self.desk, &script)).unwrap();
+            let key = keyfile::read(file.path())
+                .unwrap()
+                .open(None)
+                .unwrap()
+                .into_signer()
+                .unwrap();
+            let text = signed_text(&ChairRequest {
+                election: "poll".to_owned(),
+                genesis: genesis.trim().to_owned(),
+                unit: unit.to_owned(),
+                time: SystemTime::now()
+                    .duration_since(UNIX_EPOCH)
+                    .unwrap()
+                    .as_secs(),
+                wish: Wish::Progress {
+                    practised: true,
+                    read: 0,
+                },
+            });
+            let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
+            let note = String::from_utf8_lossy(note.bytes());
+            self.internet.outside.write(
+                "request.json",
+                &json!({ "chair": { "note": note } }).to_string(),
+            );
+            self.internet
+                .open("--json @request.json https://report.example/v1/headquarters/acts");
+        }
+    }
+
+    /// Lets the chairs practise, and reads back the code of the test alert.
+    pub(crate) fn become_ready(&self) {
+        self.practise();
+        let alert = self
+            .internet
+            .alert_with(&["/tally-", "tpl=yes", "p=urgent", "The code is "]);
+        let (_, rest) = alert.split_once("The code is ").unwrap();
+        let code: String = rest.chars().take(6).collect();
+        self.expect_ready(&format!(". --alert-code {code}"));
+    }
+
+    pub(crate) fn expect_ready(&self, words: &str) -> String {
+        let said = self.setup(words);
+        assert!(said.contains("\nREADY: 8 of 8"), "{said}");
+        said
+    }
+}

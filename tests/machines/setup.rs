@@ -1,0 +1,273 @@
+//! `tally election setup` on rented machines, with real `ssh`, `sudo` and certbot.
+
+use std::time::{Duration, Instant};
+
+use tests::figures::Figures;
+
+use crate::guide::{NEXT_RELEASE, RESUME, follow, run};
+use crate::machine::wait_until;
+use crate::package;
+use crate::party::{ANSWERS, FROM_LIST, NODES, Party, without_prompts};
+
+const OPERATIONS: &str = include_str!("../../docs/operations.md");
+const READERS: &str = include_str!("../../docs/readers.md");
+const RECOVERY: &str = include_str!("../../docs/recovery.md");
+
+const PATIENCE: Duration = Duration::from_mins(3);
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
+    let mut party = Party::rent();
+    all_faults_are_named_and_nothing_changes(&party);
+    let started = Instant::now();
+    setup_is_killed_after_each_machine(&party);
+    party.become_ready();
+    Figures::of("from three bare machines to READY, with three kills")
+        .time("ready", started.elapsed())
+        .print();
+    strangers_need_only_the_public_authority(&party);
+    for name in NODES {
+        a_power_cut_brings_a_receipt_and_an_alert(&mut party, name);
+    }
+    a_restore_of_all_machines_is_noticed(&party);
+}
+
+fn all_faults_are_named_and_nothing_changes(party: &Party) {
+    let closed = "nft 'table inet provider { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'";
+    party.machines["n3"].run(&format!("apt-get install --yes -qq nftables; {closed}"));
+    party.edit_names("s/ report2.example//; $a 2001:db8::99 n1.example");
+    let (code, said) = party.try_setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
+    assert_eq!(code, Some(5));
+    for fault in [
+        "report2.example leads nowhere; set this record in the DNS: report2.example CNAME n2.example",
+        "n3: port 80 is closed",
+        "n1: n1.example has the AAAA record 2001:db8::99",
+    ] {
+        assert!(said.contains(fault), "{said}");
+    }
+    for machine in party.machines.values() {
+        machine.run("! test -e /etc/tally && ! dpkg --status tally 2>/dev/null");
+    }
+    party.machines["n3"].run("nft delete table inet provider");
+    party.edit_names("s/n2.example n2/& report2.example/; /2001:db8/d");
+}
+
+fn setup_is_killed_after_each_machine(party: &Party) {
+    let setup = without_prompts("tally election setup live");
+    for name in NODES {
+        let said = run(
+            &party.desk,
+            &format!(
+                ": > said; {setup} > said 2>&1 &
+                while kill -0 $! && ! grep --quiet '✓ {name}' said; do sleep 0.1; done
+                sleep 1; kill -KILL $!; wait || true; cat said"
+            ),
+        );
+        assert!(said.contains(&format!("✓ {name}")), "{said}");
+    }
+    let said = party.setup("live");
+    assert!(said.contains("NOT READY: 6 of 8"), "{said}");
+    run(
+        &party.desk,
+        "cd live; . ./tally.env; ls backups/tally-*.tar",
+    );
+    for machine in party.machines.values() {
+        assert_eq!(
+            machine
+                .run("ls /etc/letsencrypt/archive/tally/cert*")
+                .lines()
+                .count(),
+            1
+        );
+    }
+}
+
+fn strangers_need_only_the_public_authority(party: &Party) {
+    for name in ["report", "report2", "n3"] {
+        let page = party
+            .internet
+            .open(&format!("https://{name}.example/report"));
+        assert!(page.contains("/assets/"), "{page}");
+    }
+    let status = party.internet.open("https://n3.example/v1/status");
+    assert!(
+        status.contains("report2.example") && status.contains("n1.example:443"),
+        "{status}"
+    );
+    party.desk.run("tally results --nodes report.example:443");
+}
+
+fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static str) {
+    party.internet.forget_alerts();
+    party.machines.remove(name).unwrap().cut_power();
+    party.get_receipt();
+    party
+        .internet
+        .alert_with(&["firing", &format!("{name}.example does not answer")]);
+    let machine = party.host.boot(name);
+    let is_healthy = || {
+        party
+            .desk
+            .try_run(&format!("{RESUME}tally status"))
+            .status
+            .success()
+    };
+    assert!(wait_until(PATIENCE, is_healthy), "{}", machine.journal());
+    for port in [7101, 7102, 9090, 9093, 9100] {
+        party.internet.outside.run(&format!(
+            "! timeout 1 bash -c ': <>/dev/tcp/{name}.example/{port}'"
+        ));
+    }
+    let served = || {
+        party.internet.open(&format!(
+            "--write-out '%{{certs}}' --output /dev/null https://{name}.example/livez"
+        ))
+    };
+    let before = served();
+    machine.run("systemctl is-active certbot.timer; certbot renew --force-renewal --no-random-sleep-on-renew");
+    assert!(wait_until(PATIENCE, || served() != before));
+    party.machines.insert(name, machine);
+}
+
+fn a_restore_of_all_machines_is_noticed(party: &Party) {
+    let on_all = |script: &str| {
+        for (name, machine) in &party.machines {
+            machine.run(&script.replace("ID", name));
+        }
+    };
+    let stop = "systemctl stop tally-node@ID tally-canary tally-backup";
+    on_all(stop);
+    on_all("cp --archive /var/lib/tally snapshot; systemctl start tally-node@ID");
+    party.get_receipt();
+    party.expect_ready(".");
+    on_all(stop);
+    on_all(
+        "rm -rf /var/lib/tally /var/lib/tally-{canary,backups}; cp --archive snapshot /var/lib/tally; systemctl start tally-node@ID",
+    );
+    party.get_receipt();
+    let (code, said) = party.try_setup(".");
+    assert!(
+        code == Some(10) && said.contains("the log has lost entries"),
+        "{said}"
+    );
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn the_manual_brings_in_the_spare_and_upgrades() {
+    let mut party = Party::rent();
+    party.install();
+    party.become_ready();
+    let cache = party.internet.rent(&party.host, "results");
+    package::install(&cache);
+    follow(&cache, "cache", READERS, |_| true);
+
+    party.destroy("n1");
+    party.add_machine("n4");
+    party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
+    party.follow(RECOVERY, |section| section == "With a spare");
+    party.edit_names("s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
+    party.expect_ready(".");
+    assert!(
+        party
+            .internet
+            .open("https://report.example/report")
+            .contains("/assets/")
+    );
+    assert!(
+        party
+            .internet
+            .open("https://results.example/v1/page/counties")
+            .contains("counties")
+    );
+
+    run(
+        &party.desk,
+        &format!("(cd ..; {NEXT_RELEASE} mv tally_1.deb old.deb)"),
+    );
+    party.follow(OPERATIONS, |section| {
+        section == "Restart or upgrade every node"
+    });
+    for machine in party.machines.values() {
+        let version = machine.run("dpkg-query --show --showformat '${Version}' tally");
+        assert!(version.contains("+9"), "{version}");
+    }
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
+    let mut party = Party::rent();
+    party.install();
+    party.destroy("n1");
+    party.add_machine("n5");
+    party.follow(RECOVERY, |section| section == "Without a spare");
+    assert!(run(&party.desk, "tally status").contains("n5.example:443"));
+
+    for name in ["n2", "n3", "n5"] {
+        party.destroy(name);
+        party.add_machine(name);
+    }
+    party.edit_names("s/n1 report.example/n1/; s/n5.example n5/& report.example/");
+    let said = party.setup(".");
+    assert!(said.contains("n2: its node's files are gone"), "{said}");
+    party.machines["n2"].run("! test -e /etc/tally");
+    party.follow(RECOVERY, |section| {
+        section.starts_with(|first: char| first.is_ascii_digit())
+    });
+    party.get_receipt();
+    let said = party.setup(".");
+    assert!(
+        said.contains("it has kept all since its recovery"),
+        "{said}"
+    );
+    assert!(
+        party
+            .internet
+            .open("https://report.example/report")
+            .contains("/assets/")
+    );
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
+    let party = Party::rent();
+    for machine in party.machines.values() {
+        party.host.delay(machine);
+    }
+    let is_slow = || {
+        party.machines["n1"]
+            .try_run("ping -c 2 -i 0.2 n3.example | grep 'mdev = 4'")
+            .status
+            .success()
+    };
+    assert!(wait_until(PATIENCE, is_slow));
+    party.install();
+    for (name, machine) in &party.machines {
+        machine.run(&format!(
+            "grep --line-regexp 'election_min_ms = 500' /etc/tally/{name}/node.toml"
+        ));
+    }
+    let terms = || {
+        run(
+            &party.desk,
+            "tally status | awk '$1 ~ /^n[0-9]/ { print $4 }'",
+        )
+    };
+    let before = terms();
+    assert_eq!(before.lines().count(), 3);
+    let seconds = std::env::var("TALLY_BUSY_SECONDS").map_or(600, |it| it.parse().unwrap());
+    party.machines["n3"].run("systemctl stop tally-canary");
+    let reports = run(
+        &party.desk,
+        &format!("tally canary --key canary.key --every 1 --reports {seconds}"),
+    );
+    assert_eq!(reports.matches("its receipt after").count(), seconds);
+    assert_eq!(terms(), before);
+    Figures::of("reports at 40 ms between the machines")
+        .count("receipts", seconds)
+        .count("elections", 0)
+        .print();
+}
