@@ -116,7 +116,7 @@ impl CanaryReports {
             [] => "the canary has not reported".to_owned(),
         };
         let remedy = "keep `tally canary --key canary.key` running (a rehearsal has the key in `chairs`); \
-                      step 8 of docs/install.md makes it a service";
+                      docs/monitoring.md says how it becomes a service";
         Check::missing(Topic::Canary, says, remedy)
     }
 }
