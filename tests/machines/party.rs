@@ -32,7 +32,7 @@ pub(crate) const NODES: [&str; 3] = ["n1", "n2", "n3"];
 
 /// The volunteer's network lets only these ports out.
 const FIREWALL: &str = "apt-get install --yes -qq nftables
-nft 'table inet home { chain out { type filter hook output priority 0; oif host0 tcp dport != { 22, 80, 443 } reject; }; }'";
+nft 'table inet home { chain out { type filter hook output priority 0; oif host0 ct state new tcp dport != { 22, 80, 443 } reject; }; }'";
 
 /// The fields are dropped in this order, and the host ends all machines.
 pub(crate) struct Party {

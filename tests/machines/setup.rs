@@ -218,6 +218,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     });
     party.get_receipt();
     let said = party.setup(".");
+    assert!(!said.contains("a recent backup"), "{said}");
     assert!(
         said.contains("it has kept all since its recovery"),
         "{said}"
@@ -270,4 +271,20 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
         .count("receipts", seconds)
         .count("elections", 0)
         .print();
+}
+
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn a_fourth_machine_watches_and_the_desks_are_closed() {
+    let mut party = Party::rent();
+    party.add_machine("n5");
+    party.setup(&format!(
+        "{FROM_LIST} {ANSWERS} --ssh-user admin --monitor n5.example --desk-network 192.0.2.0/24"
+    ));
+    run(&party.desk, "cd live; . ./tally.env");
+    party.become_ready();
+    party.machines["n5"].run("systemctl is-active tally-canary");
+    party.machines["n3"].run("test ! -e /etc/tally/canary.env");
+    let desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";
+    assert_eq!(party.internet.outside.run(desk), "403");
 }

@@ -58,6 +58,8 @@ fn setup_leads_from_a_rehearsal_to_the_statement() {
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn a_cluster_from_the_printed_lines_is_upgraded_and_setup_changes_nothing() {
     let party = Party::rent();
+    // These nodes need port 7100.
+    party.desk.run("nft delete table inet home");
     for machine in party.machines.values() {
         run(machine, PASSPHRASES);
         machine.run("rm /etc/ssh/sshd_config.d/root.conf; cp .ssh/id_ed25519.pub .ssh/authorized_keys; systemctl reload ssh");
