@@ -45,7 +45,7 @@ export interface Received extends Partial<Quorum> {
   /** Whether no majority has answered the last check, so that `standing` may be out of date. */
   isUnchecked?: boolean;
   /** For a secretary's entry: the ids of the contests in which second entries differ. */
-  contests?: string[];
+  contests?: readonly string[];
 }
 
 /** A signed report or secretary's entry. Its bytes never change, so it can be sent any number of times. */

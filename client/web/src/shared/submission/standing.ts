@@ -59,7 +59,7 @@ export interface Judged {
   head: Head | null;
   index?: number;
   /** The ids of the contests in which second entries differ. */
-  contests?: string[];
+  contests?: readonly string[];
 }
 
 /** The standing on which a majority of the nodes agrees; null without a majority. */
