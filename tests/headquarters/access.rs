@@ -1,5 +1,7 @@
 //! Who gets access to headquarters is logged by card, and a session reads figures only while its key is in force.
 
+use std::time::Duration;
+
 use client_core::chair;
 use client_core::clock::Clock as _;
 use client_core::random::SystemRandom;
@@ -27,10 +29,20 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     let person = PersonNumber(1);
     supervisor.act(Act::Unlock { person }).await.unwrap();
 
-    let (mut log, mut refused) = (String::new(), 0);
+    // A node writes its log a moment after its answer.
+    let read_logs = async || {
+        let ordinals = stage.cluster.ordinals().into_iter();
+        let files = ordinals.map(|it| stage.cluster.folder(it).unwrap().join("node.log"));
+        let log: String = files
+            .map(|it| std::fs::read_to_string(it).unwrap())
+            .collect();
+        log.contains("was unlocked").then_some(log)
+    };
+    let written = stage
+        .cluster
+        .wait("the last line", Duration::from_secs(30), read_logs);
+    let (log, mut refused) = (written.await.unwrap(), 0);
     for ordinal in stage.cluster.ordinals() {
-        let file = stage.cluster.folder(ordinal).unwrap().join("node.log");
-        log += &std::fs::read_to_string(file).unwrap();
         let name = "tally_desk_access_total{event=\"refused\"}";
         refused += metric(&stage, ordinal, name).await.unwrap();
     }

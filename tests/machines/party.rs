@@ -1,8 +1,8 @@
 //! A party's volunteer with her computer, who has rented machines and runs `tally election setup`.
 
 use std::collections::BTreeMap;
-use std::time::{SystemTime, UNIX_EPOCH};
 
+use client_core::clock::{Clock as _, SystemClock};
 use headquarters::{ChairRequest, Wish, signed_text};
 use note::SignedNote;
 use serde_json::json;
@@ -152,10 +152,7 @@ impl Party {
                 election: "poll".to_owned(),
                 genesis: genesis.trim().to_owned(),
                 unit: unit.to_owned(),
-                time: SystemTime::now()
-                    .duration_since(UNIX_EPOCH)
-                    .unwrap()
-                    .as_secs(),
+                time: SystemClock::start().unix().get(),
                 wish: Wish::Progress {
                     practised: true,
                     read: 0,

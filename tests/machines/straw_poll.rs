@@ -54,10 +54,7 @@ fn setup_leads_from_a_rehearsal_to_the_statement() {
 }
 
 /// Earlier releases printed the same lines, and wrote the same folder.
-#[test]
-#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
-fn a_cluster_from_the_printed_lines_is_upgraded_and_setup_changes_nothing() {
-    let party = Party::rent();
+fn install_by_printed_lines(party: &Party) {
     // These nodes need port 7100.
     party.desk.run("nft delete table inet home");
     for machine in party.machines.values() {
@@ -84,7 +81,13 @@ fn a_cluster_from_the_printed_lines_is_upgraded_and_setup_changes_nothing() {
         said[9].contains("The cluster of 3 machines is healthy"),
         "{said:?}"
     );
+}
 
+#[test]
+#[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
+fn a_cluster_from_the_printed_lines_is_upgraded_and_setup_changes_nothing() {
+    let party = Party::rent();
+    install_by_printed_lines(&party);
     run(
         &party.desk,
         &format!(
