@@ -185,6 +185,8 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await file.setInputFiles({ name: "IMG_1.HEIC", mimeType: "image/heic", buffer: Buffer.from("....ftypheic....") });
   await page.getByText(en.report.photographUnreadable.heic).waitFor();
   const before = await waiting();
+  // The pictures are screenshots with a random code, in which the page sometimes sees a blurred sheet.
+  const send = page.getByRole("button", { name: /^(Yes, send it|Send it anyway)$/ });
   // PDFs like those of scanner apps, and of copiers that keep the writing in a mask.
   const pages = [await page.screenshot({ type: "jpeg" }), await page.screenshot({ type: "jpeg", quality: 20 })];
   const pdfOf = (more) => Buffer.concat([Buffer.from(`%PDF-1.4\n${more}\n`), ...pages.flatMap((jpeg) => [Buffer.from("<</Filter/DCTDecode>>\nstream\n"), jpeg, Buffer.from("\nendstream\nendobj\n")])]);
@@ -194,7 +196,7 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.getByRole("img", { name: "Page 2 of your photograph" }).waitFor();
   await hold(page, "report-photograph-chosen");
   const announced = page.waitForRequest((request) => request.postData()?.includes("media_type"));
-  await page.getByRole("button", { name: "Yes, send it" }).click();
+  await send.click();
   assert.equal((await announced).postData().match(/media_type/g).length, 2);
   await page.getByText(en.report.photographDone).waitFor();
   await until("the photograph is in the queue", async () => (await waiting()) !== before);
@@ -205,7 +207,7 @@ test("a chair's photograph waits at headquarters, and a file that is none is nam
   await page.route("**/v1/images/**", (route) => route.abort());
   const broken = page.waitForEvent("requestfailed", (request) => request.url().includes("/v1/images/"));
   await file.setInputFiles({ name: "other side.jpg", mimeType: "image/jpeg", buffer: heldSideways(await page.screenshot({ type: "jpeg" })) });
-  await page.getByRole("button", { name: "Yes, send it" }).click();
+  await send.click();
   await page.getByText(en.report.photographSending(0)).waitFor();
   await broken;
   const address = page.url();
