@@ -19,8 +19,8 @@ const BROWSERS = {
 function scanCard(unit, fingerprint) {
   tally(`key cards night/chairs --unit ${unit} --out ${unit}.pdf --fingerprint ${fingerprint} ${PAGES}`);
   return [
-    [880, 560],
-    [1_730, 400],
+    [800, 560],
+    [1_650, 400],
   ].map(([top, side]) => {
     const [width, height] = [side, side];
     const words = `-f 1 -l 1 -r 200 -x 80 -y ${top} -W ${width} -H ${height} ${unit}.pdf`;

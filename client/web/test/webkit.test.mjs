@@ -83,7 +83,9 @@ class Page {
   /** Waits for at least one element. Returns the path of each, for `call`. */
   async findAll(selector) {
     const using = selector.startsWith("/") ? "xpath" : "css selector";
-    const found = await this.call("/elements", { using, value: selector });
+    const search = () => this.call("/elements", { using, value: selector });
+    // A search fails if the page is left meanwhile.
+    const found = await search().catch(search);
     if (found.length === 0) assert.fail(`the page has no \`${selector}\`; it shows: ${await this.text("body")}`);
     return found.map((element) => `/element/${Object.values(element)[0]}`);
   }
