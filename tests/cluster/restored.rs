@@ -85,13 +85,16 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
     cluster.start_node(third).unwrap();
     stage.report(3).await.unwrap();
     cluster.start_node(leader).unwrap();
-    let blames_a_snapshot = async || {
-        let statuses = cluster.statuses().await.into_iter().flatten();
-        let mut advice = statuses.map(|it| it.cosigning_advice);
-        advice.any(|it| it.contains("snapshot")).then_some(())
+    // If the old copy ends before it has passed on the second history's checkpoint, one node stands against one.
+    let has_noticed = async || {
+        let statuses: Vec<_> = cluster.statuses().await.into_iter().flatten().collect();
+        let is_disputed = |it| faults::find(it, &[Cause::StateDisputed]).is_some();
+        let is_tie = statuses.len() == 2 && statuses.iter().all(is_disputed);
+        let mut advice = statuses.iter().map(|it| &it.cosigning_advice);
+        (is_tie || advice.any(|it| it.contains("snapshot"))).then_some(())
     };
     cluster
-        .wait("the advice", PATIENCE, blames_a_snapshot)
+        .wait("the advice", PATIENCE, has_noticed)
         .await
         .unwrap();
     tokio::time::sleep(Duration::from_secs(3)).await;

@@ -460,10 +460,28 @@ impl Cluster {
                 return Ok(answer);
             }
             if begun.elapsed() > patience {
-                bail!("waited {} s for {what}", patience.as_secs());
+                let (seconds, logs) = (patience.as_secs(), self.last_warnings());
+                bail!("waited {seconds} s for {what}{logs}");
             }
             tokio::time::sleep((begun.elapsed() / 10).clamp(SHORTEST_PAUSE, LONGEST_PAUSE)).await;
         }
+    }
+
+    /// The last warnings and errors of each node, because the logs are deleted with the cluster.
+    fn last_warnings(&self) -> String {
+        let mut text = String::new();
+        for ordinal in 1.. {
+            let Ok(folder) = self.folder(ordinal) else {
+                break;
+            };
+            let log = std::fs::read_to_string(folder.join("node.log")).unwrap_or_default();
+            let is_warning = |line: &&str| line.contains("WARN") || line.contains("ERROR");
+            let last: Vec<&str> = log.lines().rev().filter(is_warning).take(8).collect();
+            for line in last.into_iter().rev() {
+                text.extend(["\nnode ", &ordinal.to_string(), ": ", line]);
+            }
+        }
+        text
     }
 
     /// Lets the processes continue after this program ends, and returns their ids.
