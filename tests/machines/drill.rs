@@ -32,13 +32,13 @@ fn install(party: &Party) {
 
 /// Waits for the line of `tally drill run` that has these words.
 fn line_with(desk: &Machine, words: &str) -> String {
-    let said = || desk.run("sleep 1; cat said");
+    let output = || desk.run("sleep 1; cat output");
     assert!(
-        wait_until(Duration::from_mins(3), || said().contains(words)),
+        wait_until(Duration::from_mins(3), || output().contains(words)),
         "{}",
-        said()
+        output()
     );
-    said()
+    output()
         .lines()
         .find(|line| line.contains(words))
         .unwrap()
@@ -56,7 +56,7 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
         .replace("--minutes 60", "--minutes 4")
         .replace(
             "drill run drill",
-            "drill run drill > said 2>&1 < /dev/null &",
+            "drill run drill > output 2>&1 < /dev/null &",
         );
     follow(desk, "desk", &page, |section| {
         section.starts_with(['1', '2', '3'])
@@ -77,7 +77,10 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
     line_with(desk, "The chairs have finished");
     println!(
         "{}",
-        run(desk, "cat said; tally drill score drill | tail --lines 30")
+        run(
+            desk,
+            "cat output; tally drill score drill | tail --lines 30"
+        )
     );
 
     let score: Value =

@@ -30,6 +30,9 @@ pub(crate) const FROM_LIST: &str =
 
 pub(crate) const NODES: [&str; 3] = ["n1", "n2", "n3"];
 
+/// The machines that send alerts, unless a fourth one watches.
+pub(crate) const WATCHERS: [&str; 2] = ["n3", "n2"];
+
 /// The volunteer's network lets only these ports out.
 const FIREWALL: &str = "apt-get install --yes -qq nftables
 nft 'table inet home { chain out { type filter hook output priority 0; oif host0 ct state new tcp dport != { 22, 80, 443 } reject; }; }'";
@@ -84,22 +87,22 @@ impl Party {
     pub(crate) fn try_setup(&self, words: &str) -> (Option<i32>, String) {
         let command = without_prompts(&format!("tally election setup {words} 2>&1"));
         let output = self.desk.try_run(&format!("{RESUME}{command}"));
-        let said = String::from_utf8_lossy(&output.stdout).into_owned();
-        println!("$ tally election setup {words}\n{said}");
-        (output.status.code(), said)
+        let text = String::from_utf8_lossy(&output.stdout).into_owned();
+        println!("$ tally election setup {words}\n{text}");
+        (output.status.code(), text)
     }
 
     pub(crate) fn setup(&self, words: &str) -> String {
-        let (code, said) = self.try_setup(words);
-        assert_eq!(code, Some(0), "{said}");
-        said
+        let (code, output) = self.try_setup(words);
+        assert_eq!(code, Some(0), "{output}");
+        output
     }
 
     /// Signs the election, installs the machines, and goes to the election's folder.
     pub(crate) fn install(&self) -> String {
-        let said = self.setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
+        let output = self.setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
         run(&self.desk, "cd live; . ./tally.env");
-        said
+        output
     }
 
     /// Pastes the blocks below these headings of a page.
@@ -169,20 +172,30 @@ impl Party {
         }
     }
 
-    /// Lets the chairs practise, and reads back the code of the test alert.
-    pub(crate) fn become_ready(&self) {
+    /// Lets the chairs practise, and reads back the codes of the test alerts. One code is not enough.
+    pub(crate) fn become_ready(&self, watchers: [&str; 2]) {
         self.practise();
-        let alert = self
-            .internet
-            .alert_with(&["/tally-", "tpl=yes", "p=urgent", "The code is "]);
-        let (_, rest) = alert.split_once("The code is ").unwrap();
-        let code: String = rest.chars().take(6).collect();
-        self.expect_ready(&format!(". --alert-code {code}"));
+        let [first, second] = self.alert_options(watchers);
+        let output = self.setup(&format!(". {first}"));
+        assert!(output.contains("NOT READY: 7 of 8"), "{output}");
+        self.expect_ready(&format!(". {second}"));
+    }
+
+    /// The options with the codes in the test alerts of these machines.
+    fn alert_options(&self, watchers: [&str; 2]) -> [String; 2] {
+        watchers.map(|name| {
+            let before = format!("from {name}. The code is ");
+            let alert = self
+                .internet
+                .alert_with(&["/tally-", "tpl=yes", "p=urgent", &before]);
+            let (_, rest) = alert.split_once(&before).unwrap();
+            format!("--alert-code {}", rest.get(..6).unwrap())
+        })
     }
 
     pub(crate) fn expect_ready(&self, words: &str) -> String {
-        let said = self.setup(words);
-        assert!(said.contains("\nREADY: 8 of 8"), "{said}");
-        said
+        let output = self.setup(words);
+        assert!(output.contains("\nREADY: 8 of 8"), "{output}");
+        output
     }
 }

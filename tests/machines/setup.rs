@@ -7,7 +7,7 @@ use tests::figures::Figures;
 use crate::guide::{NEXT_RELEASE, RESUME, follow, run};
 use crate::machine::wait_until;
 use crate::package;
-use crate::party::{ANSWERS, FROM_LIST, NODES, Party, without_prompts};
+use crate::party::{ANSWERS, FROM_LIST, NODES, Party, WATCHERS, without_prompts};
 
 const OPERATIONS: &str = include_str!("../../docs/operations.md");
 const READERS: &str = include_str!("../../docs/readers.md");
@@ -22,7 +22,7 @@ fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
     all_faults_are_named_and_nothing_changes(&party);
     let started = Instant::now();
     setup_is_killed_after_each_machine(&party);
-    party.become_ready();
+    party.become_ready(WATCHERS);
     Figures::of("from three bare machines to READY, with three kills")
         .time("ready", started.elapsed())
         .print();
@@ -37,14 +37,14 @@ fn all_faults_are_named_and_nothing_changes(party: &Party) {
     let closed = "nft 'table inet provider { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'";
     party.machines["n3"].run(&format!("apt-get install --yes -qq nftables; {closed}"));
     party.edit_names("s/ report2.example//; $a 2001:db8::99 n1.example");
-    let (code, said) = party.try_setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
+    let (code, output) = party.try_setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
     assert_eq!(code, Some(5));
     for fault in [
         "report2.example leads nowhere; set this record in the DNS: report2.example CNAME n2.example",
         "n3: port 80 is closed",
         "n1: n1.example has the AAAA record 2001:db8::99",
     ] {
-        assert!(said.contains(fault), "{said}");
+        assert!(output.contains(fault), "{output}");
     }
     for machine in party.machines.values() {
         machine.run("! test -e /etc/tally && ! dpkg --status tally 2>/dev/null");
@@ -56,18 +56,18 @@ fn all_faults_are_named_and_nothing_changes(party: &Party) {
 fn setup_is_killed_after_each_machine(party: &Party) {
     let setup = without_prompts("tally election setup live");
     for name in NODES {
-        let said = run(
+        let output = run(
             &party.desk,
             &format!(
-                ": > said; {setup} > said 2>&1 &
-                while kill -0 $! && ! grep --quiet '✓ {name}' said; do sleep 0.1; done
-                sleep 1; kill -KILL $!; wait || true; cat said"
+                ": > output; {setup} > output 2>&1 &
+                while kill -0 $! && ! grep --quiet '✓ {name}' output; do sleep 0.1; done
+                sleep 1; kill -KILL $!; wait || true; cat output"
             ),
         );
-        assert!(said.contains(&format!("✓ {name}")), "{said}");
+        assert!(output.contains(&format!("✓ {name}")), "{output}");
     }
-    let said = party.setup("live");
-    assert!(said.contains("NOT READY: 6 of 8"), "{said}");
+    let output = party.setup("live");
+    assert!(output.contains("NOT READY: 6 of 8"), "{output}");
     run(
         &party.desk,
         "cd live; . ./tally.env; ls backups/tally-*.tar",
@@ -146,10 +146,10 @@ fn a_restore_of_all_machines_is_noticed(party: &Party) {
         "rm -rf /var/lib/tally /var/lib/tally-{canary,backups}; cp --archive snapshot /var/lib/tally; systemctl start tally-node@ID",
     );
     party.get_receipt();
-    let (code, said) = party.try_setup(".");
+    let (code, output) = party.try_setup(".");
     assert!(
-        code == Some(10) && said.contains("the log has lost entries"),
-        "{said}"
+        code == Some(10) && output.contains("the log has lost entries"),
+        "{output}"
     );
 }
 
@@ -158,7 +158,7 @@ fn a_restore_of_all_machines_is_noticed(party: &Party) {
 fn the_manual_brings_in_the_spare_and_upgrades() {
     let mut party = Party::rent();
     party.install();
-    party.become_ready();
+    party.become_ready(WATCHERS);
     let cache = party.internet.rent(&party.host, "results");
     package::install(&cache);
     follow(&cache, "cache", READERS, |_| true);
@@ -210,18 +210,18 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
         party.add_machine(name);
     }
     party.edit_names("s/n1 report.example/n1/; s/n5.example n5/& report.example/");
-    let said = party.setup(".");
-    assert!(said.contains("n2: its node's files are gone"), "{said}");
+    let output = party.setup(".");
+    assert!(output.contains("n2: its node's files are gone"), "{output}");
     party.machines["n2"].run("! test -e /etc/tally");
     party.follow(RECOVERY, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
     party.get_receipt();
-    let said = party.setup(".");
-    assert!(!said.contains("a recent backup"), "{said}");
+    let output = party.setup(".");
+    assert!(!output.contains("a recent backup"), "{output}");
     assert!(
-        said.contains("it has kept all since its recovery"),
-        "{said}"
+        output.contains("it has kept all since its recovery"),
+        "{output}"
     );
     assert!(
         party
@@ -282,7 +282,7 @@ fn a_fourth_machine_watches_and_the_desks_are_closed() {
         "{FROM_LIST} {ANSWERS} --ssh-user admin --monitor n5.example --desk-network 192.0.2.0/24"
     ));
     run(&party.desk, "cd live; . ./tally.env");
-    party.become_ready();
+    party.become_ready(["n5.example", "n3"]);
     party.machines["n5"].run("systemctl is-active tally-canary");
     party.machines["n3"].run("test ! -e /etc/tally/canary.env");
     let desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";

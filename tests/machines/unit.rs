@@ -73,8 +73,8 @@ fn expect_public_certificate(machine: &Machine) {
     machine.run(PUBLIC_CERTIFICATE);
     let public = ". election/tally.env; export TALLY_CA=/etc/ssl/certs/ca-certificates.crt TALLY_NODES=n1.example:7100";
     let accepted = || {
-        let said = machine.try_run(&format!("{public}; tally doctor --page n1.example:7100"));
-        String::from_utf8_lossy(&said.stdout).contains("phones accept")
+        let output = machine.try_run(&format!("{public}; tally doctor --page n1.example:7100"));
+        String::from_utf8_lossy(&output.stdout).contains("phones accept")
     };
     assert!(
         wait_until(Duration::from_secs(30), accepted),

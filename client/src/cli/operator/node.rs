@@ -6,6 +6,8 @@ mod renew;
 mod service;
 pub(crate) mod settings;
 
+pub(crate) use self::material::own_file_names;
+
 use std::path::PathBuf;
 
 use ceremony::make_log_key;

@@ -1,4 +1,4 @@
-/** Nobody can scroll the screen in a hall, so its text shrinks until the last line fits. */
+/** The screen in a hall cannot be scrolled, so its text shrinks until the last line fits. */
 
 /** The sizes that are tried, in percent of the usual one. */
 const SIZES = [100, 95, 90, 85, 80, 75, 70, 60];

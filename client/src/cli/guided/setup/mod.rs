@@ -45,7 +45,7 @@ It writes one folder for each key holder and each machine. Run the same command 
 to do that person's or machine's part. Holders' keys are encrypted with their passphrases.
 
 With your user on the machines, it checks and installs them through `ssh`: firewall, node,
-certificate, backups and alerts. Each later run does what is missing, and says whether all is READY.
+certificate, backups and alerts. Each later run completes the machines, and says whether all is READY.
 It never restarts a node. In scripts, --yes also accepts the terms of Let's Encrypt, sends the test
 alert, and freezes the build on the eve.
 

@@ -258,7 +258,7 @@ pub(super) fn summary(answers: &Answers) -> Facts {
 }
 
 /// Parses the known text. Without one, asks until the answer can be parsed.
-fn answer<T>(
+pub(super) fn answer<T>(
     known: Option<String>,
     question: &str,
     parse: impl Fn(&str) -> Result<T, String>,

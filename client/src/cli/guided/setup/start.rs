@@ -199,7 +199,7 @@ impl Run<'_> {
         let pages = pages.map(|page| format!("--page {}", page.trim_start_matches("https://")));
         let mut advice = format!(
             "Phones can open {} only after \"Nodes that run already\" in by-hand.md (in /usr/share/doc/tally):\n\
-             the firewall, alerts and a public certificate. This shows what is missing:\n  . {}\n  tally doctor --readiness {}\n",
+             the firewall, alerts and a public certificate. This lists the open items:\n  . {}\n  tally doctor --readiness {}\n",
             self.answers.pages,
             self.folder.quoted("tally.env"),
             pages.collect::<Vec<_>>().join(" "),

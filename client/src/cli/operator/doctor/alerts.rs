@@ -34,11 +34,14 @@ pub(super) struct AlertFlags {
     #[arg(long, value_name = "URL", value_parser = address, requires = "prometheus")]
     alertmanager: Option<Url>,
     /// Page the person on call with a test alert that has a code.
-    #[arg(long, requires = "prometheus", conflicts_with = "alert_code")]
+    #[arg(long, requires = "prometheus", conflicts_with = "alert_codes")]
     test_alert: bool,
-    /// The code that the person on call got within the last day. It proves that alerts arrive.
-    #[arg(long, value_name = "CODE", requires = "prometheus")]
-    alert_code: Option<u32>,
+    /// The code that the person on call got within the last day. It proves that alerts arrive. You may repeat it.
+    #[arg(long = "alert-code", value_name = "CODE", requires = "prometheus")]
+    alert_codes: Vec<u32>,
+    /// A name for this Prometheus, if several send alerts. Its test alert then has a code of its own.
+    #[arg(long, value_name = "NAME", requires = "prometheus")]
+    alert_sender: Option<String>,
 }
 
 impl AlertFlags {
@@ -70,11 +73,12 @@ impl AlertFlags {
             return Ok(gap);
         }
         let now = SystemClock::start().unix().get();
+        let sender = self.alert_sender.as_deref();
         if !self.test_alert {
-            return Ok(confirmation(self.alert_code, &node.genesis, now));
+            return Ok(confirmation(&self.alert_codes, &node.genesis, sender, now));
         }
         alertmanager
-            .post("api/v2/alerts", &test_alert(node, now))
+            .post("api/v2/alerts", &test_alert(node, sender, now))
             .await?;
         Ok(Check::not_checked(
             Topic::Alerts,
@@ -160,13 +164,13 @@ impl Silence {
     }
 }
 
-fn test_alert(node: &NodeStatus, now: u64) -> Value {
-    let code = code(&node.genesis, now / HOUR);
+fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
+    let (code, from) = (code(&node.genesis, sender, now / HOUR), from(sender));
     json!([{
         // With the same labels Alertmanager would not send a second test.
         "labels": { "alertname": "TallyTestAlert", "severity": "page", "sent": now.to_string() },
         "annotations": {
-            "summary": format!("A test of the alerts of {}. The code is {code}.", node.election),
+            "summary": format!("A test of the alerts of {}{from}. The code is {code}.", node.election),
             "description": "Nothing is wrong. Give the code to the person who checks that the election is ready.",
         },
         "startsAt": timestamp(UnixSeconds::new(now)).to_string(),
@@ -174,27 +178,33 @@ fn test_alert(node: &NodeStatus, now: u64) -> Value {
     }])
 }
 
-fn confirmation(given: Option<u32>, genesis: &[u8], now: u64) -> Check {
+fn from(sender: Option<&str>) -> String {
+    sender.map_or_else(String::new, |name| format!(" from {name}"))
+}
+
+fn confirmation(given: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) -> Check {
     let mut hours = (0..CODE_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
+    if hours.any(|hour| given.contains(&code(genesis, sender, hour))) {
+        return Check::proven(
+            Topic::Alerts,
+            "alerts reach Alertmanager, and a person has read back a test alert of the last day",
+            "that the receivers `desk` and `dead-mans-switch` work",
+        );
+    }
+    let from = from(sender);
     let says = match given {
-        Some(given) if hours.any(|hour| code(genesis, hour) == given) => {
-            let says = "alerts reach Alertmanager, and a person has read back a test alert of the last day";
-            return Check::proven(
-                Topic::Alerts,
-                says,
-                "that the receivers `desk` and `dead-mans-switch` work",
-            );
-        }
-        Some(given) => format!("{given} is not the code of a test alert of the last day"),
-        None => "alerts reach Alertmanager, but no code of a test alert was given".to_owned(),
+        [] => "alerts reach Alertmanager, but no code of a test alert was given".to_owned(),
+        [code] => format!("{code} is not the code of a test alert of the last day{from}"),
+        [..] => format!("none of the codes is that of a test alert of the last day{from}"),
     };
     Check::not_checked(Topic::Alerts, says, SEND_TEST)
 }
 
-/// Six digits that follow from the election and the hour, so that nothing is stored between two runs. They guard
-/// against mistakes, and are no secret.
-fn code(genesis: &[u8], hour: u64) -> u32 {
-    let hash = merkle::sha256(&[genesis, &hour.to_be_bytes()].concat());
+/// Six digits that follow from the election, the sender and the hour, so that nothing is stored between two runs. They
+/// guard against mistakes, and are no secret.
+fn code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
+    let sender = sender.unwrap_or_default().as_bytes();
+    let hash = merkle::sha256(&[genesis, &hour.to_be_bytes(), sender].concat());
     let first = hash.as_bytes().first_chunk().copied().unwrap_or_default();
     100_000 + u32::from_be_bytes(first) % 900_000
 }
@@ -207,12 +217,20 @@ mod tests {
 
     #[test]
     fn confirmation_takes_a_code_of_this_election_for_a_day() {
-        let sent = Some(code(b"live", 100));
-        let state = |given, genesis, hour| confirmation(given, genesis, hour * HOUR).state;
-        assert_eq!(state(sent, b"live", 123), State::Proven);
-        assert_eq!(state(sent, b"live", 124), State::NotChecked);
-        assert_eq!(state(sent, b"test", 100), State::NotChecked);
-        assert_eq!(state(None, b"live", 100), State::NotChecked);
+        let sent = [code(b"live", None, 100)];
+        let state = |given, genesis, hour| confirmation(given, genesis, None, hour * HOUR).state;
+        assert_eq!(state(&sent, b"live", 123), State::Proven);
+        assert_eq!(state(&sent, b"live", 124), State::NotChecked);
+        assert_eq!(state(&sent, b"test", 100), State::NotChecked);
+        assert_eq!(state(&[], b"live", 100), State::NotChecked);
+    }
+
+    #[test]
+    fn confirmation_takes_no_code_of_another_sender() {
+        let [n2, n3] = ["n2", "n3"].map(|sender| code(b"live", Some(sender), 100));
+        let state = |given: &[u32]| confirmation(given, b"live", Some("n2"), 100 * HOUR).state;
+        assert_eq!(state(&[n3]), State::NotChecked);
+        assert_eq!(state(&[n3, n2]), State::Proven);
     }
 
     #[test]

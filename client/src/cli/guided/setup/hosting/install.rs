@@ -1,4 +1,4 @@
-//! Gives each machine its files and settings, and lets `prepare-machine` do what is missing there.
+//! Gives each machine its files and settings, and runs `prepare-machine` with them.
 
 use client_core::shell;
 
@@ -8,18 +8,19 @@ use super::ssh::SentFile;
 use super::survey::{Server, Survey};
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
+use crate::cli::operator::node::own_file_names;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 const TERMS: &str = "https://letsencrypt.org/repository/";
 
-const NODE_FILES: [&str; 6] = [
-    "log.key",
-    "cosigner.key",
-    "api.crt",
-    "api.key",
-    "peer.crt",
-    "peer.key",
-];
+/// The part of a machine in the monitoring.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Watch {
+    /// Backups and alerts.
+    Backups,
+    /// Backups, alerts and the canary.
+    Canary,
+}
 
 impl Hosted<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
@@ -50,7 +51,7 @@ impl Hosted<'_> {
                 files.push(self.file(PACKAGE, PACKAGE)?);
             }
             if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
-                for name in NODE_FILES {
+                for name in own_file_names() {
                     files.push(self.file(name, &format!("{MACHINES}/{id}/{name}"))?);
                 }
                 files.push(("passphrase".to_owned(), passphrase.clone().into_bytes()));
@@ -67,7 +68,7 @@ impl Hosted<'_> {
             if let Some(server) = survey
                 .servers
                 .get(index)
-                .filter(|it| !self.watch_of(it).is_empty())
+                .filter(|it| self.watch_of(it).is_some())
             {
                 let files = self.common_files(server, survey)?;
                 self.prepare(survey, index, &files)?;
@@ -79,17 +80,6 @@ impl Hosted<'_> {
     /// Asks before the first change. Returns the machines' passphrase.
     fn confirm(&mut self, new: &[&str]) -> Outcome<String> {
         let (run, output) = (self.run, self.run.output);
-        let ask = |question: &str| -> Outcome<()> {
-            if run.options.list.yes || output.ask(question)? {
-                return Ok(());
-            }
-            let failure = Failure::new(Exit::Interrupted, "no machine was changed");
-            Err(if output.can_ask() {
-                failure
-            } else {
-                failure.why("without a terminal, installing needs --yes")
-            })
-        };
         if !self.has_begun() {
             output.say(&format!(
                 "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
@@ -101,7 +91,11 @@ impl Hosted<'_> {
         } else {
             format!(", and accept the terms of Let's Encrypt ({TERMS})")
         };
-        ask(&format!("Install Tally on {}{terms}?", new.join(", ")))?;
+        let question = format!("Install Tally on {}{terms}?", new.join(", "));
+        if !run.options.list.yes && !output.ask(&question)? {
+            let advice = "without a terminal, installing needs --yes";
+            return Err(output.declined("no machine was changed", advice));
+        }
         self.hosting.accepts_terms = true;
         self.save()?;
         run.machines_passphrase().map(|(typed, _)| typed)
@@ -109,15 +103,16 @@ impl Hosted<'_> {
 
     /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.
     fn prepare(&mut self, survey: &mut Survey, index: usize, files: &[SentFile]) -> Outcome<()> {
-        let Some(server) = survey.servers.get_mut(index) else {
+        let Some(server) = survey.servers.get(index) else {
             return Ok(());
         };
         let Some(Err(error)) = server.ssh().map(|ssh| ssh.prepare(files)) else {
             let parts = [
                 (true, "firewall"),
-                (server.id.is_some(), "node, certificate"),
-                (!self.watch_of(server).is_empty(), "backups, alerts"),
-                (self.watch_of(server) == "canary", "canary"),
+                (server.id.is_some(), "node"),
+                (!certificate_names(server, survey).is_empty(), "certificate"),
+                (self.watch_of(server).is_some(), "backups, alerts"),
+                (self.watch_of(server) == Some(Watch::Canary), "canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
@@ -138,23 +133,22 @@ impl Hosted<'_> {
                 .why_each(error.to_string().lines())
                 .now(log));
         }
-        server
-            .faults
-            .push(format!("it could not be prepared; {log}:\n{error}"));
+        if let Some(server) = survey.servers.get_mut(index) {
+            let fault = format!("it could not be prepared; {log}:\n{error}");
+            server.faults.push(fault);
+        }
         Ok(())
     }
 
-    fn watch_of(&self, server: &Server) -> &'static str {
-        match self
-            .hosting
-            .watchers
-            .iter()
-            .position(|it| *it == server.name.text)
-        {
-            Some(0) if self.has_begun() => "canary",
-            Some(_) if self.has_begun() => "backups",
-            Some(_) | None => "",
-        }
+    fn watch_of(&self, server: &Server) -> Option<Watch> {
+        let mut watchers = self.hosting.watchers.iter();
+        let index = watchers.position(|it| *it == server.name.text)?;
+        let watch = if index == 0 {
+            Watch::Canary
+        } else {
+            Watch::Backups
+        };
+        self.has_begun().then_some(watch)
     }
 
     fn file(&self, name: &str, path: &str) -> Outcome<SentFile> {
@@ -168,8 +162,8 @@ impl Hosted<'_> {
             .iter()
             .map(|it| format!("bundle/{it}"))
             .collect();
-        names.extend((watch == "canary").then(|| "canary.key".to_owned()));
-        names.extend((!watch.is_empty() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend((watch == Some(Watch::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((watch.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = (
             "settings".to_owned(),
             self.settings(server, survey).into_bytes(),
@@ -188,13 +182,10 @@ impl Hosted<'_> {
             .iter()
             .map(|it| it.name.text.as_str())
             .collect();
-        let own_pages = survey.pages.iter().filter(|it| it.leads_like(&server.name));
-        let names: Vec<&str> = own_pages
-            .chain([&server.name])
-            .map(|it| it.text.as_str())
-            .collect();
-        // A name that has no answer now may still be this machine's, so its certificate stays.
-        let is_known = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
+        let watch = self.watch_of(server).map_or("", |watch| match watch {
+            Watch::Backups => "backups",
+            Watch::Canary => "canary",
+        });
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
             ("NODES", self.cluster.nodes.join(",")),
@@ -209,13 +200,9 @@ impl Hosted<'_> {
             ("NODE_OPTIONS", self.node_options(survey)),
             (
                 "CERTIFICATE_NAMES",
-                if is_known && server.id.is_some() {
-                    names.join(" ")
-                } else {
-                    String::new()
-                },
+                certificate_names(server, survey).join(" "),
             ),
-            ("WATCH", self.watch_of(server).to_owned()),
+            ("WATCH", watch.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
         variables
@@ -243,4 +230,16 @@ impl Hosted<'_> {
             .collect::<Vec<_>>()
             .join(" ")
     }
+}
+
+/// The names for a machine's certificate. There are none if the certificate is left unchanged.
+fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str> {
+    // A name that has no answer now may still be this machine's, so its certificate stays.
+    let is_known = server.is_new() || survey.pages.iter().all(|it| !it.ipv4.is_empty());
+    if !is_known || server.id.is_none() {
+        return Vec::new();
+    }
+    let own_pages = survey.pages.iter().filter(|it| it.leads_like(&server.name));
+    let names = own_pages.chain([&server.name]);
+    names.map(|it| it.text.as_str()).collect()
 }

@@ -1,4 +1,4 @@
-//! Installs the machines through `ssh`, and leads to READY. Each run looks at the machines, and does what is missing.
+//! Installs the machines through `ssh`, and leads to READY. Each run inspects the machines, and completes them.
 //!
 //! ```text
 //! settings ─► survey (names, facts) ─► install ─► start of the cluster ─► readiness
@@ -14,7 +14,6 @@ mod ssh;
 mod survey;
 
 use admin::members::view::Seen;
-use dialoguer::Input;
 use monitor::Comparison;
 use note::b64;
 use receipt::Fingerprint;
@@ -27,6 +26,7 @@ use super::Run;
 use super::answers::MACHINES;
 use super::machines::host_in_label;
 use super::next::{Next, Stage};
+use super::questions::answer;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::on_network;
 use crate::cli::operator::log_memory::LogMemory;
@@ -83,20 +83,12 @@ impl Run<'_> {
         if options.ssh_user.is_some() || !asks {
             return Ok(options.ssh_user.clone());
         }
-        let typed: String = Input::new()
-            .with_prompt(
-                "Your user on the machines, such as admin (leave empty to install by hand)",
-            )
-            .allow_empty(true)
-            .validate_with(|typed: &String| {
-                if typed.is_empty() {
-                    Ok(())
-                } else {
-                    settings::user(typed).map(drop)
-                }
-            })
-            .interact_text()?;
-        Ok(settings::user(&typed).ok())
+        let question = "Your user on the machines, such as admin (leave empty to install by hand)";
+        answer(None, question, |typed| {
+            (!typed.is_empty())
+                .then(|| settings::user(typed))
+                .transpose()
+        })
     }
 
     pub(super) fn host(
@@ -186,10 +178,14 @@ impl<'r> Hosted<'r> {
         state.push(self.compare_log()?);
         state.extend(run.unprinted());
         state.extend(readiness::verdict_lines(&list, &run.command()));
-        let desks = if self.hosting.desk_networks.is_empty() {
-            "/desk opens from every network, and only cards protect it."
-        } else {
-            "/desk opens only from headquarters' networks."
+        let desks = match self.hosting.desk_networks.as_slice() {
+            [] => {
+                "Setup has left /desk open to every network, so only cards protect it.".to_owned()
+            }
+            networks => format!(
+                "Setup has told the nodes to open /desk only from {}. Try it there and elsewhere.",
+                networks.join(", ")
+            ),
         };
         let advice = format!("{}.\n{desks}\n", self.alerts_target());
         Ok(run.before_the_night(&self.cluster, state, &advice))

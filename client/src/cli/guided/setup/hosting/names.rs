@@ -49,7 +49,7 @@ impl Name {
         self.address().is_some() && self.address() == other.address()
     }
 
-    /// What is wrong with a machine's own name.
+    /// The faults of a machine's own name.
     pub(super) fn fault_as_host(&self) -> Option<String> {
         let name = &self.text;
         match self.ipv4.len() {
@@ -76,7 +76,7 @@ impl Name {
     }
 }
 
-/// What is wrong with the names on the cards, each fault with its cure.
+/// The faults of the names on the cards, each with its cure.
 pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_free = |it: &&PageServer<'_>| {
         it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.leads_like(it.name))

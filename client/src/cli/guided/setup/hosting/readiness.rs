@@ -3,7 +3,6 @@
 use std::time::{Duration, Instant};
 
 use client_core::clock::{Clock as _, SystemClock};
-use dialoguer::Input;
 use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
 
@@ -11,7 +10,7 @@ use super::Hosted;
 use super::settings::NTFY;
 use super::ssh::Ssh;
 use super::survey::Survey;
-use crate::cli::guided::setup::questions::opening;
+use crate::cli::guided::setup::questions::{answer, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
 use crate::cli::operator::doctor::checklist;
@@ -24,7 +23,9 @@ const PAUSE: Duration = Duration::from_secs(5);
 /// The freeze is offered from this long before the night.
 const EVE_SECONDS: u64 = 48 * 3_600;
 
-const NEWEST_BACKUP: &str = "cd /var/lib/tally-backups && name=$(ls tally-*.tar | tail --lines 1) && echo \"$name\" && cat \"$name\"";
+/// Prints the name of the newest backup and its bytes, or nothing if there is none yet.
+const NEWEST_BACKUP: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.tar 2>/dev/null | tail --lines 1)
+if [ -n "$name" ]; then echo "$name" && cat "$name"; fi"#;
 
 /// A machine that sends alerts.
 struct Watcher<'w> {
@@ -38,7 +39,8 @@ impl Watcher<'_> {
         match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
             (Ok(prometheus), Ok(alertmanager)) => doctor
                 .option("--prometheus", prometheus.to_string())
-                .option("--alertmanager", alertmanager.to_string()),
+                .option("--alertmanager", alertmanager.to_string())
+                .option("--alert-sender", self.title),
             (Err(error), _) | (_, Err(error)) => {
                 warn(&format!("no tunnel to Prometheus: {error}"));
                 doctor
@@ -75,21 +77,15 @@ impl Hosted<'_> {
             }
             list = self.checklist(&watchers, self.last_doctor()?)?;
         }
-        watchers
-            .iter()
-            .try_for_each(|it| self.fetch_backup(it.ssh))?;
+        watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
         Ok(list)
     }
 
     fn doctor(&self) -> Step {
-        let addresses = self.run.answers.addresses();
         Step::new("doctor --readiness")
             .option("--nodes", self.cluster.nodes.join(","))
             .option("--ca", &self.cluster.ca)
-            .options(
-                "--page",
-                [addresses.first].into_iter().chain(addresses.second),
-            )
+            .options("--page", self.run.answers.page_addresses())
     }
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
@@ -109,11 +105,9 @@ impl Hosted<'_> {
             return self.ask(doctor);
         };
         let with_code = |step: Step| {
-            let code = self
-                .hosting
-                .alert_code
-                .filter(|_| step.has_option("--prometheus"));
-            step.options("--alert-code", code.map(|it| it.to_string()))
+            let is_joined = step.has_option("--prometheus");
+            let codes = self.hosting.alert_codes.iter().filter(|_| is_joined);
+            step.options("--alert-code", codes.map(u32::to_string))
         };
         let mut list = self.ask(with_code(first.join(doctor)))?;
         for watcher in others {
@@ -162,9 +156,9 @@ impl Hosted<'_> {
 
     pub(super) fn alerts_target(&self) -> String {
         match self.hosting.alerts.strip_prefix(NTFY) {
-            Some(topic) => format!(
-                "Alerts go to whoever subscribes to the secret topic {topic} in the app ntfy"
-            ),
+            Some(topic) => {
+                format!("Alerts go to the secret topic {topic}; subscribe to it in the app ntfy")
+            }
             None => "Alerts go to the webhook in hosting.toml".to_owned(),
         }
     }
@@ -175,7 +169,7 @@ impl Hosted<'_> {
             "{}. Warn the person on call.",
             self.alerts_target()
         ));
-        let is_wanted = self.options().alert_code.is_none()
+        let is_wanted = self.options().alert_codes.is_empty()
             && (self.run.options.list.yes
                 || output.ask_with_default("Send a test alert now?", true)?);
         if !is_wanted {
@@ -186,23 +180,31 @@ impl Hosted<'_> {
             let alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
             alerts.for_each(|it| output.say(&format!("{}: {}", watcher.title, it.says)));
         }
-        while output.can_ask()
-            && state_of(&self.checklist(watchers, self.doctor())?, Topic::Alerts)
-                != Some(State::Proven)
-        {
-            let question = format!(
-                "The code in the {} test alerts, six digits (leave empty if one is missing)",
-                watchers.len()
-            );
-            let typed: String = Input::new()
-                .with_prompt(question)
-                .allow_empty(true)
-                .interact_text()?;
-            if typed.trim().is_empty() {
-                break;
-            }
-            self.hosting.alert_code = typed.replace([' ', '.'], "").parse().ok();
+        if output.can_ask() {
+            watchers.iter().try_for_each(|it| self.ask_for_code(it))?;
+        }
+        Ok(())
+    }
+
+    fn ask_for_code(&mut self, watcher: &Watcher<'_>) -> Outcome<()> {
+        let question = format!(
+            "The code in the test alert from {}, six digits (leave empty if none came)",
+            watcher.title
+        );
+        let parse = |typed: &str| {
+            let digits = typed.replace([' ', '.'], "");
+            let code = (!digits.is_empty()).then(|| digits.parse()).transpose();
+            code.map_err(|_| "write only the six digits".to_owned())
+        };
+        while let Some(code) = answer(None, &question, parse)? {
+            self.hosting.add_alert_codes([code].into_iter());
             self.save()?;
+            let list = self.checklist(std::slice::from_ref(watcher), self.doctor())?;
+            let mut alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
+            match alerts.find(|it| it.state != State::Proven) {
+                Some(check) => warn(&check.says),
+                None => break,
+            }
         }
         Ok(())
     }
@@ -223,9 +225,15 @@ impl Hosted<'_> {
         step.map_or(Ok(()), |step| step.run(run.output))
     }
 
-    /// A machine that has no backup yet is no failure here; the checklist names it.
-    fn fetch_backup(&self, ssh: &Ssh) -> Outcome<()> {
-        let answer = ssh.run(NEWEST_BACKUP).unwrap_or_default();
+    /// The checklist names a machine that has no backup yet.
+    fn fetch_backup(&self, watcher: &Watcher<'_>) -> Outcome<()> {
+        let answer = watcher.ssh.run(NEWEST_BACKUP).unwrap_or_else(|error| {
+            let title = watcher.title;
+            warn(&format!(
+                "the backup of {title} was not copied to this computer: {error}"
+            ));
+            Vec::new()
+        });
         let mut parts = answer.splitn(2, |byte| *byte == b'\n');
         let is_plain = |name: &&str| name.starts_with("tally-") && !name.contains('/');
         let name = parts
@@ -264,7 +272,7 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
             }
             (Topic::Alerts, State::NotChecked) => {
                 format!(
-                    "run `{command}` at a terminal, and type the code of its test alert; a script gives --alert-code CODE"
+                    "run `{command}` at a terminal, and type the codes of its test alerts; a script gives --alert-code CODE for each"
                 )
             }
             (Topic::Alerts | Topic::Backup | Topic::Canary | Topic::Phones, _) => {

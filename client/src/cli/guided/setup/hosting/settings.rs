@@ -33,9 +33,9 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
     /// The webhook that gets the alerts [default: a new, secret topic at ntfy.sh].
     #[arg(long, value_name = "URL", value_parser = webhook)]
     alerts: Option<String>,
-    /// The code of a test alert, as the person on call has read it.
-    #[arg(long, value_name = "CODE")]
-    pub(super) alert_code: Option<u32>,
+    /// The code of a test alert, as the person on call has read it. Repeat it for each machine that sends alerts.
+    #[arg(long = "alert-code", value_name = "CODE")]
+    pub(super) alert_codes: Vec<u32>,
     /// A network of headquarters, such as 192.0.2.0/24. Repeat it for each [default: /desk opens from everywhere].
     #[arg(long = "desk-network", value_name = "NETWORK", value_parser = network)]
     desk_networks: Vec<String>,
@@ -55,7 +55,7 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
 pub(in crate::cli::guided::setup) struct Hosting {
     pub(super) ssh_user: String,
     pub(super) alerts: String,
-    pub(super) alert_code: Option<u32>,
+    pub(super) alert_codes: Vec<u32>,
     pub(super) accepts_terms: bool,
     pub(super) desk_networks: Vec<String>,
     pub(super) monitor: Option<String>,
@@ -94,15 +94,22 @@ impl Hosting {
             self.desk_networks.clone_from(&options.desk_networks);
         }
         if let Some(alerts) = options.alerts.clone().filter(|it| *it != self.alerts) {
-            (self.alerts, self.alert_code) = (alerts, None);
+            (self.alerts, self.alert_codes) = (alerts, Vec::new());
         }
         self.ssh_user = options
             .ssh_user
             .clone()
             .unwrap_or_else(|| self.ssh_user.clone());
         self.monitor = options.monitor.clone().or_else(|| self.monitor.take());
-        self.alert_code = options.alert_code.or(self.alert_code);
+        self.add_alert_codes(options.alert_codes.iter().copied());
         Ok(())
+    }
+
+    /// A mistyped code does not replace a good one.
+    pub(super) fn add_alert_codes(&mut self, codes: impl Iterator<Item = u32>) {
+        self.alert_codes.extend(codes);
+        self.alert_codes.sort_unstable();
+        self.alert_codes.dedup();
     }
 
     /// Keeps the watchers that remain, because they remember the log. The last nodes fill the gaps.
