@@ -18,6 +18,10 @@ mod party;
 #[cfg(test)]
 mod proxy;
 #[cfg(test)]
+#[path = "../cluster/released_node.rs"]
+#[expect(dead_code, reason = "only the newest release is needed here")]
+mod released_node;
+#[cfg(test)]
 mod services;
 #[cfg(test)]
 mod setup;

@@ -5,20 +5,28 @@ use serde_json::Value;
 use crate::guide::{BY_HAND, NEXT_RELEASE, follow, run};
 use crate::machine::Machine;
 use crate::party::{ANSWERS, FROM_LIST, PASSPHRASES, PRECINCTS, Party, without_prompts};
+use crate::released_node;
 
 const PAGE: &str = include_str!("../../docs/election.md");
 
 const NO_PAGES: &str = "has no pages";
+
+/// Puts the file `tally-node` into the desk's package, with an earlier version. Today's package is kept.
+const EARLIER_PACKAGE: &str = "mv tally_1.deb today.deb
+dpkg-deb --raw-extract today.deb earlier
+install tally-node earlier/usr/bin
+sed --in-place 's/^Version: .*/Version: 1.0/' earlier/DEBIAN/control
+dpkg-deb -Zgzip -z1 --build earlier tally_1.deb";
 
 /// A user without privileges rehearses, and a neighbour opens the chairs' page.
 fn rehearse(desk: &Machine, neighbour: &Machine) {
     desk.write("/tmp/precincts.csv", PRECINCTS);
     let welcome = desk.run(
         "ip route add default via 10.32.0.1
-        systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:$PWD/said \\
+        systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:$PWD/output \\
           tally rehearse precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes --lan
-        timeout 90 sh -c 'until grep -qs Ctrl-C said; do systemctl is-active -q rehearsal || exit; sleep 0.2; done'
-        cat said",
+        timeout 90 sh -c 'until grep -qs Ctrl-C output; do systemctl is-active -q rehearsal || exit; sleep 0.2; done'
+        cat output",
     );
     assert!(
         welcome.contains("http://10.32.0.15:7103/report#"),
@@ -73,30 +81,36 @@ fn install_by_printed_lines(party: &Party) {
         .filter_map(|it| it.as_str()?.strip_prefix("  "))
         .collect();
     assert_eq!(commands.len(), 10);
-    let said: Vec<String> = commands
+    let output: Vec<String> = commands
         .iter()
         .map(|it| run(&party.desk, &without_prompts(it)))
         .collect();
     assert!(
-        said[9].contains("The cluster of 3 machines is healthy"),
-        "{said:?}"
+        output[9].contains("The cluster of 3 machines is healthy"),
+        "{output:?}"
     );
 }
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
-fn a_cluster_from_the_printed_lines_is_upgraded_and_setup_changes_nothing() {
+fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     let party = Party::rent();
+    party.desk.copy(&released_node::newest(), "tally-node");
+    party.desk.run(EARLIER_PACKAGE);
     install_by_printed_lines(&party);
+    let builds = |machine: &Machine| machine.run("/proc/$(pgrep --exact tally-node)/exe --version");
+    let earlier = party.desk.run("./tally-node --version");
+    assert!(party.machines.values().all(|it| builds(it) == earlier));
     run(
         &party.desk,
         &format!(
-            "{NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
+            "mv today.deb tally_1.deb; {NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
         ),
     );
     follow(&party.desk, "desk", BY_HAND, |section| {
         ["1. Fill in", "Upgrade"].contains(&section)
     });
+    assert!(party.machines.values().all(|it| builds(it) != earlier));
     let state = || {
         let script = "find /etc/tally /etc/systemd/system -type f -exec sha256sum {} +; pgrep tally; dpkg-query --show";
         party
