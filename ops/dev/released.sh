@@ -19,7 +19,8 @@ if [ $# -ne 1 ] || ! grep -qxF -- "$1" tests/released/releases.txt; then
 fi
 released=$1
 
-folder=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}/node-$released
+cache=${TALLY_CACHE_DIR:-${XDG_CACHE_HOME:-$HOME/.cache}/tally}
+folder=$cache/node-$released
 if [ "$only_path" = false ] && [ ! -x "$folder/tally-node" ]; then
     git cat-file -e "$released^{commit}" 2>/dev/null || {
         printf '%s\n' "the history lacks $released: run \`git fetch --unshallow\`" >&2
@@ -28,11 +29,13 @@ if [ "$only_path" = false ] && [ ! -x "$folder/tally-node" ]; then
     environment=$(ops/dev/rocksdb-cache.sh ensure)
     eval "$environment"
     rm -rf "$folder" && mkdir -p "$folder/source"
-    git archive "$released" | tar -x -C "$folder/source"
-    printf 'Compiling the node of %s, once: 10 to 15 minutes on two cores.\n' "$released" >&2
-    (cd "$folder/source" && env -u CARGO_TARGET_DIR CARGO_INCREMENTAL=0 cargo build --locked --quiet --package node --bin tally-node \
+    # The releases share their compiled dependencies. New times make Cargo compile each release's own crates again.
+    target=$cache/released-target
+    git archive "$released" | tar -x --touch -C "$folder/source"
+    printf 'Compiling the node of %s, once: up to 15 minutes on two cores.\n' "$released" >&2
+    (cd "$folder/source" && CARGO_TARGET_DIR=$target CARGO_INCREMENTAL=0 cargo build --locked --quiet --package node --bin tally-node \
         --config 'profile.dev.debug=false' --config 'profile.dev.package."*".opt-level=1') >&2
-    mv "$folder/source/target/debug/tally-node" "$folder/tally-node.made"
+    cp "$target/debug/tally-node" "$folder/tally-node.made"
     rm -rf "$folder/source"
     mv "$folder/tally-node.made" "$folder/tally-node"
 fi

@@ -12,7 +12,7 @@ use crate::{catalog, summary};
 /// Runs the selected tests, and prints a line for each one that is skipped. Returns whether all passed.
 ///
 /// The words are options and [selectors](Selection). With `--ops`, the tests that run only with `./ops/test --only ops`
-/// are added. `--show-output` prints the output of tests that pass, and runs one cluster at a time.
+/// are added. `--show-output` prints the output of tests that pass. Without `--ops` it also runs one cluster at a time.
 pub(crate) fn run(root: &Path, words: &[&str]) -> anyhow::Result<bool> {
     let (options, selectors): (Vec<&str>, Vec<&str>) =
         words.iter().partition(|word| word.starts_with("--"));
@@ -38,20 +38,26 @@ pub(crate) fn run(root: &Path, words: &[&str]) -> anyhow::Result<bool> {
         return Ok(true);
     }
     let shows_output = options.contains(&"--show-output");
-    let mut runner = runner(&targets, environment.is_nightly, shows_output);
+    // Figures are comparable only if no other cluster ran at the same time.
+    let profile = if is_ops {
+        "ops"
+    } else if environment.is_nightly || shows_output {
+        "alone"
+    } else {
+        "default"
+    };
+    let mut runner = runner(&targets, profile, shows_output);
     let status = runner.arg("--exact").args(names).current_dir(root).status();
     Ok(status.context("run the tests")?.success())
 }
 
 /// The command that runs the tests whose names follow. nextest gives each test a process and a time limit, and runs
 /// tests of different programs at once. `cargo test` runs the same tests more slowly.
-fn runner(targets: &[String], is_nightly: bool, shows_output: bool) -> Command {
-    // Figures are comparable only if no other cluster ran at the same time.
-    let is_alone = is_nightly || shows_output;
+fn runner(targets: &[String], profile: &str, shows_output: bool) -> Command {
     let mut command = Command::new("cargo");
     if succeeds(Command::new("cargo").args(["nextest", "--version"])) {
         command.args(["nextest", "run", "--locked"]).args(targets);
-        command.args(["--profile", if is_alone { "alone" } else { "default" }]);
+        command.args(["--profile", profile]);
         command.args([
             "--success-output",
             if shows_output { "final" } else { "never" },
@@ -68,7 +74,7 @@ fn runner(targets: &[String], is_nightly: bool, shows_output: bool) -> Command {
             .args(targets);
         command.args(["--quiet", "--", "--include-ignored"]);
         command.args(shows_output.then_some("--show-output"));
-        command.args(is_alone.then_some("--test-threads=1"));
+        command.args((profile != "default").then_some("--test-threads=1"));
     }
     command
 }
