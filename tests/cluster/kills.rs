@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use anyhow::Context;
 use client_core::clock::Clock;
+use proto::v1;
+use proto::v1::results_client::ResultsClient;
 use rustix::process::Signal;
 use tests::figures::{self, Figures};
 use tests::load::{GOES_ON, Load, NEVER, Times};
@@ -142,6 +144,19 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
         .unwrap();
     nothing_is_lost(&stage, seen.receipts.len()).await;
     Figures::of("leader_frozen").time("write_gap", gap).print();
+}
+
+/// A chair's correction begins with such a read.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
+    let stage = stage(3).await;
+    let cluster = &stage.cluster;
+    cluster.kill(cluster.leader().await.unwrap()).await.unwrap();
+    let ask = |channel| async {
+        let request = v1::GetResultsRequest::default();
+        ResultsClient::new(channel).get_results(request).await
+    };
+    cluster.connections.any(ask).await.unwrap();
 }
 
 /// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some

@@ -13,6 +13,7 @@ use futures::stream::{FuturesUnordered, StreamExt};
 use note::SignerKey;
 use proto::embargo::EMBARGOED;
 use proto::v1;
+use tokio::time::Instant;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
 use super::read_key::ReadKey;
@@ -35,6 +36,9 @@ const WRITES_LONG: Duration = Duration::from_secs(10);
 const PING: Duration = Duration::from_secs(5);
 /// How long to wait for a busy node that gives no time.
 const BUSY: Duration = Duration::from_millis(250);
+/// How long the nodes are asked again while they may be electing a leader, and the pause between two rounds.
+const ELECTION: Duration = Duration::from_secs(3);
+const ELECTION_PAUSE: Duration = Duration::from_millis(250);
 /// The largest answer that is read; a bundle with the roll of the largest contest fits.
 const LARGEST_ANSWER: usize = 256 * 1024 * 1024;
 
@@ -212,7 +216,7 @@ impl Connections {
     }
 
     /// Asks one node after the other until one answers. The next node is asked if the previous one failed
-    /// or is slow. The first answer counts.
+    /// or is slow. The first answer counts. If the nodes may be electing a leader, they are asked again for a while.
     pub async fn any<T, F>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
@@ -258,6 +262,36 @@ impl Connections {
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
+        let mut first_failure = None;
+        loop {
+            // A judge may count the answers, so no node gives it a second one.
+            let mut was_judged = false;
+            let judge = |answer| {
+                was_judged = true;
+                judge(answer)
+            };
+            let troubles = match self.round(patience, &ask, judge).await {
+                Ok(answer) => return Ok(answer),
+                Err(troubles) => troubles,
+            };
+            let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
+            if was_judged || waited >= ELECTION || !may_be_electing(&troubles) {
+                return Err(Error::AllFailed(troubles));
+            }
+            tokio::time::sleep(ELECTION_PAUSE).await;
+        }
+    }
+
+    /// Asks each node at most once.
+    async fn round<T, U, F>(
+        &self,
+        patience: Patience,
+        ask: &impl Fn(Channel) -> F,
+        mut judge: impl FnMut(T) -> Result<U, Trouble>,
+    ) -> Result<U, Vec<(NodeAddress, Trouble)>>
+    where
+        F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
+    {
         let mut troubles = Vec::new();
         let mut waiting = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
@@ -265,7 +299,7 @@ impl Connections {
         loop {
             let next = waiting.next();
             if let Some((address, channel)) = next {
-                let call = within(patience.whole, self.call(channel, &ask));
+                let call = within(patience.whole, self.call(channel, ask));
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
@@ -285,7 +319,7 @@ impl Connections {
                 },
                 Ok(Some((address, Err(trouble)))) => troubles.push((address.clone(), trouble)),
                 Err(_) if next.is_some() => {}
-                Ok(None) | Err(_) => return Err(Error::AllFailed(troubles)),
+                Ok(None) | Err(_) => return Err(troubles),
             }
         }
     }
@@ -350,6 +384,20 @@ impl Connections {
         });
         futures::future::join_all(asked).await
     }
+}
+
+/// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
+fn may_be_electing(troubles: &[(NodeAddress, Trouble)]) -> bool {
+    let (mut gone, mut waiting) = (0_usize, 0_usize);
+    for (_, trouble) in troubles {
+        match trouble {
+            Trouble::Unreachable(_) | Trouble::TimedOut => gone += 1,
+            _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
+            Trouble::Unavailable(_) => waiting += 1,
+            Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
+        }
+    }
+    gone > 0 && waiting > troubles.len() / 2
 }
 
 async fn within<T>(
