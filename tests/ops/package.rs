@@ -127,8 +127,11 @@ fn components_are_listed(package: &Path) {
     for name in ["rocksdb", "aws-lc", "@mermaid-js/tiny", "highlight.js"] {
         assert!(find(name).unwrap()["licenses"].is_array(), "{name}");
     }
+    // A crate is called `rocksdb` too.
     for name in ["rocksdb", "aws-lc"] {
-        let [purl, cpe] = ["purl", "cpe"].map(|field| find(name).unwrap()[field].as_str().unwrap());
+        let mut named = components.iter().filter(|part| part["name"] == name);
+        let library = named.find(|part| part["cpe"].is_string()).unwrap();
+        let [purl, cpe] = ["purl", "cpe"].map(|field| library[field].as_str().unwrap());
         assert!(
             purl.starts_with("pkg:github/") && cpe.starts_with("cpe:2.3:a:"),
             "{name}"
