@@ -87,6 +87,7 @@ async function voidReportWithoutRow(page) {
   tally(`void P-3 --reason trial ${both("registrar")}`);
   await page.reload();
   await page.getByText(say.states.none[0]).waitFor();
+  assert.equal(await page.getByText(say.writeCode).count(), 0);
   await page.getByRole("table").getByText("Zoë Ames").waitFor();
   assert.equal(await page.getByText("Your report lacks").count(), 0);
   assert.equal(await page.getByRole("heading", { name: say.photograph }).count(), 0);

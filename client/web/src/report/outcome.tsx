@@ -123,7 +123,7 @@ export function Outcome({ report, isKept, instead, held, place, room: { rules, s
         title={title}
         code={receipt?.code}
       >
-        {receipt !== null && state !== "replaced" && state !== "declined" && <p>{say.writeCode}</p>}
+        {receipt !== null && !["none", "replaced", "declined"].includes(state) && <p>{say.writeCode}</p>}
       </Panel>
       {review.why}
       <p>
