@@ -1,7 +1,6 @@
 /** The figures of a sheet as a person types them. */
 import type { SheetOfUnit } from "../shared/api.ts";
 import { changedCells } from "../shared/caucus/changes.ts";
-import { partGroup, partOfRow } from "../shared/caucus/contests.ts";
 import {
   type Cell,
   type Column,
@@ -14,6 +13,7 @@ import {
 } from "../shared/caucus/rules.ts";
 import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
+import { rowTitle } from "../shared/row-title.ts";
 import { label } from "../shared/words/labels.ts";
 import { say } from "./words.ts";
 
@@ -38,14 +38,6 @@ export const singleTitle = ({ name }: Column): string => (name === "" ? say.peop
 /** A text after the name of its subject. A name that is a question needs no colon. */
 export const titled = (name: string, text: string): string =>
   name === "" ? text : `${name}${name.endsWith("?") ? "" : ":"} ${text}`;
-
-/** The name of a group after that of its contest, or the name of the contest whose row this is. */
-export function rowTitle(rules: Rules, row: string): string {
-  const part = partOfRow(rules, row) ?? rules;
-  const group = part.groups.find(({ id }) => id === partGroup(part, row));
-  const contest = part.contest?.name ?? "";
-  return group === undefined ? contest : titled(contest, label(group.name));
-}
 
 /** All figures of a sheet in the order of the paper. With contests, their labels begin with the contest's name. */
 export function figuresOn(rules: Rules): Figure[] {

@@ -52,14 +52,15 @@ function newest(): Report[] {
 
 /** When each report is checked again. */
 class Looks {
-  private readonly due = new Map<string, { at: number; pause: number; last: number }>();
+  private readonly due = new Map<string, { pause: number; last: number }>();
 
   isDue({ leaf, sent }: Report): boolean {
-    const { at, pause, last } = this.due.get(leaf) ?? { at: 0, pause: FIRST_LOOK_MS, last: 0 };
+    const known = this.due.get(leaf);
+    const now = performance.now();
     // A check that has failed is repeated sooner.
-    const isRetry = "isUnchecked" in sent && sent.isUnchecked === true && performance.now() > last + RETRY_MS;
-    if (performance.now() < at && !isRetry) return false;
-    this.due.set(leaf, { last: performance.now(), at: performance.now() + pause, pause: Math.min(2 * pause, LONGEST_LOOK_MS) });
+    const longest = "isUnchecked" in sent && sent.isUnchecked === true ? RETRY_MS : LONGEST_LOOK_MS;
+    if (known !== undefined && now < known.last + Math.min(known.pause, longest)) return false;
+    this.due.set(leaf, { last: now, pause: known === undefined ? FIRST_LOOK_MS : Math.min(2 * known.pause, LONGEST_LOOK_MS) });
     return true;
   }
 

@@ -1,24 +1,12 @@
-/** The names of a sheet's columns and rows, in the reader's language. They are for the screen only. */
-import { partGroup, partOfRow } from "./caucus/contests.ts";
+/** The names of a sheet's columns and cells, in the reader's language. They are for the screen only. */
 import type { Cell, Column, Rules } from "./caucus/rules.ts";
+import { rowTitle } from "./row-title.ts";
 import { label } from "./words/labels.ts";
 import { words } from "./words/report/index.ts";
 
 /** A column's title. Those of Iowa 2020 have places where a word may be divided. */
 export const titleOf = ({ id, name }: Column): string =>
   label(name) || (words.heads[id as keyof typeof words.heads] ?? words.report.peopleHere);
-
-/** `Ash`, `Levy: Yes`, or `Levy` for the row of a contest. */
-export function rowTitle(rules: Rules, row: string): string {
-  const part = partOfRow(rules, row);
-  const group = part?.groups.find(({ id }) => id === partGroup(part, row));
-  const contest = part?.contest?.name;
-  if (group === undefined) return contest ?? row;
-  return (contest === undefined ? "" : asPrefix(contest)) + label(group.name);
-}
-
-/** `Governor: `. A question keeps its own mark. */
-export const asPrefix = (name: string): string => (/[?.:]$/.test(name) ? `${name} ` : `${name}: `);
 
 /** `Ash, Votes`, or `Ballots cast`. */
 export function cellTitle(rules: Rules, { column, group }: Cell): string {

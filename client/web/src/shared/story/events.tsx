@@ -1,7 +1,8 @@
 /** A precinct's story as a list of sentences, and a table of the numbers that were changed. */
 import type { JSX } from "preact";
 import type { Rules } from "../caucus/rules.ts";
-import { cellTitle, rowTitle } from "../titles.ts";
+import { rowTitle } from "../row-title.ts";
+import { cellTitle } from "../titles.ts";
 import { count, day, minute } from "../words/language.ts";
 import { storyWords as say } from "../words/story.ts";
 import { type Fate, isChange, type Story, type StoryCell, type StoryEvent } from "./fate.ts";
