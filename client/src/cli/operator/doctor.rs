@@ -238,7 +238,7 @@ fn remedy(check: &Check) -> Option<String> {
 }
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
-pub(super) fn name_documents(text: &str, program: &Path) -> String {
+pub(crate) fn name_documents(text: &str, program: &Path) -> String {
     let Some(share) = installed::share(program) else {
         return text.to_owned();
     };

@@ -20,6 +20,9 @@ pub(super) fn is_signed(folder: &Folder) -> bool {
     folder.has("bundle") || folder.is_done("print")
 }
 
+const SPARE_TEXTS: &str = "You sign the election, and then one more text for each node that the spare may replace. \
+    Those texts change nothing until a node is lost and you bring in the spare.";
+
 impl Run<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
@@ -79,6 +82,9 @@ impl Run<'_> {
             if let Some(key) = self.present_key(holder, Role::Authority, "to proofread and sign")? {
                 self.output
                     .say(&questions::summary(&self.answers).lines().join("\n"));
+                if self.answers.spare.is_some() {
+                    self.output.say(SPARE_TEXTS);
+                }
                 sign(self.options, self.output, &self.folder, holder, key)
                     .map_err(|it| self.with_correction(it))?;
                 signers.push(holder);

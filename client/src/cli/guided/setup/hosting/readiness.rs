@@ -13,7 +13,7 @@ use super::survey::Survey;
 use crate::cli::guided::setup::questions::{answer, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
-use crate::cli::operator::doctor::checklist;
+use crate::cli::operator::doctor::{checklist, name_documents};
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.
@@ -263,6 +263,8 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
     };
     let (proven, all) = (list.count(State::Proven), list.checks.len());
     let mut lines = vec![format!("{word}: {proven} of {all} items are proven.")];
+    let program = std::env::current_exe().unwrap_or_default();
+    let manual = name_documents("docs/monitoring.md", &program);
     for check in list.checks.iter().filter(|it| it.state != State::Proven) {
         let remedy = match (check.topic, check.state) {
             (Topic::Build, State::Missing) => {
@@ -277,7 +279,7 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
             }
             (Topic::Alerts | Topic::Backup | Topic::Canary | Topic::Phones, _) => {
                 format!(
-                    "fix any fault that is named above, and run `{command}`; docs/monitoring.md lists the services"
+                    "fix any fault that is named above, and run `{command}`; {manual} lists the services"
                 )
             }
             (Topic::Nodes | Topic::Build | Topic::Chairs | Topic::Staff, _) => {
@@ -285,7 +287,7 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
             }
         };
         lines.push(format!(
-            "  {}: {}",
+            "  ✗ {}: {}",
             checklist::title(check.topic),
             check.says
         ));
