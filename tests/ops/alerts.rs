@@ -27,8 +27,8 @@ fn every_metric_asked_for_exists() {
         .filter_map(|line| line.split(' ').next())
         .collect();
     let commands = [
-        "client/src/cli/operator/canary.rs",
-        "client/src/cli/operator/backup/keep.rs",
+        "client/src/cli/administrator/canary.rs",
+        "client/src/cli/administrator/backup/keep.rs",
         "crates/monitor/src/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());

@@ -50,7 +50,7 @@ COMMAND_TESTS = {
     "chair": ["night::wire", "night::golden"],
     "guided": ["ceremony::setup", "drill::"],
     "headquarters": ["night::acts", "night::registrars"],
-    "operator": ["night::machines", "ceremony::installed"],
+    "administrator": ["night::machines", "ceremony::installed"],
     "shared": ["night::acts", "night::wire"],
 }
 

@@ -3,6 +3,7 @@
 //! Results go to standard output, messages to standard error. With `--json` the result is one line of JSON with a
 //! versioned `schema`. Exit codes are in `shared/exit.rs`. Errors say what happened, why, and what to do next.
 
+mod administrator;
 mod auditor;
 mod authority;
 mod campaign;
@@ -11,7 +12,6 @@ mod completions;
 mod guided;
 mod headquarters;
 mod help;
-mod operator;
 mod shared;
 
 use std::ffi::OsString;
@@ -20,8 +20,8 @@ use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 
-use operator::debug::DebugCommand;
-use operator::pages::PagesCommand;
+use administrator::debug::DebugCommand;
+use administrator::pages::PagesCommand;
 use shared::{Exit, Failure, OrFail, Outcome, Output, SignedAct};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
@@ -88,13 +88,13 @@ enum TallyCommand {
     #[command(subcommand)]
     Election(guided::SetupOrStep),
     #[command(subcommand)]
-    Cert(operator::cert::CertCommand),
+    Cert(administrator::cert::CertCommand),
     #[command(subcommand)]
-    Cluster(operator::cluster::ClusterCommand),
+    Cluster(administrator::cluster::ClusterCommand),
     #[command(subcommand)]
     Key(headquarters::key::KeyCommand),
     #[command(subcommand)]
-    Node(operator::node::NodeCommand),
+    Node(administrator::node::NodeCommand),
     Sheet(chair::sheet::BlankSheet),
     Submit(chair::submit::Submit),
     Correct(chair::correct::Correct),
@@ -111,10 +111,10 @@ enum TallyCommand {
     Export(auditor::export::ExportResults),
     CheckExport(auditor::export::CheckExport),
     Feed(auditor::export::Feed),
-    Status(operator::status::ShowStatus),
-    Doctor(operator::doctor::Doctor),
-    Top(operator::top::Top),
-    Canary(operator::canary::Canary),
+    Status(administrator::status::ShowStatus),
+    Doctor(administrator::doctor::Doctor),
+    Top(administrator::top::Top),
+    Canary(administrator::canary::Canary),
     #[command(subcommand)]
     Headquarters(headquarters::HeadquartersCommand),
     #[command(subcommand)]
@@ -126,9 +126,9 @@ enum TallyCommand {
     #[command(subcommand)]
     Log(auditor::log::LogCommand),
     #[command(subcommand)]
-    Backup(operator::backup::BackupCommand),
+    Backup(administrator::backup::BackupCommand),
     #[command(subcommand)]
-    Recover(operator::recover::RecoverCommand),
+    Recover(administrator::recover::RecoverCommand),
     Attest(SignedAct<headquarters::attest::Attest>),
     Review(SignedAct<headquarters::review::Review>),
     Void(SignedAct<headquarters::void::Void>),
@@ -148,7 +148,7 @@ enum TallyCommand {
     Certify(SignedAct<headquarters::certify::Certify>),
     Audit(auditor::audit::Audit),
     Import(auditor::import::ImportReleases),
-    Activate(SignedAct<operator::activate::Activate>),
+    Activate(SignedAct<administrator::activate::Activate>),
     Sign(headquarters::sign::SignNote),
     Completions(completions::Completions),
 }

@@ -9,8 +9,8 @@ use receipt::Fingerprint;
 
 use super::folder::Folder;
 use super::step::Step;
+use crate::cli::administrator::status;
 use crate::cli::on_network;
-use crate::cli::operator::status;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
 

@@ -4,7 +4,7 @@ use std::ffi::{OsStr, OsString};
 
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
-use crate::cli::operator::doctor::Doctor;
+use crate::cli::administrator::doctor::Doctor;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
 use crate::cli::{Cli, TallyCommand, dispatch};

@@ -5,7 +5,7 @@ use receipt::Fingerprint;
 
 use super::front::Front;
 use super::rehearsal::Rehearsal;
-use crate::cli::operator::log_memory::LogMemory;
+use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 

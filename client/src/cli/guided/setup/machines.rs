@@ -16,10 +16,10 @@ use serde::{Deserialize, Serialize};
 use super::answers::{Answers, MACHINES};
 use super::next::{ELSEWHERE, Next, Stage};
 use super::{Run, Setup};
+use crate::cli::administrator::node::settings::bracketed;
+use crate::cli::administrator::package_settings::Etc;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::operator::node::settings::bracketed;
-use crate::cli::operator::package_settings::Etc;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, page_files, secrets, warn,
 };

@@ -8,8 +8,8 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use super::answers::{Answers, Holder, check_holders, check_machines, host_of};
+use crate::cli::administrator::node::install::host;
 use crate::cli::authority::origin;
-use crate::cli::operator::node::install::host;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};

@@ -6,9 +6,9 @@ use super::Hosted;
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
 use super::survey::{Server, Survey};
+use crate::cli::administrator::node::own_file_names;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
-use crate::cli::operator::node::own_file_names;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 const TERMS: &str = "https://letsencrypt.org/repository/";

@@ -27,9 +27,9 @@ use super::answers::MACHINES;
 use super::machines::host_in_label;
 use super::next::{Next, Stage};
 use super::questions::answer;
+use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::on_network;
-use crate::cli::operator::log_memory::LogMemory;
 use crate::cli::shared::args::system_authorities;
 use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
 

@@ -10,10 +10,10 @@ use super::Hosted;
 use super::settings::NTFY;
 use super::ssh::Ssh;
 use super::survey::Survey;
+use crate::cli::administrator::doctor::{checklist, name_documents};
 use crate::cli::guided::setup::questions::{answer, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
-use crate::cli::operator::doctor::{checklist, name_documents};
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.

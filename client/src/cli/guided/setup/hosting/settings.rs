@@ -7,8 +7,8 @@ use clap::Args;
 use client_core::random::{Random as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 
+use crate::cli::administrator::node::install::{host, network};
 use crate::cli::guided::folder::Folder;
-use crate::cli::operator::node::install::{host, network};
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
 
 pub(in crate::cli::guided::setup) const HOSTING: &str = "hosting.toml";

@@ -9,7 +9,7 @@ use super::facts::{Expected, MachineFacts};
 use super::names::{Name, PageServer, page_faults};
 use super::settings::{Hosting, Package};
 use super::ssh::{Prober, Ssh, SshError};
-use crate::cli::operator::node::settings::SLOWEST_ROUND_TRIP_MS;
+use crate::cli::administrator::node::settings::SLOWEST_ROUND_TRIP_MS;
 use crate::cli::shared::Output;
 
 /// The ports for certbot and for phones.

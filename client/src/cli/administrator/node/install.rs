@@ -11,7 +11,7 @@ use serde_json::json;
 use super::material::Material;
 use super::node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
-use crate::cli::operator::package_settings::Etc;
+use crate::cli::administrator::package_settings::Etc;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};

@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::{describe, inside, open, prove};
-use crate::cli::operator::recover::{CopySummary, HandedIn, open_with};
+use crate::cli::administrator::recover::{CopySummary, HandedIn, open_with};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};
 

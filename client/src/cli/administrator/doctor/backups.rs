@@ -14,8 +14,8 @@ use merkle::Hash;
 use proto::v1::NodeStatus;
 
 use super::monitoring::{Server, watched_nodes};
-use crate::cli::operator::backup::verified;
-use crate::cli::operator::log_memory::NodeLog;
+use crate::cli::administrator::backup::verified;
+use crate::cli::administrator::log_memory::NodeLog;
 use crate::cli::shared::Exit;
 use crate::cli::shared::args::Trust;
 

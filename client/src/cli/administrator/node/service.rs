@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 
-use crate::cli::operator::package_settings::Etc;
-use crate::cli::operator::watched::Watched;
+use crate::cli::administrator::package_settings::Etc;
+use crate::cli::administrator::watched::Watched;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
 

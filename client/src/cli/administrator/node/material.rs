@@ -7,7 +7,7 @@ use keyfile::{KeyFile, Passphrase};
 use note::{UnixSeconds, VerifierKey};
 use receipt::{Election, NodeId, NodeLine, Version};
 
-use crate::cli::operator::package_settings::NewFile;
+use crate::cli::administrator::package_settings::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, files};

@@ -1,4 +1,4 @@
-//! Commands of operators: clusters, nodes, backups and certificates.
+//! Commands of administrators: clusters, nodes, backups and certificates.
 
 pub(crate) mod activate;
 pub(crate) mod administrator;

@@ -7,7 +7,7 @@ use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
 
-use crate::cli::operator::status::ended;
+use crate::cli::administrator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, table};
 

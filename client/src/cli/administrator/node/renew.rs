@@ -8,7 +8,7 @@ use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 
 use super::node_id;
-use crate::cli::operator::package_settings::Etc;
+use crate::cli::administrator::package_settings::Etc;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.

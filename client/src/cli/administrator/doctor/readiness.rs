@@ -13,8 +13,8 @@ use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
 use super::{backups, checklist, health, name_documents};
+use crate::cli::administrator::status::ended;
 use crate::cli::headquarters::not_done;
-use crate::cli::operator::status::ended;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 

@@ -16,8 +16,8 @@ use tokio::sync::watch;
 
 use super::inside;
 use super::save::save;
-use crate::cli::operator::log_memory::LogMemory;
-use crate::cli::operator::repeat::{Record, SharedRecord, gauge, repeat};
+use crate::cli::administrator::log_memory::LogMemory;
+use crate::cli::administrator::repeat::{Record, SharedRecord, gauge, repeat};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
 
