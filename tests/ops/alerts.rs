@@ -29,7 +29,7 @@ fn every_metric_asked_for_exists() {
     let commands = [
         "client/src/cli/administrator/canary.rs",
         "client/src/cli/administrator/backup/keep.rs",
-        "crates/monitor/src/metrics.rs",
+        "crates/health/src/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
     // The name is either in the text that is written, or a separate string argument of the function that writes it.

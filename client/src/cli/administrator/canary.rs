@@ -15,7 +15,7 @@ use client_core::connection::Connections;
 use client_core::random::SystemRandom;
 use client_core::retry::Delivery;
 use client_core::{bundle, chair};
-use monitor::{Observer, TestReports};
+use health::{Observer, TestReports};
 use note::SignerKey;
 use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;

@@ -11,6 +11,7 @@ mod readiness;
 
 use std::path::Path;
 
+use ::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
 use admin::members::health::not_tested;
@@ -20,7 +21,6 @@ use client_core::bundle;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{BadAddress, Connections, NodeAddress};
 use headquarters::readiness::Readiness;
-use monitor::Site;
 use note::UnixSeconds;
 use proto::v1::EarlyReport;
 use serde_json::{Value, json};
@@ -188,7 +188,7 @@ impl Checkup {
 
 /// Whether readers get current results.
 async fn readers(site: &Site, authority: &[u8]) -> Check {
-    let (verdict, says, mend) = match monitor::check_results(site, authority).await {
+    let (verdict, says, mend) = match ::health::check_results(site, authority).await {
         Ok(()) => (
             Verdict::Passed,
             format!("{site} gives readers current results"),

@@ -8,7 +8,7 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
 use client_core::connection::{Connections, NodeAddress};
-use monitor::{Comparison, Download, Served, Site};
+use health::{Comparison, Download, Served, Site};
 
 use crate::cli::shared::page_files::{self, exported, exported_nodes};
 
@@ -98,7 +98,7 @@ async fn differences(
     for (name, site) in sites {
         let machines = match site {
             Ok(_) if own.is_empty() => Err("this program was built without pages".to_owned()),
-            Ok(site) => monitor::download(&site, authority, &paths).await,
+            Ok(site) => health::download(&site, authority, &paths).await,
             Err(cause) => Err(cause.to_owned()),
         };
         match machines {

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use clap::Args;
-use monitor::{Observer, Site, Targets};
+use health::{Observer, Site, Targets};
 
 use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output, files, listener};
 

@@ -1,6 +1,6 @@
 //! The health page of a rehearsal. It sends no test reports, so the log has only what people and drills have sent.
 
-use monitor::{Observer, Targets};
+use health::{Observer, Targets};
 use receipt::Fingerprint;
 
 use super::front::Front;

@@ -14,7 +14,7 @@ mod ssh;
 mod survey;
 
 use admin::members::view::Seen;
-use monitor::Comparison;
+use health::Comparison;
 use note::b64;
 use receipt::Fingerprint;
 
