@@ -2,14 +2,14 @@
 import { useState } from "preact/hooks";
 import { addressOfArea } from "../shared/results/addresses.ts";
 import { type Area, type Counties, publishedIn, type Totals } from "../shared/results/documents.ts";
-import { count, margin, share } from "../shared/results/numbers.ts";
+import { count, margin } from "../shared/results/numbers.ts";
 import { colourOf, type DataSet, type Row, rankingOf } from "../shared/results/ranking.ts";
 import { words } from "../shared/words/index.ts";
 import { label } from "../shared/words/labels.ts";
 import { outcomeWords } from "../shared/words/outcome.ts";
 import { UnitList, useFoundUnits } from "./lists.tsx";
 import { areWriteInsAhead } from "./looks.ts";
-import { CountyNote, sumForShares } from "./outcome.tsx";
+import { CountyNote, shareInCounty, sumForShares } from "./outcome.tsx";
 import { searchFor } from "./search.ts";
 import { SearchHeading } from "./search-heading.tsx";
 
@@ -109,6 +109,7 @@ function County({
   const [leader] = leaders;
   const support = set.at === 0 ? area.support : null;
   const answer = rows.find(({ id }) => id === totals.whole.outcome?.threshold?.answer);
+  const totalOf = (id: string): number => rows.find((row) => row.id === id)?.value ?? 0;
   const [published, { units, unpublished, impossible }] = [publishedIn(area.progress), area.progress];
   const nothing = published > 0 ? words.noLeader : words.state[unpublished > 0 ? "unpublished" : "silent"];
   return (
@@ -137,11 +138,7 @@ function County({
       </td>
       {columns.map(({ id }) => (
         <td key={id} class={leaders.some((one) => one.id === id) ? "wider most" : "wider less"}>
-          {sum === 0
-            ? "–"
-            : id === answer?.id && support != null
-              ? `${support.share}%`
-              : share(rows.find((row) => row.id === id)?.value ?? 0, sum)}
+          {sum === 0 ? "–" : shareInCounty(totals, support, id, totalOf(id), sum)}
         </td>
       ))}
       <td class="in">

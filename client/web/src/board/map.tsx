@@ -140,7 +140,7 @@ function Card({ totals, map, area, ranking: { rows, sum } }: Pick<Props, "totals
               <i class={`dot ${colourOf(row)}`} />
               {row.name}
             </span>
-            <b>{shareInCounty(totals, area, row, sum)}</b>
+            <b>{shareInCounty(totals, area.support, row.id, row.value, sum)}</b>
           </p>
         ))}
     </div>

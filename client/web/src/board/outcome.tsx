@@ -106,5 +106,5 @@ export function sumForShares({ whole }: Totals, rows: readonly Row[]): number {
 }
 
 /** A row's share in a county. That of the answer in favour is of the threshold's base, and is never rounded across it. */
-export const shareInCounty = ({ whole }: Totals, { support }: Area, { id, value }: Row, sum: number): string =>
+export const shareInCounty = ({ whole }: Totals, support: Area["support"], id: string, value: number, sum: number) =>
   support != null && id === whole.outcome?.threshold?.answer ? `${support.share}%` : share(value, sum);
