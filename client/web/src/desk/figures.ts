@@ -13,7 +13,7 @@ import {
 } from "../shared/caucus/rules.ts";
 import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import { nameInNote } from "../shared/report/note.ts";
-import { rowTitle } from "../shared/row-title.ts";
+import { rowTitle, titled } from "../shared/row-title.ts";
 import { label } from "../shared/words/labels.ts";
 import { say } from "./words.ts";
 
@@ -34,10 +34,6 @@ export const titleOf = ({ id, name }: Column): string =>
 
 /** The name of a figure that the room or a contest has only once. */
 export const singleTitle = ({ name }: Column): string => (name === "" ? say.people : label(name));
-
-/** A text after the name of its subject. A name that is a question needs no colon. */
-export const titled = (name: string, text: string): string =>
-  name === "" ? text : `${name}${name.endsWith("?") ? "" : ":"} ${text}`;
 
 /** All figures of a sheet in the order of the paper. With contests, their labels begin with the contest's name. */
 export function figuresOn(rules: Rules): Figure[] {

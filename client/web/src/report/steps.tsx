@@ -20,7 +20,7 @@ import type { Contest } from "../shared/caucus/types.ts";
 import { Says } from "../shared/frame.tsx";
 import { countIn, mostIn, readCount } from "../shared/report/count.ts";
 import type { Draft } from "../shared/report/storage.ts";
-import { asPrefix, rowTitle } from "../shared/row-title.ts";
+import { rowTitle, titled } from "../shared/row-title.ts";
 import { cellTitle } from "../shared/titles.ts";
 import { label as translated } from "../shared/words/labels.ts";
 import { methodInWords } from "../shared/words/method.ts";
@@ -122,7 +122,7 @@ export function Found({
         const key = `${finding.code} ${finding.cells.map(nameOf).join()}`;
         const sentence = (
           <>
-            {about.length > 0 && <strong>{asPrefix(about.join(", "))}</strong>}
+            {about.length > 0 && <strong>{titled(about.join(", "), "")}</strong>}
             {sayFinding(rules, finding)}
           </>
         );

@@ -8,9 +8,9 @@ export function rowTitle(rules: Rules, row: string): string {
   const part = partOfRow(rules, row);
   const group = part?.groups.find(({ id }) => id === partGroup(part, row));
   const contest = part?.contest?.name;
-  if (group === undefined) return contest ?? row;
-  return (contest === undefined ? "" : asPrefix(contest)) + label(group.name);
+  return group === undefined ? (contest ?? row) : titled(contest ?? "", label(group.name));
 }
 
-/** `Governor: `. A question keeps its own mark. */
-export const asPrefix = (name: string): string => (/[?.:]$/.test(name) ? `${name} ` : `${name}: `);
+/** A text after the name of its subject, such as `Governor: Ash`. A name that ends in a mark gets no colon. */
+export const titled = (name: string, text: string): string =>
+  name === "" ? text : `${name}${/[?.:]$/.test(name) ? "" : ":"} ${text}`;

@@ -11,10 +11,10 @@ import {
   total,
 } from "../../shared/caucus/rules.ts";
 import { nameInNote } from "../../shared/report/note.ts";
-import { rowTitle } from "../../shared/row-title.ts";
+import { rowTitle, titled } from "../../shared/row-title.ts";
 import { findings as meanings } from "../../shared/words/findings.ts";
 import { count, sayFinding } from "../../shared/words/index.ts";
-import { singleTitle, titled, titleOf } from "../figures.ts";
+import { singleTitle, titleOf } from "../figures.ts";
 import { totalName } from "../totals.tsx";
 import { byRules, departsFrom } from "./by-rules.ts";
 import { say } from "./words.ts";
