@@ -178,7 +178,20 @@ async function archiveAnswers(code, t) {
   await page.waitForURL(/index\.html/);
   await button(page, "Check a receipt").click();
   await sees(page, CHANGED);
+  await typedCodeReachesArchive(page, code);
   await page.context().close();
+}
+
+/** A code that is typed before the stored page has found the archive is not lost. */
+async function typedCodeReachesArchive(page, code) {
+  const typeFirst = async (route) => {
+    await page.getByLabel("Code or link from the receipt").fill(code);
+    await route.continue();
+  };
+  await page.route("**/results/totals.json", typeFirst, { times: 1 });
+  await page.goto(new URL("/check", page.url()).href);
+  await page.waitForURL(/index\.html/);
+  assert.equal(await page.getByLabel("The receipt's code").inputValue(), code);
 }
 
 /** What the phone knew when it was closed is not shown as true, until a majority has said it again. */
