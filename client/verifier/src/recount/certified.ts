@@ -25,8 +25,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
   const isRevoked = now.night.certification !== null && now.isStolen(now.night.certification.by);
   const certification = isRevoked ? null : now.night.certification;
   const then = certification && new Precincts(records, certification.totals.index);
-  const change = certification && then && (changeSince(certification, then, now) ?? changedOutcome(certification, now));
-  const certified = certification && then && change !== null ? certifiedPrecincts(certification, then) : null;
+  const change = certification && then && correctionOf(certification, then, now);
   const time = certification && new Date(1000 * Number(field(certification.by, "time")));
   const lacksPrecincts = ({ heads, night }: ContestRecount): boolean =>
     [...heads.keys()].some((unit) => !night.isPublished(unit) && !night.isTestLine(unit));
@@ -37,7 +36,7 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
       certified_at: time?.toISOString().replace(".000Z", "Z"),
     });
     const winners = isOfficial ? winnersOf(now, contest.part) : null;
-    const stands = change === null || (certified !== null && winners?.print === printAt(certified, contest.part));
+    const stands = change === null || winners?.print === printAt(change.certified, contest.part);
     contest.compareOutcome(stands ? winners : null, change === null);
   }
   if (isRevoked) return { result: "not_checked", sentence: "A key of the certification was revoked as stolen." };
@@ -49,12 +48,23 @@ export function compareCertified(now: Precincts, contests: ContestRecount[]): Ou
   if (change !== null) {
     return {
       result: "not_checked",
-      sentence: `The results were corrected after leaf ${certification.by.index}: ${change}.`,
+      sentence: `The results were corrected after leaf ${certification.by.index}: ${change.what}.`,
     };
   }
   return contests.some(lacksPrecincts)
     ? { result: "not_checked", sentence: `Precincts are withheld, so the published sums are not ${totals}.` }
     : { result: "passed", sentence: `The sums equal ${totals}.` };
+}
+
+/** What has changed since the certification, and the precincts that it certified. `then` are those of its totals. */
+function correctionOf(certification: Certification, then: Precincts, now: Precincts) {
+  let what = changeSince(certification, then, now);
+  if (what === null && !mayChangeOutcome(certification, now)) return null;
+  const recorded = new Precincts(now.night.records, certification.by.index);
+  what ??= changedOutcome(recorded, now);
+  if (what === null) return null;
+  // Reviews count up to the certification. Without safeguards, figures can have changed since its totals.
+  return { what, certified: changeSince(certification, then, recorded) === null ? recorded : then };
 }
 
 function changeSince({ by }: Certification, then: Precincts, now: Precincts): string | null {
@@ -69,17 +79,18 @@ function changeSince({ by }: Certification, then: Precincts, now: Precincts): st
   return changed === undefined ? null : `${label(changed)} has other figures`;
 }
 
-/** The same figures give another outcome if a sheet that cannot be right was accepted since, or has lost its acceptance. */
-function changedOutcome({ by }: Certification, now: Precincts): string | null {
-  const { records, size, roster, parts } = now.night;
+function mayChangeOutcome({ by }: Certification, { night }: Precincts): boolean {
   const isOfPrecinct = ({ unit }: LogRecord): boolean =>
-    [roster.units.get(unit ?? "")].some((it) => it && !now.night.isTestLine(it));
-  const later = records.all.slice(by.index, size);
-  if (!later.some((one) => one.type === "revoke" || (one.type !== "attest" && isOfPrecinct(one)))) return null;
-  const then = new Precincts(records, by.index);
+    [night.roster.units.get(unit ?? "")].some((it) => it && !night.isTestLine(it));
+  const later = night.records.all.slice(by.index, night.size);
+  return later.some((one) => one.type === "revoke" || (one.type !== "attest" && isOfPrecinct(one)));
+}
+
+/** The same figures give another outcome if a sheet that cannot be right was accepted since, or has lost its acceptance. */
+function changedOutcome(then: Precincts, now: Precincts): string | null {
   const codesOf = (precincts: Precincts, unit: Unit): string =>
     [...new Set(precincts.accepted(unit).filter((code) => CONTRADICTIONS.includes(code)))].sort().join();
-  for (const part of parts) {
+  for (const part of now.night.parts) {
     const after = winnersOf(now, part);
     const unit = now.night.unitsOf(part).find((one) => codesOf(then, one) !== codesOf(now, one));
     if (after.isUnsure && unit !== undefined) {
@@ -91,12 +102,6 @@ function changedOutcome({ by }: Certification, now: Precincts): string | null {
     if (printAt(then, part) !== after.print) return `the outcome of ${part.name ?? "the election"} has changed`;
   }
   return null;
-}
-
-/** Reviews count up to the certification. Without safeguards, figures can have changed since its totals, `then`. */
-function certifiedPrecincts(certification: Certification, then: Precincts): Precincts {
-  const recorded = new Precincts(then.night.records, certification.by.index);
-  return changeSince(certification, then, recorded) === null ? recorded : then;
 }
 
 /** The outcome that a contest had at an earlier time. */
