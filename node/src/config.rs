@@ -274,8 +274,8 @@ pub struct Limits {
     pub free_bytes_for_reports: u64,
 }
 
-/// Timings of consensus, in milliseconds. A heartbeat should take at least four times the slowest round trip. The
-/// shortest election should take at least three times the slowest fsync with a round trip.
+/// Timings of consensus, in milliseconds. A heartbeat should take about twice the slowest round trip. The shortest
+/// election should take at least three times the slowest fsync with a round trip.
 #[derive(Debug, Clone, Copy, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Raft {

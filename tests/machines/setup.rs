@@ -248,7 +248,7 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
     party.install();
     for (name, machine) in &party.machines {
         machine.run(&format!(
-            "grep --line-regexp 'election_min_ms = 500' /etc/tally/{name}/node.toml"
+            "grep --line-regexp 'election_min_ms = 250' /etc/tally/{name}/node.toml"
         ));
     }
     let terms = || {

@@ -23,6 +23,7 @@ mod recover;
 mod shape;
 pub mod size;
 mod successors;
+mod timeouts;
 mod write;
 
 pub use differences::authority_words;
@@ -38,6 +39,7 @@ pub use promote::{carried_over, names_of};
 pub use recover::{RecoverError, Recovering, recovering, restored_keys};
 pub use shape::small_roster;
 pub use successors::{Successor, successors};
+pub use timeouts::raft_timeouts;
 #[expect(deprecated, reason = "programs written for earlier versions use it")]
 pub use write::write_day;
 pub use write::{

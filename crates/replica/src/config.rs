@@ -33,7 +33,7 @@ pub struct ReplicaConfig {
     /// Receives the duration of each apply step and the events for a trace.
     pub observer: Arc<dyn Observer>,
 
-    /// How often a leader sends heartbeats. At least four times the slowest usual round trip,
+    /// How often a leader sends heartbeats. About twice the slowest usual round trip,
     /// scheduling included.
     pub heartbeat: Duration,
     /// The shortest time without a leader after which a follower stands for election, and how long

@@ -78,7 +78,7 @@ impl Settings<'_> {
             listen = bracketed(&self.listen.to_string()),
             pages = toml::Value::from(self.pages.to_vec()),
             desks = self.desks(),
-            raft = self.raft(),
+            raft = ceremony::raft_timeouts(self.round_trip_ms),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
             host = bracketed(self.host),
@@ -97,20 +97,6 @@ impl Settings<'_> {
         format!(
             "[desks]\nnetworks = {}",
             toml::Value::from(self.desk_networks.to_vec())
-        )
-    }
-
-    /// The row of "Machines far apart" in `docs/configuration.md`.
-    fn raft(&self) -> String {
-        let [heartbeat, least, most] = match self.round_trip_ms {
-            ..=10 => return String::new(),
-            11..=45 => [160, 500, 700],
-            _ => [320, 1000, 1400],
-        };
-        format!(
-            "\n# For round trips of {} ms. Use the same on all nodes.\n[raft]\nheartbeat_ms = {heartbeat}\n\
-             election_min_ms = {least}\nelection_max_ms = {most}\n",
-            self.round_trip_ms
         )
     }
 

@@ -1,0 +1,15 @@
+//! The timeouts of consensus that fit the distance between the machines.
+
+/// The section `[raft]` of a node's configuration, or nothing if the defaults fit. These are the rows of "Machines far
+/// apart" in `docs/configuration.md`.
+pub fn raft_timeouts(round_trip_ms: u64) -> String {
+    let [heartbeat, min, max] = match round_trip_ms {
+        ..=10 => return String::new(),
+        11..=45 => [80, 250, 350],
+        _ => [160, 500, 700],
+    };
+    format!(
+        "\n# For round trips of {round_trip_ms} ms. Use the same on all nodes.\n[raft]\nheartbeat_ms = {heartbeat}\n\
+         election_min_ms = {min}\nelection_max_ms = {max}\n"
+    )
+}
