@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
 use rcgen::{CertifiedKey, generate_simple_self_signed};
 use tokio::process::Command;
@@ -32,36 +32,60 @@ const LOOK_AGAIN: Duration = Duration::from_millis(50);
 #[derive(Debug)]
 pub(super) struct EtcdMembers {
     processes: Vec<NodeProcess>,
-    channel: Channel,
+    /// One connection to each.
+    channels: Vec<Channel>,
 }
 
-/// Starts the members, and writes each value under its own key.
+/// Where a member runs.
+#[derive(Debug)]
+pub(super) struct Machine {
+    pub(super) client: SocketAddr,
+    pub(super) peer: SocketAddr,
+    /// A command that executes the one after it, or nothing.
+    pub(super) prefix: Vec<String>,
+}
+
+/// Starts a member on each machine with these additional flags, and waits for a leader. Also returns the connections
+/// for a load.
+pub(super) async fn launch(
+    folder: &Path,
+    machines: &[Machine],
+    flags: &[String],
+) -> anyhow::Result<(EtcdMembers, Vec<Channel>)> {
+    std::fs::create_dir_all(folder)?;
+    let clients: Vec<SocketAddr> = machines.iter().map(|machine| machine.client).collect();
+    let authority = write_certificate(folder, &clients)?;
+    let processes = machines.iter().enumerate().map(|(index, machine)| {
+        let mut command = machine.command(index, folder, machines);
+        command.args(flags);
+        NodeProcess::spawn(command, &folder.join(format!("m{index}.log")))
+    });
+    let processes = processes.collect::<anyhow::Result<_>>()?;
+    let connections = tokio::time::timeout(START, connect(&clients, &authority)).await;
+    let connections = connections.context("etcd had no leader within 20 s")?;
+    let channels = connections.iter().take(machines.len()).cloned().collect();
+    Ok((
+        EtcdMembers {
+            processes,
+            channels,
+        },
+        connections,
+    ))
+}
+
+/// Starts the members on the loopback address, and writes each value under its own key.
 pub(super) async fn start(
     folder: &Path,
     values: Vec<Bytes>,
 ) -> anyhow::Result<Target<EtcdMembers>> {
-    std::fs::create_dir_all(folder)?;
-    let authority = write_certificate(folder)?;
     let addresses = ports::free(2 * MEMBERS)?;
     let (clients, peers) = addresses.split_at(MEMBERS);
-    let processes = (clients.iter().zip(peers).enumerate())
-        .map(|(index, (client, peer))| {
-            let member = Member {
-                index,
-                folder,
-                client,
-                peer,
-            };
-            NodeProcess::spawn(member.command(peers), &folder.join(format!("m{index}.log")))
-        })
-        .collect::<anyhow::Result<_>>()?;
-    let connections = tokio::time::timeout(START, connect(clients, &authority)).await;
-    let connections = connections.context("etcd had no leader within 20 s")?;
-    let channel = connections.first().context("there are no members")?;
-    let members = EtcdMembers {
-        processes,
-        channel: channel.clone(),
-    };
+    let machines = clients.iter().zip(peers).map(|(&client, &peer)| Machine {
+        client,
+        peer,
+        prefix: Vec::new(),
+    });
+    let (members, connections) = launch(folder, &machines.collect::<Vec<_>>(), &[]).await?;
     let keys = values.into_iter().zip(0_u32..).map(|(value, number)| Key {
         name: Bytes::copy_from_slice(&number.to_be_bytes()),
         value,
@@ -73,8 +97,12 @@ pub(super) async fn start(
 }
 
 /// Writes one self-signed certificate for all members, and returns it.
-fn write_certificate(folder: &Path) -> anyhow::Result<String> {
-    let CertifiedKey { cert, signing_key } = generate_simple_self_signed(["127.0.0.1".to_owned()])?;
+fn write_certificate(folder: &Path, members: &[SocketAddr]) -> anyhow::Result<String> {
+    let hosts: Vec<String> = members
+        .iter()
+        .map(|member| member.ip().to_string())
+        .collect();
+    let CertifiedKey { cert, signing_key } = generate_simple_self_signed(hosts)?;
     std::fs::write(certificate(folder), cert.pem())?;
     std::fs::write(key(folder), signing_key.serialize_pem())?;
     Ok(cert.pem())
@@ -102,29 +130,22 @@ async fn connect(members: &[SocketAddr], authority: &str) -> Vec<Channel> {
     }
 }
 
-/// The settings of one member.
-struct Member<'m> {
-    index: usize,
-    folder: &'m Path,
-    client: &'m SocketAddr,
-    peer: &'m SocketAddr,
-}
-
-impl Member<'_> {
+impl Machine {
     /// Sets addresses, certificates and the data folder. Everything else is etcd's default.
-    fn command(&self, peers: &[SocketAddr]) -> Command {
-        let members = peers.iter().enumerate();
+    fn command(&self, index: usize, folder: &Path, all: &[Self]) -> Command {
+        let members = all.iter().enumerate();
         let members: Vec<String> = members
-            .map(|(index, peer)| format!("m{index}=https://{peer}"))
+            .map(|(index, machine)| format!("m{index}=https://{}", machine.peer))
             .collect();
-        let (certificate, key) = (certificate(self.folder), key(self.folder));
+        let (certificate, key) = (certificate(folder), key(folder));
         let client = format!("https://{}", self.client);
         let peer = format!("https://{}", self.peer);
-        let mut command = Command::new(PROGRAM);
+        let mut command = Command::new("env");
         command
-            .args(["--name", &format!("m{}", self.index)])
+            .args(&self.prefix)
+            .args([PROGRAM, "--name", &format!("m{index}")])
             .arg("--data-dir")
-            .arg(self.folder.join(format!("m{}", self.index)))
+            .arg(folder.join(format!("m{index}")))
             .args(["--listen-client-urls", &client])
             .args(["--advertise-client-urls", &client])
             .args(["--listen-peer-urls", &peer])
@@ -145,6 +166,28 @@ impl Member<'_> {
     }
 }
 
+impl EtcdMembers {
+    /// One connection to each member.
+    pub(super) fn channels(&self) -> &[Channel] {
+        &self.channels
+    }
+
+    /// Sends SIGKILL to the leader, and returns its index.
+    pub(super) async fn kill_leader(&mut self) -> anyhow::Result<usize> {
+        for (index, channel) in self.channels.iter().enumerate() {
+            let status = etcd_api::status(channel.clone()).await?;
+            if status
+                .header
+                .is_some_and(|header| header.member_id == status.leader)
+            {
+                self.processes.remove(index).kill().await?;
+                return Ok(index);
+            }
+        }
+        bail!("no member leads")
+    }
+}
+
 impl Nodes for EtcdMembers {
     const SYSTEM: System = System::Etcd;
 
@@ -156,7 +199,13 @@ impl Nodes for EtcdMembers {
     }
 
     async fn term(&self) -> anyhow::Result<u64> {
-        let status = etcd_api::status(self.channel.clone()).await;
+        let status = etcd_api::status(
+            self.channels
+                .first()
+                .context("there are no members")?
+                .clone(),
+        )
+        .await;
         Ok(status.context("read etcd's term")?.raft_term)
     }
 }

@@ -27,6 +27,8 @@ pub(super) struct PutResponse {
 /// The header of every response.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 pub(super) struct ResponseHeader {
+    #[prost(uint64, tag = "2")]
+    pub(super) member_id: u64,
     /// Increases by one with every write.
     #[prost(int64, tag = "3")]
     pub(super) revision: i64,
@@ -39,6 +41,8 @@ struct StatusRequest {}
 /// A member's view of the cluster.
 #[derive(Clone, Copy, PartialEq, prost::Message)]
 pub(super) struct StatusResponse {
+    #[prost(message, optional, tag = "1")]
+    pub(super) header: Option<ResponseHeader>,
     /// The leader's member id; 0 if there is no leader.
     #[prost(uint64, tag = "4")]
     pub(super) leader: u64,

@@ -18,6 +18,7 @@ mod options;
 mod phones;
 mod reader;
 mod readers;
+mod real_night;
 mod report;
 mod scale;
 mod signatures;
@@ -37,11 +38,12 @@ pub use idle::Idle;
 pub use night::WholeNight;
 pub use options::BenchOptions;
 pub use readers::{Readers, Reading};
+pub use real_night::RealNight;
 pub use report::Report;
 
-use crate::cluster::beside_this_program;
 use disk::Disk;
 use generator::{LoadSettings, Pace};
+use tally::Setting;
 use target::{Nodes, Target};
 
 /// Runs the selected measurements. All processes and files are removed afterwards.
@@ -50,8 +52,11 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
     let disk = Disk::of(folder.path())?;
     let mut report = Report::new(disk, signatures::three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
-    let binary = beside_this_program("tally-node")?;
-    let (mut tally, notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
+    let setting = Setting {
+        has_safeguards: !options.no_safeguards,
+        ..Setting::usual()?
+    };
+    let (mut tally, notes) = tally::start(setting, &folder.path().join("tally"), None).await?;
     let mut etcd = if options.compare_etcd {
         Some(etcd::start(&folder.path().join("etcd"), notes).await?)
     } else {
@@ -90,8 +95,8 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
 pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
-    let binary = beside_this_program("tally-node")?;
-    let (mut tally, _notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
+    let (mut tally, _notes) =
+        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
     let growth = scale::run(&mut tally, options.length(), options.leaves).await?;
     if let Some(path) = &options.svg {
         write(path, growth.to_svg())?;
@@ -110,9 +115,8 @@ pub async fn run_readers(
 ) -> anyhow::Result<Readers> {
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
-    let binary = beside_this_program("tally-node")?;
     let within = folder.path().join("tally");
-    let (mut tally, _notes) = tally::start(binary, &within, Some(readers)).await?;
+    let (mut tally, _notes) = tally::start(Setting::usual()?, &within, Some(readers)).await?;
     let phones = options.phones.map(|count| phones::Phones {
         count: count.into(),
         are_earlier: options.phones_of.is_some(),
@@ -124,23 +128,27 @@ pub async fn run_readers(
 pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Result<CacheFigures> {
     let folder = folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
-    let binary = beside_this_program("tally-node")?;
-    let (mut tally, _notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
+    let (mut tally, _notes) =
+        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
     cache::run(&mut tally, folder.path(), connections, options.length()).await
 }
 
 /// Measures a whole night with this many units.
 pub async fn run_night(options: &BenchOptions, units: u32) -> anyhow::Result<WholeNight> {
     let folder = folder(options)?;
-    let binary = beside_this_program("tally-node")?;
-    night::run(binary, &folder.path().join("tally"), units).await
+    night::run(&folder.path().join("tally"), units).await
+}
+
+/// Measures first reports between distant nodes, whose leader is killed halfway.
+pub async fn run_real_night(options: &BenchOptions) -> anyhow::Result<RealNight> {
+    real_night::run(folder(options)?.path(), options).await
 }
 
 /// Measures the activity of idle nodes.
 pub async fn run_idle(options: &BenchOptions, seconds: u16) -> anyhow::Result<Idle> {
     let folder = folder(options)?;
-    let binary = beside_this_program("tally-node")?;
-    let (tally, _notes) = tally::start(binary, &folder.path().join("tally"), None).await?;
+    let (tally, _notes) =
+        tally::start(Setting::usual()?, &folder.path().join("tally"), None).await?;
     idle::run(tally.nodes(), Duration::from_secs(seconds.into())).await
 }
 

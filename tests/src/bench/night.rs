@@ -1,7 +1,7 @@
-//! A whole night from the start: three nodes start, and then all units report at the same moment.
+//! A whole night from the start: three nodes start, and then all units report as quickly as the nodes answer.
 
 use std::fmt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
@@ -11,7 +11,7 @@ use super::connections::PER_NODE;
 use super::generator::{FIRST_CLIENTS, Record, write_each_once};
 use super::measurement::Measurement;
 use super::scale::{QUESTIONS, median};
-use super::tally::{self, TallyNodes};
+use super::tally::{self, Setting, TallyNodes};
 use super::target::Nodes;
 use super::{milliseconds, say};
 use crate::usage::Usage;
@@ -45,9 +45,10 @@ pub struct WholeNight {
 }
 
 /// Runs the night. Every receipt is verified afterwards.
-pub(super) async fn run(binary: PathBuf, folder: &Path, units: u32) -> anyhow::Result<WholeNight> {
+pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight> {
     say(&format!("making the keys of {units} units"));
-    let (cluster, mut reports) = tally::prepare(binary, folder, &Scale::units(units.into()))?;
+    let (cluster, mut reports) =
+        tally::prepare(Setting::usual()?, folder, &Scale::units(units.into()))?;
     for report in &mut reports {
         report.prepare(1)?;
     }

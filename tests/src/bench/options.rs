@@ -15,6 +15,7 @@ use clap::Parser;
     name = "bench",
     after_help = "\
 examples:
+  ./ops/bench --real-night --compare-etcd    the main figure: a night between distant nodes whose leader dies
   ./ops/bench                      Tally alone: 1, 16, 64 and 256 clients without pause, then half of that load
   ./ops/bench --compare-etcd       the same loads, in turn with three members of etcd
   ./ops/bench --compare-etcd --json 2>/dev/null
@@ -28,10 +29,21 @@ examples:
   ./ops/bench --elections 600      how soon a killed leader is replaced, and whether an overloaded machine changes it
   ./ops/bench --elections 600 --raft heartbeat_ms=250,election_min_ms=2000,election_max_ms=3000"
 )]
+#[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct BenchOptions {
     /// Also measure three etcd members in the same run, with values as large as a report
     #[arg(long)]
     pub compare_etcd: bool,
+    /// Measure instead a night of 4,100 first reports a minute. A round trip between nodes takes 40 ms, a flush takes
+    /// 5 ms, and the leader is killed halfway. Needs root, for network namespaces
+    #[arg(long, conflicts_with_all = ["scale", "readers", "boards", "night", "elections", "idle", "cache", "clients", "rounds", "seconds", "svg", "no_safeguards"])]
+    pub real_night: bool,
+    /// With --real-night: how long the night takes
+    #[arg(long, value_name = "S", requires = "real_night", default_value_t = 60, value_parser = clap::value_parser!(u16).range(4..=600))]
+    pub night_seconds: u16,
+    /// Make the election without safeguards, to see what they cost
+    #[arg(long, conflicts_with_all = ["scale", "readers", "boards", "night", "elections", "idle", "cache"])]
+    pub no_safeguards: bool,
     /// Measure instead how the figures change as the log grows, at every power of ten from 1,000 leaves
     #[arg(long, conflicts_with_all = ["compare_etcd", "clients", "rounds"])]
     pub scale: bool,
@@ -51,7 +63,7 @@ pub struct BenchOptions {
     /// With --phones: they ask like the pages of this release, which had no story
     #[arg(long, value_name = "RELEASE", requires = "phones", value_parser = ["1.1"])]
     pub phones_of: Option<String>,
-    /// Measure instead a night with this many units, which all report at the same moment
+    /// Measure instead a night with this many units, of which up to 2,000 report at the same moment
     #[arg(long, value_name = "UNITS", conflicts_with_all = ["compare_etcd", "scale", "readers", "boards", "clients", "rounds", "svg"], value_parser = clap::value_parser!(u32).range(100..=1_000_000))]
     pub night: Option<u32>,
     /// Measure instead how quickly a killed leader is replaced, and whether a running one keeps its place for S seconds

@@ -1,4 +1,4 @@
-//! The Tally cluster that is measured: three nodes with default settings, and the reports of a night. Every unit
+//! The Tally cluster that is measured: three nodes, and the reports of a night with safeguards. Every unit
 //! corrects its report repeatedly. A correction names the hash of the leaf that it replaces. That hash follows from the
 //! note, so whole chains of corrections can be signed in advance.
 
@@ -30,7 +30,8 @@ use super::generator::{Record, RequestResult};
 use super::report::System;
 use super::target::{Nodes, Target};
 use crate::audit;
-use crate::cluster::{Cluster, LogKeys, Spec};
+use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use crate::net::Network;
 use crate::process::NodeProcess;
 
 /// The seed is fixed, so that every run has the same night.
@@ -43,14 +44,35 @@ const WAIT_MS: u32 = 10_000;
 #[derive(Debug)]
 pub(super) struct TallyNodes(Cluster);
 
+/// What a cluster is made with.
+#[derive(Debug)]
+pub(super) struct Setting {
+    /// The `tally-node` program.
+    pub(super) binary: PathBuf,
+    pub(super) has_safeguards: bool,
+    /// Without one, the nodes use the loopback address.
+    pub(super) network: Option<Arc<Network>>,
+}
+
+impl Setting {
+    /// An election as Tally makes it for users, with the `tally-node` that was built with this program.
+    pub(super) fn usual() -> anyhow::Result<Self> {
+        Ok(Self {
+            binary: beside_this_program("tally-node")?,
+            has_safeguards: true,
+            network: None,
+        })
+    }
+}
+
 /// Starts the nodes, and lets every unit of the night report once. Also returns one correction of every unit, so that
 /// etcd can store the same bytes. With `readers`, each node is configured to let that many follow its results.
 pub(super) async fn start(
-    binary: PathBuf,
+    setting: Setting,
     folder: &Path,
     readers: Option<usize>,
 ) -> anyhow::Result<(Target<TallyNodes>, Vec<Bytes>)> {
-    let (cluster, mut reports) = prepare(binary, folder, &Scale::iowa_2020())?;
+    let (cluster, mut reports) = prepare(setting, folder, &Scale::iowa_2020())?;
     if let Some(readers) = readers {
         // One source may use half of the places, and all readers are on this machine.
         cluster.configure(&format!("\n[limits]\nwatchers = {}\n", readers * 2))?;
@@ -68,11 +90,14 @@ pub(super) async fn start(
 
 /// Writes the files of three nodes, and prepares the reports of a night of this size.
 pub(super) fn prepare(
-    binary: PathBuf,
+    setting: Setting,
     folder: &Path,
     scale: &Scale,
 ) -> anyhow::Result<(Cluster, Vec<UnitReport>)> {
-    let night = Night::generate(SEED, scale);
+    let mut night = Night::generate(SEED, scale);
+    if setting.has_safeguards {
+        night.rules = night.rules.with_safeguards();
+    }
     let spec = Spec {
         log_keys: LogKeys::Shared,
         nodes: 3,
@@ -81,8 +106,8 @@ pub(super) fn prepare(
         witnesses: Vec::new(),
         seed: SEED,
         folder: folder.to_path_buf(),
-        binary,
-        network: None,
+        binary: setting.binary,
+        network: setting.network,
     };
     let cluster = Cluster::prepare(spec)?;
     let reports = reports(&night, &cluster);
@@ -214,6 +239,11 @@ pub(super) struct UnitReport {
 }
 
 impl UnitReport {
+    /// Signs the unit's next note, for a caller that sends it itself.
+    pub(super) fn next_note(&mut self) -> anyhow::Result<Bytes> {
+        Ok(self.sign()?.note)
+    }
+
     /// Signs a correction of the last signed note.
     fn sign(&mut self) -> anyhow::Result<SignedReport> {
         let [own, other] = &self.sheets;

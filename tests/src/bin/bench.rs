@@ -24,7 +24,10 @@ async fn main() -> ExitCode {
 }
 
 async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
-    if options.scale {
+    if options.real_night {
+        let night = bench::run_real_night(options).await?;
+        print(options, &night, &night.to_json());
+    } else if options.scale {
         let growth = bench::run_scale(options).await?;
         print(options, &growth, &growth.to_json());
     } else if let Some(readers) = options.readers {

@@ -1,0 +1,47 @@
+//! Sends reports to etcd in place of Tally.
+
+use std::time::Duration;
+
+use bytes::Bytes;
+use client_core::answer::{Answer, Effect, LeafRef, Outcome, Trouble};
+use client_core::retry::Courier;
+use merkle::{LeafIndex, leaf_hash};
+use tonic::transport::Channel;
+
+use crate::bench::etcd_api::{self, PutRequest};
+
+/// What the client of Tally adds to a call's patience for the transport.
+const GRACE: Duration = Duration::from_secs(3);
+
+/// One connection to each member.
+#[derive(Debug)]
+pub(super) struct EtcdCourier(pub(super) Vec<Channel>);
+
+impl Courier for EtcdCourier {
+    fn nodes(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Stores the note under its hash. The answer of a put stands in for a receipt.
+    async fn carry(&self, node: usize, note: &[u8], patience: Duration) -> Result<Answer, Trouble> {
+        let channel = self.0.get(node).cloned();
+        let channel = channel.ok_or_else(|| Trouble::Unreachable("no such member".to_owned()))?;
+        let hash = leaf_hash(note);
+        let request = PutRequest {
+            key: hash.to_hex().into(),
+            value: Bytes::copy_from_slice(note),
+        };
+        let put = tokio::time::timeout(patience + GRACE, etcd_api::put(channel, request));
+        let answer = put.await.map_err(|_elapsed| Trouble::TimedOut)?;
+        answer.map_err(|status| Trouble::Unavailable(status.message().to_owned()))?;
+        let index = LeafIndex::new(0);
+        Ok(Answer {
+            outcome: Outcome::Recorded {
+                effect: Effect::Recorded,
+                leaf: LeafRef { index, hash },
+                head: None,
+            },
+            receipt: Some(Bytes::new()),
+        })
+    }
+}

@@ -1,0 +1,138 @@
+//! The night as chairs meet it: first reports with safeguards, nodes in different buildings, and a leader that dies
+//! halfway. etcd then gets the same bytes at the same times, with the same delays and the same fault.
+
+mod chairs;
+mod etcd_courier;
+mod figures;
+mod sites;
+
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context, anyhow, ensure};
+use bytes::Bytes;
+use merkle::leaf_hash;
+use testkit::Scale;
+use tokio::time::sleep;
+use tokio::try_join;
+
+pub use figures::RealNight;
+
+use super::etcd::{self, Machine};
+use super::tally::{self, Setting};
+use super::target::Nodes;
+use super::{BenchOptions, say};
+use crate::audit;
+use etcd_courier::EtcdCourier;
+use figures::{ClusterFigures, Kill, PUT_FLOOR, RECEIPT_FLOOR};
+use sites::{NODES, ROUND_TRIP_MS};
+
+/// So many precincts report in a minute.
+const PRECINCTS_A_MINUTE: u64 = 4_100;
+
+/// Runs the night on Tally, and then on etcd if the options ask for it.
+pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result<RealNight> {
+    let length = Duration::from_secs(options.night_seconds.into());
+    let slow_disk = sites::slow_disk(folder)?;
+    say("the night of Tally");
+    let (tally, notes) = of_tally(&folder.join("tally"), &slow_disk, length).await?;
+    let mut etcd = None;
+    if options.compare_etcd {
+        say("the night of etcd");
+        let default = of_etcd(&folder.join("etcd"), &slow_disk, &[], &notes, length).await?;
+        say("the night of etcd with its shortest timeouts");
+        // Its guide to tuning advises about one round trip for a heartbeat, and at least ten for an election.
+        let timeouts = [
+            format!("--heartbeat-interval={ROUND_TRIP_MS}"),
+            format!("--election-timeout={}", ROUND_TRIP_MS * 10),
+        ];
+        let folder = folder.join("etcd-shortest");
+        let shortest = of_etcd(&folder, &slow_disk, &timeouts, &notes, length).await?;
+        etcd = Some([default, shortest]);
+    }
+    Ok(RealNight {
+        precincts: notes.len(),
+        length,
+        tally,
+        etcd,
+    })
+}
+
+/// Also returns the signed reports.
+async fn of_tally(
+    folder: &Path,
+    slow_disk: &[String; 2],
+    length: Duration,
+) -> anyhow::Result<(ClusterFigures, Vec<Bytes>)> {
+    let scale = Scale::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
+    let setting = Setting {
+        network: Some(sites::network()?),
+        ..Setting::usual()?
+    };
+    let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
+    let notes = reports.iter_mut().map(tally::UnitReport::next_note);
+    let notes = notes.collect::<anyhow::Result<Vec<_>>>()?;
+    cluster.configure(&ceremony::raft_timeouts(ROUND_TRIP_MS))?;
+    for ordinal in cluster.ordinals() {
+        cluster.start_behind(ordinal, &slow_disk.each_ref().map(String::as_str))?;
+    }
+    cluster.initialize().await?;
+    cluster.settled(1).await?;
+    let (_, first_term) = cluster.leadership().await.context("no node leads")?;
+    let killing = async {
+        sleep(length / 2).await;
+        let (leader, term) = cluster.leadership().await.context("no node leads")?;
+        cluster.kill(leader).await?;
+        anyhow::Ok(Kill {
+            at: length / 2,
+            leader: usize::try_from(leader - 1)?,
+            earlier_elections: term - first_term,
+        })
+    };
+    let (exchanges, kill) = try_join!(
+        chairs::send_all(&cluster.connections, &notes, length),
+        killing
+    )?;
+    for exchange in &exchanges {
+        let verified = audit::verify_one(&cluster.election, &exchange.receipt);
+        let (leaf, _) = verified.map_err(|reason| anyhow!("a receipt: {reason}"))?;
+        let sent = notes.get(exchange.report).map(|note| leaf_hash(note));
+        ensure!(sent == Some(leaf), "a receipt is for another report");
+    }
+    Ok((ClusterFigures::new(&exchanges, kill, RECEIPT_FLOOR)?, notes))
+}
+
+async fn of_etcd(
+    folder: &Path,
+    slow_disk: &[String; 2],
+    flags: &[String],
+    notes: &[Bytes],
+    length: Duration,
+) -> anyhow::Result<ClusterFigures> {
+    let network = sites::network()?;
+    let machines = (1..=NODES).map(|ordinal| {
+        let [client, peer, _] = network.addresses(ordinal)?;
+        let mut prefix = network.prefix(ordinal)?;
+        prefix.extend_from_slice(slow_disk);
+        Ok(Machine {
+            client,
+            peer,
+            prefix,
+        })
+    });
+    let machines = machines.collect::<anyhow::Result<Vec<_>>>()?;
+    let (mut members, _) = etcd::launch(folder, &machines, flags).await?;
+    let courier = EtcdCourier(members.channels().to_vec());
+    let first_term = members.term().await?;
+    let killing = async {
+        sleep(length / 2).await;
+        let earlier_elections = members.term().await? - first_term;
+        anyhow::Ok(Kill {
+            at: length / 2,
+            leader: members.kill_leader().await?,
+            earlier_elections,
+        })
+    };
+    let (exchanges, kill) = try_join!(chairs::send_all(&courier, notes, length), killing)?;
+    ClusterFigures::new(&exchanges, kill, PUT_FLOOR)
+}

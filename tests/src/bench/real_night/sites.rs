@@ -1,0 +1,44 @@
+//! Three machines in different buildings: their links take time, and so do their disks.
+
+use std::path::Path;
+use std::process::Command;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::{Context, ensure};
+
+use crate::net::Network;
+use crate::net::link::Link;
+
+/// A round trip between two nodes. Clients reach every node without a delay.
+pub(super) const ROUND_TRIP_MS: u64 = 40;
+pub(super) const ROUND_TRIP: Duration = Duration::from_millis(ROUND_TRIP_MS);
+
+/// One `fsync` or `fdatasync`.
+pub(super) const FLUSH: Duration = Duration::from_millis(5);
+
+pub(super) const NODES: u64 = 3;
+
+/// Opens a network with the delays between all nodes.
+pub(super) fn network() -> anyhow::Result<Arc<Network>> {
+    let network = Network::open(NODES, 1);
+    let network = network.context("make network namespaces, which needs root and `ip`")?;
+    for one in 1..=NODES {
+        for other in one + 1..=NODES {
+            network.set_both(one, other, Link::slow(ROUND_TRIP / 2));
+        }
+    }
+    Ok(Arc::new(network))
+}
+
+/// Compiles `slow_flush.c` into `folder`. Returns the words to put before a command whose flushes take [`FLUSH`].
+pub(super) fn slow_disk(folder: &Path) -> anyhow::Result<[String; 2]> {
+    let (source, program) = (folder.join("slow_flush.c"), folder.join("slow_flush"));
+    std::fs::write(&source, include_str!("slow_flush.c"))?;
+    let mut compiler = Command::new("cc");
+    compiler.args(["-O1", "-Wall", "-pthread", "-o"]);
+    let status = compiler.arg(&program).arg(&source).status();
+    let status = status.context("run the C compiler `cc`")?;
+    ensure!(status.success(), "`slow_flush.c` does not compile");
+    Ok([program.display().to_string(), FLUSH.as_micros().to_string()])
+}
