@@ -128,6 +128,8 @@ pub(crate) struct Core {
     pub(crate) request_ids: RequestIds,
     /// How long operators can still return to the previous release after an upgrade.
     pub(crate) way_back: Duration,
+    /// How far apart the machines are: the configured heartbeat as a multiple of the default one, and at least 1.
+    pub(crate) distance: u64,
     /// The rule level that a release must know to use this data directory, as far as this run has written it to disk.
     pub(crate) required_level: AtomicU32,
     /// Administrators' orders that this node has already seen.
@@ -227,6 +229,7 @@ impl Core {
             peer_records: PeerRecords::default(),
             refill: RefillGate::default(),
             way_back: Duration::from_secs(config.upgrade.way_back_seconds),
+            distance: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms).max(1),
             required_level: AtomicU32::new(0),
             orders: SeenOrders::default(),
             next_batch: NextBatch::default(),

@@ -1,16 +1,19 @@
 //! Network faults between nodes in separate namespaces: complete and partial cuts, slow and lossy links. Chairs report
 //! in the meantime, and their network reaches every node.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use client_core::clock::Clock;
+use futures::future::join_all;
+use tests::cluster::beside_this_program;
 use tests::figures::{self, Figures};
 use tests::load::{Load, Tally, Times};
 use tests::net::Network;
 use tests::net::link::Link;
-use tests::stage::Stage;
+use tests::stage::{PATIENT_RAFT, Stage};
 
 use super::failover::nothing_is_lost;
 use super::ports::get;
@@ -325,6 +328,45 @@ async fn slow_links_change_no_leader() {
     Figures::of("slow_links_10ms")
         .time("write_gap", gap)
         .print();
+}
+
+/// Ten reports come within a second, and a round trip takes half a second. If each cosigning round waited for the one
+/// before it, their receipts would have at most four different checkpoints.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs root and network namespaces"]
+async fn cosigning_rounds_overlap_between_distant_nodes() {
+    let network = Arc::new(Network::open(3, 2020).unwrap());
+    let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
+    stage.configure(PATIENT_RAFT).unwrap();
+    let stage = stage.run().await.unwrap();
+    let lab = Lab { stage, network };
+    lab.stage.report(10).await.unwrap();
+    lab.between_all(Link::slow(Duration::from_millis(250)));
+    let stage = &lab.stage;
+    let reports = (0..10_u8).map(|number| async move {
+        tokio::time::sleep(Duration::from_millis(100) * number.into()).await;
+        let answer = stage.report(number.into()).await.unwrap();
+        answer.receipt.checkpoint().checkpoint().size
+    });
+    let sizes: BTreeSet<_> = join_all(reports).await.into_iter().collect();
+    assert!(sizes.len() > 4, "{sizes:?}");
+    lab.network.heal();
+    nothing_is_lost(stage, 11).await;
+}
+
+/// The benchmark fails if a report gets no valid receipt, or if its delays are not in effect.
+#[test]
+#[ignore = "needs root and network namespaces"]
+fn bench_of_the_real_night_measures_every_report() {
+    let mut bench = std::process::Command::new(beside_this_program("bench").unwrap());
+    bench.args(["--real-night", "--night-seconds", "4", "--json"]);
+    let output = bench.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let night: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(night["precincts"], 273);
+    assert_eq!(night["floor"]["us"], 90_000);
+    // The reports that began at the dead leader were sent again.
+    assert!(night["tally"]["repeated"].as_u64() > Some(10), "{night}");
 }
 
 /// Lost, reordered and duplicated packets cost only time.

@@ -1,7 +1,10 @@
-//! The leader's cosigning rounds. They run one at a time, each for the current tree, which is published as soon as a
-//! majority has cosigned it. New leaves that arrive during a round all go into the next one. This needs no timer, and a
-//! signature costs the same for any number of submissions.
+//! The leader's cosigning rounds. Each is for the current tree, which is published as soon as a majority has cosigned
+//! it. This needs no timer, and a signature costs the same for any number of submissions.
+//!
+//! Between near machines one round runs at a time, and the leaves that arrive meanwhile all go into the next one. Between
+//! distant machines a round mostly waits for the network, so the next one starts as soon as the leader has signed.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,14 +16,14 @@ use receipt::NodeLine;
 use replica::Role;
 use telemetry::CosignResult;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
-use tokio::task::JoinSet;
+use tokio::task::{JoinError, JoinSet};
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 use witness::gate::Asked;
 
+use crate::Core;
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::answer::{self, Said};
 use crate::cosigning::gossip;
-use crate::{Core, ReadError};
 
 /// The pause after a round without a majority.
 const PAUSE: Duration = Duration::from_millis(25);
@@ -30,9 +33,12 @@ const PAUSE: Duration = Duration::from_millis(25);
 const OWN_FIRST: Duration = Duration::from_millis(50);
 
 /// For at most this many new leaves, the leader and the other nodes flush their cosignatures at the same time, so that
-/// chairs wait for one flush instead of two. With more, processor time is short: the leader signs first, and the others
-/// complete the checkpoint themselves.
+/// chairs wait for one flush instead of two. Otherwise the leader signs first, and the others complete the checkpoint
+/// themselves. That saves processor time under load, and a round trip between distant machines.
 const FEW: u64 = 4;
+
+/// The most unpublished rounds between distant machines: a round trip of 80 ms, divided by a flush of 5 ms.
+const OVERLAPPING_ROUNDS: usize = 16;
 
 /// How long to wait before asking about the newest tree again if there is nothing new to sign.
 const COMPLETION: Duration = Duration::from_secs(2);
@@ -53,21 +59,50 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
     let mut late = Late::new();
+    let max_open = if core.distance > 1 {
+        OVERLAPPING_ROUNDS
+    } else {
+        1
+    };
+    let (mut gathering, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
     let mut completion = Instant::now() + COMPLETION;
     loop {
         let leads = status.borrow_and_update().role == Role::Leader;
         let size = TreeSize::new(applied.borrow_and_update().tree_size);
         late.publish_due(&core);
-        if leads && size > core.disk.checkpoints.newest_size() {
-            late.begin(&core, size).await;
+        let published = core.disk.checkpoints.newest_size();
+        open_sizes.retain(|open| *open > published);
+        let newest = open_sizes.last().copied().unwrap_or(published);
+        if leads && size > newest && open_sizes.len() < max_open {
+            if let Some(round) = Round::start(&core, size).await {
+                let core = Arc::clone(&core);
+                gathering.spawn(async move { (size, round.gather(&core).await) });
+                open_sizes.insert(size);
+            } else {
+                sleep(PAUSE).await;
+            }
             completion = Instant::now() + COMPLETION;
             continue;
         }
-        let idle = leads && late.rounds.is_empty();
+        let idle = leads && late.rounds.is_empty() && open_sizes.is_empty();
         tokio::select! {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
+            Some(gathered) = gathering.join_next() => {
+                let (size, round) = match gathered.map_err(JoinError::try_into_panic) {
+                    Ok(gathered) => gathered,
+                    // The node ends if one of its tasks panics.
+                    Err(Ok(panic)) => std::panic::resume_unwind(panic),
+                    Err(Err(_cancelled)) => return,
+                };
+                let was_last = open_sizes.remove(&size) && open_sizes.is_empty();
+                match round {
+                    Some(round) => late.wait_for_more(&core, round),
+                    None if was_last => sleep(PAUSE).await,
+                    None => {}
+                }
+            }
             Some(_ended) = late.rounds.join_next() => {}
             Some(gained) = late.lines.recv() => late.take(gained),
             () = sleep_until(late.due), if late.gained.is_some() => {}
@@ -110,14 +145,6 @@ impl Late {
             sender,
             gained: None,
             due: Instant::now(),
-        }
-    }
-
-    /// Runs a round for the tree of `size`. If the tree is not published, it waits briefly.
-    async fn begin(&mut self, core: &Arc<Core>, size: TreeSize) {
-        match Round::run(core, size).await {
-            Some(round) => self.wait_for_more(core, round),
-            None => sleep(PAUSE).await,
         }
     }
 
@@ -199,26 +226,22 @@ enum OwnLine {
 impl Round {
     /// Asks the nodes about the tree of `size` and publishes it; `None` if it is not published.
     async fn run(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
-        match Self::start(core, size).await {
-            Ok(round) => round?.gather(core).await,
-            Err(error) => {
-                tracing::error!(%error, "no round: the tree cannot be read");
-                None
-            }
-        }
+        Self::start(core, size).await?.gather(core).await
     }
 
     /// Asks every node of the manifest, including this one, about the tree of `size`.
-    async fn start(core: &Arc<Core>, size: TreeSize) -> Result<Option<Self>, ReadError> {
+    async fn start(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
         let found = core.read_here(|core, tables| {
             let view = View::new(tables);
             Ok((core.manifests.at(&view, size)?, view.root_at(size)?))
         });
-        let (Some(active), Some(root)) = found? else {
-            return Ok(None);
+        let found =
+            found.inspect_err(|error| tracing::error!(%error, "no round: the tree cannot be read"));
+        let (Some(active), Some(root)) = found.ok()? else {
+            return None;
         };
         if active.manifest.origin != core.whoami.origin || core.disk.retired.is() {
-            return Ok(None);
+            return None;
         }
         let checkpoint = Checkpoint {
             origin: core.whoami.origin.clone(),
@@ -241,13 +264,13 @@ impl Round {
         let new = size
             .get()
             .saturating_sub(core.disk.checkpoints.newest_size().get());
-        let patience = if new <= FEW {
+        let patience = if new <= FEW && core.distance == 1 {
             Duration::ZERO
         } else {
             OWN_FIRST
         };
         round.ask_all(core, Asked { size, root }, patience).await;
-        Ok(Some(round))
+        Some(round)
     }
 
     /// Asks this node first, and the other nodes once it has answered or `patience` is over. If the request to the

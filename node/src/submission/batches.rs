@@ -15,7 +15,8 @@ use tokio::time::timeout;
 use crate::Core;
 use crate::process::lock;
 
-/// A leader is busy from this many entries without a receipt.
+/// A leader is busy from this many entries without a receipt, times [`Core::distance`]: entries that only wait for the
+/// network are no load.
 const BUSY: u64 = 8;
 
 /// The longest wait for earlier receipts. Reports are recorded even while too few nodes cosign.
@@ -45,7 +46,9 @@ pub(super) async fn propose(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
-    if without_receipt(core) < BUSY && core.next_batch.proposals().is_empty() {
+    if without_receipt(core) < BUSY.saturating_mul(core.distance)
+        && core.next_batch.proposals().is_empty()
+    {
         return core.replica.propose_raising(command, level).await;
     }
     let (outcome, received) = oneshot::channel();
