@@ -79,13 +79,7 @@ impl SortedKey {
 const fn is_cached(table: Table) -> bool {
     !matches!(
         table,
-        Table::Leaf
-            | Table::LeafHash
-            | Table::LeafDigest
-            | Table::Trail
-            | Table::Moved
-            | Table::File
-            | Table::Refused
+        Table::Leaf | Table::LeafHash | Table::LeafDigest | Table::File | Table::Refused
     )
 }
 
