@@ -6,12 +6,12 @@ use alloc::vec::Vec;
 use caucus::{EditSubject, GroupId, Kind, Refusal, Rules, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 
+use crate::apply_error::ApplyError;
 use crate::rows;
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 
 /// Whether a report is what `tally canary` sends: zeros, in a county that is worth nothing.
-pub(crate) fn is_of_canary<T: Tables>(
+pub(crate) fn is_canary_report<T: Tables>(
     tables: &T,
     unit: &Unit,
     worksheet: &Worksheet,
@@ -30,7 +30,7 @@ pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
     rules: &Rules,
     unit: &UnitId,
     worksheet: &Worksheet<N>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let rules = rows::rules_of(tables, rules, unit)?;
     if worksheet.lists_cells_of(rules) {
         return Ok(());
@@ -59,7 +59,7 @@ pub(crate) fn missed_groups<'r, T: Tables>(
     worksheet: &Worksheet,
 ) -> Result<Vec<&'r GroupId>, Fault> {
     let missing = worksheet.missing_groups(rules.of_unit(unit));
-    if missing.is_empty() || is_of_canary(tables, unit, worksheet)? {
+    if missing.is_empty() || is_canary_report(tables, unit, worksheet)? {
         return Ok(Vec::new());
     }
     Ok(missing)

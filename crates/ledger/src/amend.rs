@@ -10,16 +10,16 @@ use alloc::vec::Vec;
 use caucus::{Edit, EditSubject, Refusal, Roster, Rules};
 use receipt::leaf::{Amend, Leaf};
 
-use crate::added_groups::is_of_canary;
+use crate::added_groups::is_canary_report;
+use crate::apply_error::ApplyError;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::Bytes;
 use crate::draft::Draft;
 use crate::examined::Examined;
 use crate::intake::{self, Admission, Authentic};
 use crate::outcome::Outcome;
-use crate::roster::bad;
+use crate::roster::bad_amendment;
 use crate::rows;
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::view::View;
 
@@ -28,10 +28,10 @@ pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     amend: &Amend,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let mut amendments = rows::AMENDMENTS.get(draft)?.unwrap_or_default();
     if amendments.len() >= Amend::MAX_LEAVES {
-        return Err(bad(format!(
+        return Err(bad_amendment(format!(
             "an election has at most {} amendments",
             Amend::MAX_LEAVES
         )));
@@ -42,7 +42,9 @@ pub(crate) fn record<T: Tables>(
     let (mut rules, mut edits) = (old_rules.clone(), view.edits()?);
     let mut replaced = Vec::new();
     for edit in &amend.edits {
-        let applied = edit.apply(&mut rules, &mut roster, &edits).map_err(bad)?;
+        let applied = edit
+            .apply(&mut rules, &mut roster, &edits)
+            .map_err(bad_amendment)?;
         replaced.push(applied.before.clone());
         edits.push(applied);
     }
@@ -56,7 +58,7 @@ pub(crate) fn record<T: Tables>(
     draft.put(rows::FILES, &hash, Bytes(file));
     draft.set(rows::RULES, hash);
     for edit in &amend.edits {
-        write_place(draft, &roster, edit);
+        write_renamed_row(draft, &roster, edit);
     }
     amendments.push((leaf.index, replaced));
     draft.set(rows::AMENDMENTS, amendments);
@@ -68,10 +70,10 @@ pub(crate) fn record<T: Tables>(
 /// keep a lost candidate from being added again. An amendment that is refused changes nothing.
 pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) -> Result<(), Fault> {
     for file in files.iter().filter(|file| Amend::begins(file)) {
-        let examined = Examined::with(&*draft, file);
+        let examined = Examined::from_cache(&*draft, file);
         if let Admission::Authentic(authentic) = intake::admit(&*draft, examined)?
             && let Leaf::Amend(amend) = &*authentic.leaf
-            && let Err(Stop::Fault(fault)) =
+            && let Err(ApplyError::Fault(fault)) =
                 intake::check_id(draft, &authentic).and_then(|()| record(draft, &authentic, amend))
         {
             return Err(fault);
@@ -81,7 +83,7 @@ pub(crate) fn restore<T: Tables>(draft: &mut Draft<'_, T>, files: &[Vec<u8>]) ->
 }
 
 /// Writes the row of the county or unit that an edit has renamed.
-fn write_place<T: Tables>(draft: &mut Draft<'_, T>, roster: &Roster, edit: &Edit) {
+fn write_renamed_row<T: Tables>(draft: &mut Draft<'_, T>, roster: &Roster, edit: &Edit) {
     if let EditSubject::County(id) = edit.subject()
         && let Some(county) = roster.county(id)
     {
@@ -101,16 +103,18 @@ fn widen_sums<T: Tables>(
     roster: &Roster,
     old_rules: &Rules,
     rules: &Rules,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     if rows::CLOSED.get(draft)?.is_some() {
-        return Err(bad("the night is closed, so no candidate can be added"));
+        return Err(bad_amendment(
+            "the night is closed, so no candidate can be added",
+        ));
     }
     let mut canaries = Vec::new();
     for (id, sheet) in rows::SHEETS.all(draft)? {
         if let Some((head, unit)) = sheet.head.as_ref().zip(roster.unit(&id)) {
             let worksheet = rows::figures_of(draft, head)?;
-            if !is_of_canary(draft, unit, &worksheet)? {
-                return Err(bad(format!(
+            if !is_canary_report(draft, unit, &worksheet)? {
+                return Err(bad_amendment(format!(
                     "precinct `{id}` has reported, so no candidate can be added; if that was a trial, void it first with `tally void`"
                 )));
             }

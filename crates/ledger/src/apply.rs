@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 use caucus::Refusal;
 use receipt::Leaf;
 
+use crate::apply_error::ApplyError;
 use crate::changes::Changes;
 use crate::command::{Act, Command, UnixMillis};
 use crate::draft::Draft;
@@ -12,11 +13,10 @@ use crate::examined::Examined;
 use crate::intake::{self, Admission, Authentic};
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::{
-    amend, attest, close, count_again, dispute, keys, manifest, publish, review, roster, seen,
-    side, submit,
+    amend, attest, close, dispute, keys, manifest, publish, recount, review, roster, side,
+    staleness, submit,
 };
 
 /// Applies a command to the state in `tables`.
@@ -29,7 +29,7 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
         Act::Note { .. } => &[][..],
         Act::Manifest { files, .. } => files.as_slice(),
     };
-    let examined = Examined::with(tables, command.note_bytes());
+    let examined = Examined::from_cache(tables, command.note_bytes());
     apply_examined(tables, command.at, examined, files)
 }
 
@@ -38,7 +38,7 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
 ///
 /// It costs less than `apply`, and keeps notes that would be refused out of the log.
 pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
-    let examined = Examined::with(tables, command.note_bytes());
+    let examined = Examined::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
         Admission::Settled(outcome) => Some(outcome),
@@ -61,14 +61,14 @@ pub fn apply_examined<T: Tables>(
                 if (authentic.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
                     amend::restore(&mut draft, files)?;
                 }
-                side::note_time(&mut draft, at, &outcome)?;
+                side::record_leaf_time(&mut draft, at, &outcome)?;
                 outcome
             }
-            Err(Stop::Fault(fault)) => return Err(fault),
-            Err(Stop::Refused(refusal)) => {
+            Err(ApplyError::Fault(fault)) => return Err(fault),
+            Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
                 draft = Draft::new(tables);
-                side::keep_refused(&mut draft, at, &authentic, &refusal)?;
+                side::record_refusal(&mut draft, at, &authentic, &refusal)?;
                 Outcome::Refused {
                     refusal,
                     head: rows::head_of(tables, intake::subject(&authentic.leaf))?,
@@ -86,9 +86,9 @@ pub(crate) fn act<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     files: &[Vec<u8>],
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     intake::check_id(draft, authentic)?;
-    seen::check(draft, &authentic.leaf)?;
+    staleness::check(draft, &authentic.leaf)?;
     match &*authentic.leaf {
         Leaf::Manifest(manifest) => manifest::put_in_force(draft, authentic, manifest, files),
         Leaf::Activate(activate) => manifest::activate(draft, authentic, activate),
@@ -101,10 +101,8 @@ pub(crate) fn act<T: Tables>(
         Leaf::Void(void) => review::void(draft, authentic, void),
         Leaf::Dispute(dispute) => dispute::dispute(draft, authentic, dispute),
         Leaf::Answer(answer) => dispute::answer(draft, authentic, answer),
-        Leaf::Recanvass(count) => {
-            count_again::record(draft, authentic, count, CountKind::Recanvass)
-        }
-        Leaf::Recount(count) => count_again::record(draft, authentic, count, CountKind::Recount),
+        Leaf::Recanvass(count) => recount::record(draft, authentic, count, CountKind::Recanvass),
+        Leaf::Recount(count) => recount::record(draft, authentic, count, CountKind::Recount),
         Leaf::Publish(gate) => publish::set(draft, authentic, gate, Release::Released),
         Leaf::Hold(gate) => publish::set(draft, authentic, gate, Release::Withheld),
         Leaf::Vouchers(vouchers) => roster::add_vouchers(draft, authentic, vouchers),

@@ -17,12 +17,12 @@ use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
 use merkle::{Hash, LeafIndex};
 
 use crate::added_groups;
+use crate::apply_error::ApplyError;
 use crate::count_hashes::{self, CountHashes};
 use crate::draft::Draft;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, OtherRecords, RivalStanding, SheetRow, Signer};
 use crate::second_entry;
-use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 use sums::CountedHead;
 
@@ -35,19 +35,19 @@ pub(crate) fn settle<T: Tables>(
     rules: &Rules,
     sheet: SheetRow,
     figures: Option<&Worksheet>,
-) -> Result<(), Stop> {
-    settle_as(draft, unit, unit, rules, sheet, figures)
+) -> Result<(), ApplyError> {
+    settle_changed_unit(draft, unit, unit, rules, sheet, figures)
 }
 
 /// As [`settle`], for a unit whose roster line changes at the same time: a merge changes its delegates.
-pub(crate) fn settle_as<T: Tables>(
+pub(crate) fn settle_changed_unit<T: Tables>(
     draft: &mut Draft<'_, T>,
-    was: &Unit,
+    old_unit: &Unit,
     unit: &Unit,
     rules: &Rules,
     sheet: SheetRow,
     figures: Option<&Worksheet>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let before = rows::sheet(draft, &unit.id)?;
     let (same_head, old_figures) = old_figures(draft, &before, &sheet)?;
     let stored;
@@ -59,24 +59,27 @@ pub(crate) fn settle_as<T: Tables>(
             Some(&stored)
         }
     };
-    let hashes = |figures| CountHashes::of(rules.of_unit(unit), figures);
-    let (hashed, old_hashed) = (figures.map(hashes), old_figures.as_ref().map(hashes));
+    let hashes = |figures| CountHashes::new(rules.of_unit(unit), figures);
+    let (new_hashes, old_hashes) = (figures.map(hashes), old_figures.as_ref().map(hashes));
     if !same_head {
         let head = sheet.head.as_ref().map(|row| row.head.index);
         replace_prints(
             draft,
             &unit.id,
-            old_hashed.as_ref(),
-            hashed.as_ref().zip(head),
+            old_hashes.as_ref(),
+            new_hashes.as_ref().zip(head),
         );
     }
 
-    let print = hashed.and_then(|hashed| hashed.all);
+    let print = new_hashes.and_then(|it| it.all);
     let partners = count_hashes::partners(draft, &unit.id, print)?;
-    let after = judged(draft, unit, rules, sheet, figures, &partners)?;
-    let states = (UnitState::of(&before), UnitState::of(&after));
+    let after = reassess(draft, unit, rules, sheet, figures, &partners)?;
+    let states = (
+        UnitState::from_sheet(&before),
+        UnitState::from_sheet(&after),
+    );
     draft.put(rows::SHEETS, &unit.id, after);
-    draft.moved(&unit.id, states.0, states.1);
+    draft.set_states(&unit.id, states.0, states.1);
     move_counts(draft, states.0.standing, states.1.standing)?;
     let old_figures = if same_head {
         figures
@@ -86,11 +89,11 @@ pub(crate) fn settle_as<T: Tables>(
     sums::move_unit(
         draft,
         rules,
-        counted(was, old_figures, states.0),
-        counted(unit, figures, states.1),
+        counted_head(old_unit, old_figures, states.0),
+        counted_head(unit, figures, states.1),
     )?;
     if !same_head {
-        let old_print = old_hashed.and_then(|hashed| hashed.all);
+        let old_print = old_hashes.and_then(|it| it.all);
         let old_partners = count_hashes::partners(draft, &unit.id, old_print)?;
         settle_partners(draft, rules, old_print, old_partners)?;
         settle_partners(draft, rules, print, partners)?;
@@ -99,7 +102,7 @@ pub(crate) fn settle_as<T: Tables>(
 }
 
 /// What counts for a unit, if it has figures.
-fn counted<'c>(
+fn counted_head<'c>(
     unit: &'c Unit,
     worksheet: Option<&'c Worksheet>,
     state: UnitState,
@@ -131,11 +134,11 @@ fn replace_prints<T: Tables>(
     before: Option<&CountHashes>,
     after: Option<(&CountHashes, LeafIndex)>,
 ) {
-    for print in before.into_iter().flat_map(CountHashes::each) {
+    for print in before.into_iter().flat_map(CountHashes::iter) {
         draft.delete(rows::PRINTS, &(print, unit.clone()));
     }
     if let Some((after, head)) = after {
-        for print in after.each() {
+        for print in after.iter() {
             draft.put(rows::PRINTS, &(print, unit.clone()), head);
         }
     }
@@ -147,17 +150,17 @@ fn settle_partners<T: Tables>(
     rules: &Rules,
     print: Option<Hash>,
     partners: Vec<(UnitId, LeafIndex)>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     for (partner, _) in partners {
         let sheet = rows::sheet(draft, &partner)?;
         let others = count_hashes::partners(draft, &partner, print)?;
         let is_open = sheet.held_for.contains(&FindingCode::DuplicateRow);
-        let as_it_was = is_open != others.is_empty();
-        if as_it_was && sheet.settled_by(FindingCode::DuplicateRow).is_none() {
+        let is_unchanged = is_open != others.is_empty();
+        if is_unchanged && sheet.settled_by(FindingCode::DuplicateRow).is_none() {
             continue;
         }
         if let Some(unit) = rows::UNITS.get(draft, &partner)? {
-            draft.did(&partner, UnitEvent::Compared);
+            draft.add_event(&partner, UnitEvent::Compared);
             // Its head stays the same, so this does not recurse further.
             settle(draft, &unit, rules, sheet, None)?;
         }
@@ -166,7 +169,7 @@ fn settle_partners<T: Tables>(
 }
 
 /// The sheet with its review reasons, second entries and accepting review recomputed.
-fn judged<T: Tables>(
+fn reassess<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
     rules: &Rules,
@@ -180,58 +183,64 @@ fn judged<T: Tables>(
     let (Some(head), Some(worksheet)) = (&sheet.head, figures) else {
         return Ok(sheet);
     };
-    let mut compared = Comparison {
+    let mut comparison = Comparison {
         unit,
         head,
         worksheet,
-        raised: ReviewReasons::default(),
+        reasons: ReviewReasons::default(),
         witnesses: Vec::new(),
     };
-    let at = head.head.index;
+    let head_index = head.head.index;
     for finding in caucus::findings(unit, rules, worksheet) {
         if finding.severity() == Severity::Error {
-            compared.raised.raise(finding.code, at);
+            comparison.reasons.raise(finding.code, head_index);
         }
     }
     if !added_groups::missed_groups(draft, unit, rules, worksheet)?.is_empty() {
-        compared.raised.raise(FindingCode::MissingGroup, at);
+        comparison
+            .reasons
+            .raise(FindingCode::MissingGroup, head_index);
     }
     for (_, partner) in partners {
-        compared
-            .raised
-            .raise(FindingCode::DuplicateRow, at.max(*partner));
+        comparison
+            .reasons
+            .raise(FindingCode::DuplicateRow, head_index.max(*partner));
     }
-    if let Some(by) = second_entry::doubted_by(draft, second_entry::keys(&head.signers))? {
-        compared.raised.raise(FindingCode::KeyDoubted, by);
+    if let Some(by) = second_entry::last_theft_revocation(draft, second_entry::keys(&head.signers))?
+    {
+        comparison.reasons.raise(FindingCode::KeyDoubted, by);
     }
-    if let Some(by) = sheet.asked {
-        compared.raised.raise(FindingCode::Asked, by);
+    if let Some(by) = sheet.asked_by {
+        comparison.reasons.raise(FindingCode::Asked, by);
     }
-    if let Some(by) = sheet.kept {
-        compared.raised.raise(FindingCode::HeldByReview, by);
+    if let Some(by) = sheet.held_by {
+        comparison.reasons.raise(FindingCode::HeldByReview, by);
     }
-    compared.compare_rivals(draft)?;
-    compared.compare_attests(draft, rules)?;
+    comparison.compare_rivals(draft)?;
+    comparison.compare_attests(draft, rules)?;
     let Comparison {
-        mut raised,
+        mut reasons,
         mut witnesses,
         ..
-    } = compared;
+    } = comparison;
     witnesses.sort_unstable();
     sheet.witnesses = witnesses;
 
     let mut settled = BTreeMap::new();
     for (code, by) in &sheet.settled {
         // A settlement signed with a stolen key does not count, and a reviewer must look at it.
-        match second_entry::doubted_by(draft, &second_entry::signers_of_leaf(draft, *by)?)? {
-            Some(doubted) => raised.raise(FindingCode::KeyDoubted, doubted),
+        match second_entry::last_theft_revocation(
+            draft,
+            &second_entry::signers_of_leaf(draft, *by)?,
+        )? {
+            Some(doubted) => reasons.raise(FindingCode::KeyDoubted, doubted),
             None => {
                 settled.insert(*code, *by);
             }
         }
     }
     sheet.accepted = settled.values().copied().max();
-    sheet.held_for = raised.open(&settled);
+    sheet.held_for = reasons.open(&settled);
     Ok(sheet)
 }
 
@@ -249,7 +258,7 @@ impl ReviewReasons {
     fn open(&self, settled: &BTreeMap<FindingCode, LeafIndex>) -> Vec<FindingCode> {
         self.0
             .iter()
-            .filter(|(code, raised)| settled.get(code).is_none_or(|review| review < raised))
+            .filter(|(code, raised_at)| settled.get(code).is_none_or(|review| review < raised_at))
             .map(|(code, _)| *code)
             .collect()
     }
@@ -261,7 +270,7 @@ struct Comparison<'s> {
     unit: &'s Unit,
     head: &'s HeadRow,
     worksheet: &'s Worksheet,
-    raised: ReviewReasons,
+    reasons: ReviewReasons,
     witnesses: Vec<LeafIndex>,
 }
 
@@ -277,7 +286,7 @@ impl Comparison<'_> {
             }
             match rival.standing {
                 RivalStanding::Agrees => self.add_witness(draft, index, &rival.signers)?,
-                RivalStanding::Differs => self.raised.raise(FindingCode::RivalDiffers, index),
+                RivalStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
                 RivalStanding::Superseded | RivalStanding::Voided | RivalStanding::Stray => {}
             }
         }
@@ -296,9 +305,9 @@ impl Comparison<'_> {
             let differing =
                 newest_first.find(|(_, it)| second_entry::differs_from(it, self.worksheet));
             if let Some((leaf, _)) = differing {
-                self.raised.raise(FindingCode::AttestDiffers, *leaf);
+                self.reasons.raise(FindingCode::AttestDiffers, *leaf);
             } else if let Some((_, newest)) = entries.last()
-                && second_entry::states_enough(newest, self.unit, rules)
+                && second_entry::can_confirm(newest, self.unit, rules)
             {
                 self.add_witness(draft, index, &[signer])?;
             }
@@ -314,9 +323,9 @@ impl Comparison<'_> {
         index: LeafIndex,
         signers: &[Signer],
     ) -> Result<(), Fault> {
-        if let Some(by) = second_entry::doubted_by(draft, second_entry::keys(signers))? {
-            self.raised.raise(FindingCode::KeyDoubted, by);
-        } else if second_entry::are_others(&self.head.signers, signers) {
+        if let Some(by) = second_entry::last_theft_revocation(draft, second_entry::keys(signers))? {
+            self.reasons.raise(FindingCode::KeyDoubted, by);
+        } else if second_entry::are_independent(&self.head.signers, signers) {
             self.witnesses.push(index);
         }
         Ok(())
@@ -341,10 +350,10 @@ fn move_counts<T: Tables>(
 /// Updates the count of disputed units when a unit gets its first open dispute or loses its last.
 pub(crate) fn count_disputed<T: Tables>(
     draft: &mut Draft<'_, T>,
-    by_one: impl Fn(u64) -> Option<u64>,
+    adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let counts = rows::COUNTS.get(draft)?.unwrap_or_default();
-    let disputed = by_one(counts.disputed);
+    let disputed = adjust(counts.disputed);
     put_counts(
         draft,
         disputed.map(|disputed| Counts { disputed, ..counts }),

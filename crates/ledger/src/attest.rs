@@ -5,14 +5,14 @@ use caucus::{Refusal, Slot};
 use receipt::leaf::Attest;
 
 use crate::added_groups;
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
-use crate::others_work;
 use crate::outcome::Outcome;
+use crate::override_limits;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, AttestRow, MAX_RIVALS};
-use crate::stop::Stop;
 use crate::stray;
 use crate::tables::Tables;
 
@@ -21,7 +21,7 @@ pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     attest: &Attest,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let mut cells = attest.figures.worksheet.cells().iter();
     let has_votes = cells.any(|(_, stated)| *stated > Some(0));
@@ -44,7 +44,7 @@ pub(crate) fn record<T: Tables>(
         };
         draft.put(rows::ATTESTS, &(unit.id.clone(), signer.key.clone()), row);
     }
-    draft.did(&unit.id, UnitEvent::Attested);
+    draft.add_event(&unit.id, UnitEvent::Attested);
     let sheet = rows::sheet(draft, &unit.id)?;
     assess::settle(draft, &unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;
@@ -57,13 +57,13 @@ fn check_entries<T: Tables>(
     tables: &T,
     authentic: &Authentic,
     attest: &Attest,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     for signer in &authentic.signers {
         if signer.slot.is_none() {
-            others_work::check_operator(tables, &attest.unit, &signer.key)?;
+            override_limits::check_operator(tables, &attest.unit, &signer.key)?;
         }
         if signer.slot == Some(Slot::S)
-            && rows::SIGNER_IDS.of(tables, &signer.key)?.len() >= MAX_RIVALS
+            && rows::SIGNER_IDS.with_prefix(tables, &signer.key)?.len() >= MAX_RIVALS
         {
             return Err(Refusal::TooMany.into());
         }

@@ -50,7 +50,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
 fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
     let mut newest = None;
     for (scope, _) in rows::GATES.all(tables)? {
-        for (index, ()) in rows::TRAILS.of(tables, &scope)? {
+        for (index, ()) in rows::TRAILS.with_prefix(tables, &scope)? {
             if Some(index) > newest && matches!(*rows::content(tables, index)?, Leaf::Hold(_)) {
                 newest = Some(index);
             }
@@ -63,7 +63,7 @@ fn newest_hold<T: Tables>(tables: &T) -> Result<Option<LeafIndex>, Fault> {
 fn newest_change<T: Tables>(tables: &T, totals: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
     let end = rows::FRONTIER.get(tables)?.unwrap_or_default().size().get();
     for index in (totals.get()..end).rev().map(LeafIndex::new) {
-        let changes = rows::MOVED.get(tables, &index)?.unwrap_or_default();
+        let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
         if changes.iter().any(changes_review) || ends_certification(&*rows::content(tables, index)?)
         {
             return Ok(Some(index));

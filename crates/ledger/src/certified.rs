@@ -16,8 +16,12 @@ pub(crate) fn newest<T: Tables>(
     if rows::CLOSED.get(tables)?.is_none() {
         return Ok(None);
     }
-    for (by, ()) in rows::TRAILS.of(tables, &Scope::All)?.into_iter().rev() {
-        if let Some((signed, totals)) = at(tables, by)? {
+    for (by, ()) in rows::TRAILS
+        .with_prefix(tables, &Scope::All)?
+        .into_iter()
+        .rev()
+    {
+        if let Some((signed, totals)) = read_at(tables, by)? {
             return Ok(Some((by, signed, totals)));
         }
     }
@@ -25,15 +29,15 @@ pub(crate) fn newest<T: Tables>(
 }
 
 /// The signed time and the leaf of the totals, if the leaf `by` is a certification.
-pub(crate) fn at<T: Tables>(
+pub(crate) fn read_at<T: Tables>(
     tables: &T,
     by: LeafIndex,
 ) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {
     if let Leaf::Close(close) = &*rows::content(tables, by)?
-        && let Some(named) = close.certified()
-        && has_totals(tables, &named, by)?
+        && let Some(totals_ref) = close.certified()
+        && has_totals(tables, &totals_ref, by)?
     {
-        return Ok(Some((close.header.time, named.index)));
+        return Ok(Some((close.header.time, totals_ref.index)));
     }
     Ok(None)
 }
@@ -41,10 +45,10 @@ pub(crate) fn at<T: Tables>(
 /// Whether the log had these totals before the leaf `by`.
 pub(crate) fn has_totals<T: Tables>(
     tables: &T,
-    named: &CertifiedTotals,
+    totals_ref: &CertifiedTotals,
     by: LeafIndex,
 ) -> Result<bool, Fault> {
-    Ok(named.index < by
-        && rows::LEAF_HASHES.get(tables, &named.hash)? == Some(named.index)
-        && matches!(*rows::content(tables, named.index)?, Leaf::Totals(_)))
+    Ok(totals_ref.index < by
+        && rows::LEAF_HASHES.get(tables, &totals_ref.hash)? == Some(totals_ref.index)
+        && matches!(*rows::content(tables, totals_ref.index)?, Leaf::Totals(_)))
 }

@@ -10,11 +10,11 @@ use note::b64;
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 
+use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::rows;
-use crate::stop::Stop;
 use crate::tables::Tables;
 use crate::totals;
 use crate::view::View;
@@ -25,7 +25,7 @@ pub(crate) fn close<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     close: &Close,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     if let Some(named) = close.certified()
         && rows::has_safeguards(draft)?
         && !View::new(&*draft).are_current(&named)?
@@ -36,7 +36,7 @@ pub(crate) fn close<T: Tables>(
     if rows::CLOSED.get(draft)?.is_none() {
         draft.set(rows::CLOSED, leaf.index);
     }
-    draft.about(Scope::All);
+    draft.set_scope(Scope::All);
     draft.seal_leaf(leaf.index)?;
     derive_totals(draft, leaf.index, authentic)?;
     Ok(draft.applied(authentic, leaf)?)
@@ -45,14 +45,14 @@ pub(crate) fn close<T: Tables>(
 /// Appends the totals after `act`, which is the leaf `of`. They are not signed: the same leaves always give the same bytes.
 pub(crate) fn derive_totals<T: Tables>(
     draft: &mut Draft<'_, T>,
-    of: LeafIndex,
+    act_index: LeafIndex,
     act: &Authentic,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let parts = totals::results(draft, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(draft)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(draft)?.ok_or(Refusal::NoManifest)?;
-    let mut file = heading(&election, &genesis, of);
+    let mut file = heading(&election, &genesis, act_index);
     if rules.has_safeguards() && rules.embargo().is_some() {
         write_salt(&mut file, act.note.bytes());
     }
@@ -66,7 +66,7 @@ pub(crate) fn derive_totals<T: Tables>(
     let derived = DerivedTotals {
         election,
         genesis,
-        of,
+        of: act_index,
         rows: results.statewide.iter().map(totals_row).collect(),
         results: merkle::sha256(file.as_bytes()),
     };
@@ -111,34 +111,36 @@ fn totals_row(row: &ResultRow) -> TotalsRow {
 pub fn results_file(
     election: &ElectionId,
     genesis: &Hash,
-    of: LeafIndex,
+    act_index: LeafIndex,
     results: &Results,
 ) -> String {
-    let mut text = heading(election, genesis, of);
+    let mut text = heading(election, genesis, act_index);
     write_rows(&mut text, results);
     text
 }
 
-/// The [`results_file`] of an election with an embargo and safeguards. `act` is the leaf `of`.
+/// The [`results_file`] of an election with an embargo and safeguards. `act` is the leaf `act_index`.
 ///
 /// The hash of the totals is public, and few sums can be guessed from it. So the line `salt <hash>` follows `of`, with
 /// the plain SHA-256 of `act`, which the public cannot read under the embargo.
 pub fn salted_results_file(
     election: &ElectionId,
     genesis: &Hash,
-    of: LeafIndex,
+    act_index: LeafIndex,
     act: &[u8],
     results: &Results,
 ) -> String {
-    let mut text = heading(election, genesis, of);
+    let mut text = heading(election, genesis, act_index);
     write_salt(&mut text, act);
     write_rows(&mut text, results);
     text
 }
 
-fn heading(election: &ElectionId, genesis: &Hash, of: LeafIndex) -> String {
+fn heading(election: &ElectionId, genesis: &Hash, act_index: LeafIndex) -> String {
     let genesis = b64::encode_hash(genesis);
-    alloc::format!("precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {of}\n")
+    alloc::format!(
+        "precinct-tally/results/v1\nelection {election}\ngenesis {genesis}\nof {act_index}\n"
+    )
 }
 
 fn write_salt(text: &mut String, act: &[u8]) {
@@ -146,9 +148,9 @@ fn write_salt(text: &mut String, act: &[u8]) {
 }
 
 fn write_rows(text: &mut String, results: &Results) {
-    let mut line = |words: core::fmt::Arguments<'_>| {
+    let mut line = |text_line: core::fmt::Arguments<'_>| {
         // Writing to a string does not fail.
-        let _ = text.write_fmt(format_args!("{words}\n"));
+        let _ = text.write_fmt(format_args!("{text_line}\n"));
     };
     for row in &results.statewide {
         line(format_args!("state {}", totals_row(row)));

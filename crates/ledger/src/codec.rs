@@ -20,13 +20,13 @@ use alloc::vec::Vec;
 pub(crate) use values::Bytes;
 
 /// What is wrong with bytes that cannot be decoded.
-pub(crate) type What = &'static str;
+pub(crate) type DecodeError = &'static str;
 
 /// A value that can be part of a row.
 pub(crate) trait Coded: Sized {
     fn write(&self, writer: &mut Writer);
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What>;
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError>;
 
     /// The bytes of a row that contains only this value.
     fn to_row(&self) -> Vec<u8> {
@@ -36,7 +36,7 @@ pub(crate) trait Coded: Sized {
     }
 
     /// Decodes a whole row.
-    fn of_row(bytes: &[u8]) -> Result<Self, What> {
+    fn from_row(bytes: &[u8]) -> Result<Self, DecodeError> {
         Reader::whole(bytes, Self::read)
     }
 }
@@ -51,7 +51,7 @@ macro_rules! coded {
 
             fn read(
                 reader: &mut $crate::codec::Reader<'_>,
-            ) -> Result<Self, $crate::codec::What> {
+            ) -> Result<Self, $crate::codec::DecodeError> {
                 $(let $field = $crate::codec::Coded::read(reader)?;)+
                 Ok(Self { $($field),+ })
             }
@@ -73,7 +73,7 @@ macro_rules! coded {
 
             fn read(
                 reader: &mut $crate::codec::Reader<'_>,
-            ) -> Result<Self, $crate::codec::What> {
+            ) -> Result<Self, $crate::codec::DecodeError> {
                 match reader.small()? {
                     $($number => {
                         $(let $inner = $crate::codec::Coded::read(reader)?;)?
@@ -89,7 +89,7 @@ macro_rules! coded {
 pub(crate) use coded;
 
 /// The initial capacity in bytes. It is enough for most rows; a longer one grows.
-const A_ROW: usize = 96;
+const ROW_CAPACITY: usize = 96;
 
 /// Appends encodings to a row.
 #[derive(Debug)]
@@ -100,7 +100,7 @@ pub(crate) struct Writer {
 impl Writer {
     pub(crate) fn new() -> Self {
         Self {
-            bytes: Vec::with_capacity(A_ROW),
+            bytes: Vec::with_capacity(ROW_CAPACITY),
         }
     }
 
@@ -161,8 +161,8 @@ impl<'a> Reader<'a> {
     /// Reads a whole row. Bytes after its end are an error.
     pub(crate) fn whole<V>(
         bytes: &'a [u8],
-        read: impl FnOnce(&mut Self) -> Result<V, What>,
-    ) -> Result<V, What> {
+        read: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
+    ) -> Result<V, DecodeError> {
         let mut reader = Self { rest: bytes };
         let value = read(&mut reader)?;
         if reader.rest.is_empty() {
@@ -172,26 +172,26 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub(crate) fn fixed<const N: usize>(&mut self) -> Result<[u8; N], What> {
+    pub(crate) fn fixed<const N: usize>(&mut self) -> Result<[u8; N], DecodeError> {
         let (head, rest) = self.rest.split_first_chunk().ok_or("it ends too early")?;
         self.rest = rest;
         Ok(*head)
     }
 
-    pub(crate) fn small(&mut self) -> Result<u8, What> {
+    pub(crate) fn small(&mut self) -> Result<u8, DecodeError> {
         self.fixed().map(|[byte]| byte)
     }
 
-    pub(crate) fn number(&mut self) -> Result<u64, What> {
+    pub(crate) fn number(&mut self) -> Result<u64, DecodeError> {
         self.fixed().map(u64::from_be_bytes)
     }
 
-    fn length(&mut self) -> Result<usize, What> {
+    fn length(&mut self) -> Result<usize, DecodeError> {
         let length = u32::from_be_bytes(self.fixed()?);
         usize::try_from(length).map_err(|_| "a length that this machine cannot address")
     }
 
-    fn sized(&mut self) -> Result<&'a [u8], What> {
+    fn sized(&mut self) -> Result<&'a [u8], DecodeError> {
         let length = self.length()?;
         let (head, rest) = self
             .rest
@@ -201,11 +201,11 @@ impl<'a> Reader<'a> {
         Ok(head)
     }
 
-    pub(crate) fn text(&mut self) -> Result<&'a str, What> {
+    pub(crate) fn text(&mut self) -> Result<&'a str, DecodeError> {
         as_text(self.sized()?)
     }
 
-    pub(crate) fn string(&mut self) -> Result<String, What> {
+    pub(crate) fn string(&mut self) -> Result<String, DecodeError> {
         self.text().map(String::from)
     }
 
@@ -213,14 +213,14 @@ impl<'a> Reader<'a> {
         core::mem::take(&mut self.rest)
     }
 
-    fn line(&mut self) -> Result<&'a str, What> {
+    fn line(&mut self) -> Result<&'a str, DecodeError> {
         as_text(self.rest())
     }
 
     pub(crate) fn option<V>(
         &mut self,
-        some: impl FnOnce(&mut Self) -> Result<V, What>,
-    ) -> Result<Option<V>, What> {
+        some: impl FnOnce(&mut Self) -> Result<V, DecodeError>,
+    ) -> Result<Option<V>, DecodeError> {
         match self.small()? {
             0 => Ok(None),
             1 => some(self).map(Some),
@@ -229,6 +229,6 @@ impl<'a> Reader<'a> {
     }
 }
 
-pub(crate) fn as_text(bytes: &[u8]) -> Result<&str, What> {
+pub(crate) fn as_text(bytes: &[u8]) -> Result<&str, DecodeError> {
     core::str::from_utf8(bytes).map_err(|_| "text that is not UTF-8")
 }

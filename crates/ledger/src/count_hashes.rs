@@ -1,7 +1,7 @@
 //! Finds units whose heads have the same counts. A print is a hash of a head's counts; its rows change with the head.
 //! If a report was entered for the wrong precinct, it is noticed when the second one arrives.
 //!
-//! A unit's partners are the other units with the same print. At most [`MOST_PARTNERS`] of them are compared, so that
+//! A unit's partners are the other units with the same print. At most [`MAX_PARTNERS`] of them are compared, so that
 //! many equal sheets cost no more than a pair. Each sheet that arrives finds partners and comes under review. The last
 //! one left has no partner, and is no longer under review for it.
 
@@ -15,7 +15,7 @@ use crate::rows;
 use crate::tables::{Fault, Tables};
 
 /// How many partners of a unit are compared. In 2020 no sheet had more than one.
-pub(crate) const MOST_PARTNERS: usize = 8;
+pub(crate) const MAX_PARTNERS: usize = 8;
 
 /// A sheet's prints, hashed as rows store them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -26,7 +26,7 @@ pub(crate) struct CountHashes {
 }
 
 impl CountHashes {
-    pub(crate) fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
+    pub(crate) fn new(rules: &Rules, worksheet: &Worksheet) -> Self {
         let Prints { all, columns } = Prints::of(rules, worksheet);
         let hash = |print: String| merkle::sha256(print.as_bytes());
         let columns = columns.into_iter();
@@ -39,7 +39,7 @@ impl CountHashes {
     }
 
     /// Every print.
-    pub(crate) fn each(&self) -> impl Iterator<Item = Hash> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = Hash> {
         let columns = self.columns.iter().map(|(_, print)| *print);
         self.all.into_iter().chain(columns)
     }
@@ -55,9 +55,9 @@ pub(crate) fn partners<T: Tables>(
         return Ok(Vec::new());
     };
     // Read one more, because the unit itself may be among them.
-    let most = MOST_PARTNERS.saturating_add(1);
-    let found = rows::PRINTS.under(tables, print.as_bytes(), most)?;
+    let limit = MAX_PARTNERS.saturating_add(1);
+    let found = rows::PRINTS.under(tables, print.as_bytes(), limit)?;
     let partners = found.into_iter().map(|((_, unit), head)| (unit, head));
     let others = partners.filter(|(partner, _)| partner != unit);
-    Ok(others.take(MOST_PARTNERS).collect())
+    Ok(others.take(MAX_PARTNERS).collect())
 }

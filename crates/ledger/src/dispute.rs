@@ -4,13 +4,13 @@
 use caucus::Refusal;
 use receipt::leaf::{Answer, Dispute, Leaf};
 
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, DisputeRow};
-use crate::stop::Stop;
 use crate::tables::Tables;
 
 /// How many disputes one key may have open about one unit.
@@ -22,10 +22,10 @@ pub(crate) fn dispute<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     dispute: &Dispute,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let unit = &dispute.unit;
-    rows::head_that_is(draft, unit, dispute.of)?;
-    let open = rows::DISPUTES.of(draft, unit)?;
+    rows::require_head(draft, unit, dispute.of)?;
+    let open = rows::DISPUTES.with_prefix(draft, unit)?;
     for signer in &authentic.signers {
         let by_signer = open
             .iter()
@@ -52,7 +52,7 @@ pub(crate) fn dispute<T: Tables>(
     if open.iter().all(|(_, row)| row.answer.is_some()) {
         assess::count_disputed(draft, |count| count.checked_add(1))?;
     }
-    draft.did(unit, UnitEvent::Disputed);
+    draft.add_event(unit, UnitEvent::Disputed);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -62,7 +62,7 @@ pub(crate) fn answer<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     answer: &Answer,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let index = rows::LEAF_HASHES
         .get(draft, &answer.to)?
         .ok_or(Refusal::UnknownTarget)?;
@@ -81,11 +81,11 @@ pub(crate) fn answer<T: Tables>(
     let leaf = draft.append_note(authentic)?;
     row.answer = Some((leaf.index, answer.upheld));
     draft.put(rows::DISPUTES, &key, row);
-    let disputes = rows::DISPUTES.of(draft, unit)?;
+    let disputes = rows::DISPUTES.with_prefix(draft, unit)?;
     if disputes.iter().all(|(_, row)| row.answer.is_some()) {
         assess::count_disputed(draft, |count| count.checked_sub(1))?;
     }
-    draft.did(unit, UnitEvent::Answered);
+    draft.add_event(unit, UnitEvent::Answered);
     draft.seal_leaf(leaf.index)?;
     let head = rows::head_of(draft, Some(unit))?;
     let effect = Effect::Applied;

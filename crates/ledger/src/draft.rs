@@ -15,26 +15,31 @@ use crate::overlay::Overlay;
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, NamedRow, RowKey, TypedTable};
 use crate::tables::{Fault, Table, Tables};
-use crate::value::{Keepable, Value};
+use crate::value::{Cacheable, Value};
 
 /// The overlay of one command. Its fresh rows are those written since the last leaf was sealed; the next digest
 /// covers them.
 pub(crate) type Draft<'a, T> = Overlay<'a, T>;
 
 impl<T: Tables> Draft<'_, T> {
-    pub(crate) fn put<K: RowKey, V: Keepable>(&mut self, table: TypedTable<K, V>, key: &K, row: V) {
+    pub(crate) fn put<K: RowKey, V: Cacheable>(
+        &mut self,
+        table: TypedTable<K, V>,
+        key: &K,
+        row: V,
+    ) {
         let row = table.value(row);
-        self.lay(table.table, key.to_key(), Some(row));
+        self.set_row(table.table, key.to_key(), Some(row));
     }
 
     /// Writes a named row.
-    pub(crate) fn set<V: Keepable>(&mut self, named: NamedRow<V>, row: V) {
+    pub(crate) fn set<V: Cacheable>(&mut self, named: NamedRow<V>, row: V) {
         let key = named.name.as_bytes().to_vec();
-        self.lay(named.table, key, Some(Value::of(row)));
+        self.set_row(named.table, key, Some(Value::encode(row)));
     }
 
     pub(crate) fn delete<K: RowKey, V>(&mut self, table: TypedTable<K, V>, key: &K) {
-        self.lay(table.table, key.to_key(), None);
+        self.set_row(table.table, key.to_key(), None);
     }
 
     /// Appends a leaf with these exact bytes to the tree; `hash` and `text` are hashes of them. The caller then
@@ -82,18 +87,18 @@ impl<T: Tables> Draft<'_, T> {
     }
 
     /// Records what the current leaf does to a unit.
-    pub(crate) fn did(&mut self, unit: &UnitId, event: UnitEvent) {
-        self.moves.did(unit, event);
+    pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
+        self.moves.add_event(unit, event);
     }
 
     /// Records a unit's state before and after the current leaf.
-    pub(crate) fn moved(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
-        self.moves.moved(unit, before, after);
+    pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
+        self.moves.set_states(unit, before, after);
     }
 
     /// Records that the current leaf is about a county or about everything.
-    pub(crate) fn about(&mut self, scope: Scope) {
-        self.moves.about(scope);
+    pub(crate) fn set_scope(&mut self, scope: Scope) {
+        self.moves.set_scope(scope);
     }
 
     /// Writes the changes to units: a trail row for each scope, and one row for the feed.
@@ -105,9 +110,9 @@ impl<T: Tables> Draft<'_, T> {
         for scope in moves.scopes() {
             self.put(rows::TRAILS, &(scope, index), ());
         }
-        let changes = moves.changes(|unit| Ok(UnitState::of(&rows::sheet(self, unit)?)))?;
+        let changes = moves.changes(|unit| Ok(UnitState::from_sheet(&rows::sheet(self, unit)?)))?;
         if !changes.is_empty() {
-            self.put(rows::MOVED, &index, changes);
+            self.put(rows::UNIT_CHANGES, &index, changes);
         }
         Ok(())
     }

@@ -16,25 +16,25 @@ use merkle::{Hash, LeafHash};
 use note::{KeyError, KeyId, NoteError, SignatureLine, SignedNote, VerifierKey};
 use receipt::leaf::{Leaf, LeafKind};
 
-use crate::tables::{Tables, once};
+use crate::tables::{Tables, parse_cached};
 
 /// The result of reading bytes as a note, whether they are one or not.
 #[derive(Debug)]
 pub struct Examined {
     hash: LeafHash,
-    content: Result<Box<ReadNote>, Unreadable>,
+    content: Result<Box<ParsedNote>, Unreadable>,
 }
 
 /// A note of a known type, and the known keys whose signatures of it verify.
 #[derive(Debug)]
-pub(crate) struct ReadNote {
+pub(crate) struct ParsedNote {
     pub(crate) note: SignedNote,
     pub(crate) leaf: Arc<Leaf>,
     pub(crate) leaf_hash: LeafHash,
     pub(crate) text_hash: Hash,
     // INVARIANT: one entry for each signature line, in their order. `Some` is the text of the examined key that made
     // that line's signature.
-    accepted: Vec<Option<Arc<str>>>,
+    verified_keys: Vec<Option<Arc<str>>>,
     /// The keys that were known when it was examined.
     pub(crate) known: KnownKeys,
 }
@@ -50,13 +50,13 @@ impl Examined {
     /// Reads the bytes and verifies the signatures of known keys. [`apply_examined`](crate::apply_examined())
     /// verifies the others.
     pub fn of(bytes: &[u8], known: &KnownKeys) -> Self {
-        Self::read(bytes, known, |_, note| parse(note).map(Arc::new))
+        Self::read(bytes, known, |_, note| parse_leaf(note).map(Arc::new))
     }
 
     /// As [`Examined::of`] without known keys, but uses the tables' cache of parsed notes.
-    pub(crate) fn with<T: Tables>(tables: &T, bytes: &[u8]) -> Self {
+    pub(crate) fn from_cache<T: Tables>(tables: &T, bytes: &[u8]) -> Self {
         Self::read(bytes, &KnownKeys::none(), |hash, note| {
-            once(tables, hash.as_hash(), || parse(note))
+            parse_cached(tables, hash.as_hash(), || parse_leaf(note))
         })
     }
 
@@ -66,13 +66,13 @@ impl Examined {
         leaf_of: impl FnOnce(&LeafHash, &SignedNote) -> Result<Arc<Leaf>, Refusal>,
     ) -> Self {
         let hash = merkle::leaf_hash(bytes);
-        let content = note(bytes).and_then(|note| Ok((leaf_of(&hash, &note)?, note)));
+        let content = parse_note(bytes).and_then(|note| Ok((leaf_of(&hash, &note)?, note)));
         let content = match content {
-            Ok((leaf, note)) => Ok(Box::new(ReadNote {
+            Ok((leaf, note)) => Ok(Box::new(ParsedNote {
                 leaf,
                 leaf_hash: hash,
                 text_hash: note.text_hash(),
-                accepted: known.accepted(&note),
+                verified_keys: known.verified_keys(&note),
                 known: known.clone(),
                 note,
             })),
@@ -92,26 +92,26 @@ impl Examined {
     /// The bytes.
     pub fn bytes(&self) -> &[u8] {
         match &self.content {
-            Ok(read) => read.note.bytes(),
+            Ok(parsed) => parsed.note.bytes(),
             Err(unreadable) => &unreadable.bytes,
         }
     }
 
-    pub(crate) const fn content(&self) -> &Result<Box<ReadNote>, Unreadable> {
+    pub(crate) const fn content(&self) -> &Result<Box<ParsedNote>, Unreadable> {
         &self.content
     }
 
-    pub(crate) fn into_content(self) -> Result<Box<ReadNote>, Unreadable> {
+    pub(crate) fn into_content(self) -> Result<Box<ParsedNote>, Unreadable> {
         self.content
     }
 }
 
-impl ReadNote {
+impl ParsedNote {
     /// The note's signature lines, each with the key that was found to have made it, as the state writes that key.
     /// `None` means that the line was not verified yet.
     pub(crate) fn lines(&self) -> impl Iterator<Item = (&SignatureLine, Option<&str>)> {
-        let accepted = self.accepted.iter().map(Option::as_deref);
-        self.note.signatures().iter().zip(accepted)
+        let verified_keys = self.verified_keys.iter().map(Option::as_deref);
+        self.note.signatures().iter().zip(verified_keys)
     }
 }
 
@@ -158,7 +158,7 @@ impl KnownKeys {
     }
 
     /// The key with this text, or the reason why it may not be enrolled.
-    pub(crate) fn sound(&self, vkey: &str) -> Result<VerifierKey, KeyError> {
+    pub(crate) fn get_or_parse(&self, vkey: &str) -> Result<VerifierKey, KeyError> {
         self.named(vkey)
             .cloned()
             .map_or_else(|| VerifierKey::parse(vkey), Ok)
@@ -171,19 +171,19 @@ impl KnownKeys {
             return;
         }
         let keys = Arc::make_mut(&mut self.0);
-        let named = keys.by_id.entry(key.id()).or_default();
-        named.push((key.clone(), Arc::clone(&vkey)));
+        let same_id = keys.by_id.entry(key.id()).or_default();
+        same_id.push((key.clone(), Arc::clone(&vkey)));
         keys.by_text.insert(vkey, key);
     }
 
-    fn accepted(&self, note: &SignedNote) -> Vec<Option<Arc<str>>> {
+    fn verified_keys(&self, note: &SignedNote) -> Vec<Option<Arc<str>>> {
         let lines = note.signatures().iter();
         lines.map(|line| self.signer(note.text(), line)).collect()
     }
 
     fn signer(&self, text: &str, line: &SignatureLine) -> Option<Arc<str>> {
-        let named = self.0.by_id.get(&line.id)?.iter();
-        named
+        let same_id = self.0.by_id.get(&line.id)?.iter();
+        same_id
             .filter(|(key, _)| key.claims(line))
             .find(|(key, _)| key.verifies(text, line))
             .map(|(_, vkey)| Arc::clone(vkey))
@@ -191,13 +191,13 @@ impl KnownKeys {
 }
 
 /// The first half of step 1 of the order of refusals: parses a signed note.
-fn note(bytes: &[u8]) -> Result<SignedNote, Refusal> {
+fn parse_note(bytes: &[u8]) -> Result<SignedNote, Refusal> {
     SignedNote::parse_within(bytes, LeafKind::limits(bytes)).map_err(|error| match error {
         NoteError::TooLarge { bytes, limit } => {
-            let wide = |length| u64::try_from(length).unwrap_or(u64::MAX);
+            let to_u64 = |length| u64::try_from(length).unwrap_or(u64::MAX);
             Refusal::TooLarge {
-                bytes: wide(bytes),
-                limit: wide(limit),
+                bytes: to_u64(bytes),
+                limit: to_u64(limit),
             }
         }
         NoteError::Malformed { line, what } => Refusal::Malformed {
@@ -208,7 +208,7 @@ fn note(bytes: &[u8]) -> Result<SignedNote, Refusal> {
 }
 
 /// The second half of step 1: parses the content of a known type.
-fn parse(note: &SignedNote) -> Result<Leaf, Refusal> {
+fn parse_leaf(note: &SignedNote) -> Result<Leaf, Refusal> {
     Leaf::parse(note).map_err(|malformed| Refusal::Malformed {
         line: malformed.line,
         what: malformed.what,

@@ -23,13 +23,13 @@ use note::{KeyId, KeyName, SignatureLine, SignedNote, b64};
 use receipt::Manifest;
 use receipt::leaf::{Amendment, KeyReference, Leaf, Place, Scope};
 
+use crate::apply_error::ApplyError;
 use crate::embargo::misplaced_reader;
-use crate::examined::{Examined, KnownKeys, ReadNote};
+use crate::examined::{Examined, KnownKeys, ParsedNote};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
 use crate::rule_level::{RuleLevel, premature};
 use crate::signers;
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 
 /// A note that is signed by active keys of the roles that its type requires.
@@ -58,8 +58,8 @@ pub(crate) enum Admission {
 
 /// Runs the checks that all types of notes share.
 pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admission, Fault> {
-    let read = match examined.into_content() {
-        Ok(read) => *read,
+    let parsed = match examined.into_content() {
+        Ok(parsed) => *parsed,
         Err(unreadable) => {
             return Ok(Admission::Settled(Outcome::Refused {
                 refusal: unreadable.refusal,
@@ -67,7 +67,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
             }));
         }
     };
-    if let Some(what) = foreign_grammar(tables, &read.leaf)? {
+    if let Some(what) = unsupported_syntax(tables, &parsed.leaf)? {
         // Nodes of earlier releases cannot read this note, so no node may record anything about it.
         let what = what.into();
         let refusal = Refusal::Malformed { line: 1, what };
@@ -76,37 +76,37 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admissi
             head: None,
         }));
     }
-    if let Some(refusal) = premature(tables, read.note.bytes())?
+    if let Some(refusal) = premature(tables, parsed.note.bytes())?
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()
     {
         let head = None;
         return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
     }
-    if let Some(refusal) = misplaced_reader(tables, &read.leaf)? {
+    if let Some(refusal) = misplaced_reader(tables, &parsed.leaf)? {
         let head = None;
         return Ok(Admission::Settled(Outcome::Refused { refusal, head }));
     }
-    let unit = subject(&read.leaf).cloned();
+    let unit = subject(&parsed.leaf).cloned();
     let head = || rows::head_of(tables, unit.as_ref());
-    if let Some(leaf) = rows::leaf_by_text(tables, &read.text_hash)? {
+    if let Some(leaf) = rows::leaf_by_text(tables, &parsed.text_hash)? {
         return Ok(Admission::Settled(Outcome::Recorded {
             effect: Effect::AlreadyRecorded,
             leaf,
             head: head()?,
         }));
     }
-    match authenticate(tables, read) {
+    match authenticate(tables, parsed) {
         Ok(authentic) => Ok(Admission::Authentic(Box::new(authentic))),
-        Err(Stop::Refused(refusal)) => {
+        Err(ApplyError::Refused(refusal)) => {
             let head = head()?;
             Ok(Admission::Settled(Outcome::Refused { refusal, head }))
         }
-        Err(Stop::Fault(fault)) => Err(fault),
+        Err(ApplyError::Fault(fault)) => Err(fault),
     }
 }
 
 /// Why a note does not belong in this election, if it uses lines that only another kind of election has.
-fn foreign_grammar<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<&'static str>, Fault> {
+fn unsupported_syntax<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<&'static str>, Fault> {
     if !leaf.is_of_iowa_2020()
         && let Some(rules) = rows::rules(tables)?
         && rules.form().column(ColumnId::ATTENDEES).is_some()
@@ -139,7 +139,7 @@ pub(crate) fn subject(leaf: &Leaf) -> Option<&UnitId> {
 }
 
 /// Step 7: an id belongs to the one text for which its signer used it first.
-pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(), Stop> {
+pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(), ApplyError> {
     for signer in &authentic.signers {
         let id = (signer.key.clone(), authentic.id);
         if rows::SIGNER_IDS.has(tables, &id)? {
@@ -150,29 +150,29 @@ pub(crate) fn check_id<T: Tables>(tables: &T, authentic: &Authentic) -> Result<(
 }
 
 /// Steps 3 to 6.
-fn authenticate<T: Tables>(tables: &T, read: ReadNote) -> Result<Authentic, Stop> {
-    let first = check_election(tables, &read.leaf)?;
-    check_unit(tables, &read.leaf)?;
-    let signers = signers::check(tables, &read, first)?;
+fn authenticate<T: Tables>(tables: &T, parsed: ParsedNote) -> Result<Authentic, ApplyError> {
+    let first = check_election(tables, &parsed.leaf)?;
+    check_unit(tables, &parsed.leaf)?;
+    let signers = signers::check(tables, &parsed, first)?;
     // Totals have no header, and were refused with step 1.
-    let id = read
+    let id = parsed
         .leaf
         .header()
         .map(|header| header.id)
         .ok_or(Refusal::WrongRole)?;
     Ok(Authentic {
-        note: read.note,
-        leaf: read.leaf,
-        leaf_hash: read.leaf_hash,
-        text_hash: read.text_hash,
+        note: parsed.note,
+        leaf: parsed.leaf,
+        leaf_hash: parsed.leaf_hash,
+        text_hash: parsed.text_hash,
         id,
         signers,
-        known: read.known,
+        known: parsed.known,
     })
 }
 
 /// Steps 3 and 4 for an act without signers, which then gets an invented one. Only for previews.
-pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, Stop> {
+pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, ApplyError> {
     if let Some(refusal) =
         premature(tables, leaf.text().as_bytes())?.or(misplaced_reader(tables, leaf)?)
     {
@@ -205,7 +205,7 @@ pub(crate) fn unsigned<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Authentic, 
     })
 }
 
-fn check_unit<T: Tables>(tables: &T, leaf: &Leaf) -> Result<(), Stop> {
+fn check_unit<T: Tables>(tables: &T, leaf: &Leaf) -> Result<(), ApplyError> {
     match subject(leaf) {
         Some(unit) if !rows::is_known(tables, unit)? => {
             Err(Refusal::UnknownUnit { unit: unit.clone() }.into())
@@ -216,7 +216,10 @@ fn check_unit<T: Tables>(tables: &T, leaf: &Leaf) -> Result<(), Stop> {
 
 /// Checks that a note belongs to this election. Returns the manifest if the note is the first one, which creates the
 /// election.
-fn check_election<'l, T: Tables>(tables: &T, leaf: &'l Leaf) -> Result<Option<&'l Manifest>, Stop> {
+fn check_election<'l, T: Tables>(
+    tables: &T,
+    leaf: &'l Leaf,
+) -> Result<Option<&'l Manifest>, ApplyError> {
     let (Some(election), Some(genesis)) = (rows::ELECTION.get(tables)?, rows::GENESIS.get(tables)?)
     else {
         let first = leaf.manifest().filter(|manifest| manifest.version == 1);

@@ -50,11 +50,11 @@ pub enum Broken {
 
 /// Checks everything. Its time and its memory grow with the leaves.
 pub fn check<T: Tables>(tables: &T) -> Result<(), Broken> {
-    let leaves = leaves(tables)?;
-    tree(tables, &leaves)?;
-    heads(tables)?;
-    let files = files(tables)?;
-    same_rows(tables, &replay::replay_trusting(&leaves, &files)?)
+    let leaves = read_leaves(tables)?;
+    check_tree(tables, &leaves)?;
+    check_heads(tables)?;
+    let files = read_files(tables)?;
+    check_same_rows(tables, &replay::replay_trusting(&leaves, &files)?)
 }
 
 /// Checks what a node publishes and what it signs next: the results match the heads, every head and its figures are in
@@ -64,8 +64,8 @@ pub fn check<T: Tables>(tables: &T) -> Result<(), Broken> {
 /// All other rows of a node's own state are trusted. The database has a checksum for each block, and nodes compare
 /// digests, which shows rows that were computed differently.
 pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
-    heads(tables)?;
-    files(tables)?;
+    check_heads(tables)?;
+    read_files(tables)?;
     let view = View::new(tables);
     let (size, root) = (view.tree_size()?, view.root()?);
     if view.root_of_nodes(size)? != root {
@@ -84,8 +84,8 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
             Err(ProveError::Nodes(fault)) => return Err(fault.into()),
             Err(ProveError::NotInTree { .. } | ProveError::NotAnExtension { .. }) => None,
         };
-        let lies_there = proof.is_some_and(|it| it.verify(index, size, leaf, &root).is_ok());
-        if !lies_there {
+        let is_included = proof.is_some_and(|it| it.verify(index, size, leaf, &root).is_ok());
+        if !is_included {
             return Err(broken(Table::Leaf, "a head is not in the tree"));
         }
     }
@@ -93,7 +93,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
 }
 
 /// Reads all files, and checks that each has its hash.
-fn files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> {
+fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> {
     let files = rows::FILES.all(tables)?.into_iter();
     let files: BTreeMap<_, _> = files.map(|(hash, file)| (hash, file.0)).collect();
     if files
@@ -110,11 +110,11 @@ fn broken(table: Table, what: &'static str) -> Broken {
 }
 
 /// All leaves in their order.
-fn leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
+fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
     let numbered = rows::LEAVES.all(tables)?;
     let in_order = (0_u64..)
         .zip(&numbered)
-        .all(|(place, (index, _))| index.get() == place);
+        .all(|(position, (index, _))| index.get() == position);
     if !in_order {
         return Err(broken(Table::Leaf, "the leaf numbers have a gap"));
     }
@@ -122,12 +122,12 @@ fn leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
 }
 
 /// Rebuilds the tree from the leaves and compares every node.
-fn tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
+fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
     let mut frontier = Frontier::new();
     let mut nodes = 0_usize;
-    for (place, leaf) in (0_u64..).zip(leaves) {
+    for (position, leaf) in (0_u64..).zip(leaves) {
         let hash = merkle::leaf_hash(leaf);
-        if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(place)) {
+        if rows::LEAF_HASHES.get(tables, &hash)? != Some(LeafIndex::new(position)) {
             return Err(broken(
                 Table::LeafHash,
                 "a leaf's hash does not point at it",
@@ -156,7 +156,7 @@ fn tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
 }
 
 /// Checks that each head is a record of its unit, and that counts and sums match the heads.
-fn heads<T: Tables>(tables: &T) -> Result<(), Broken> {
+fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
     let sheets = rows::SHEETS.all(tables)?;
     let Some(roster) = View::new(tables).roster()? else {
         return if sheets.is_empty() {
@@ -203,11 +203,11 @@ fn heads<T: Tables>(tables: &T) -> Result<(), Broken> {
     if rows::COUNTS.get(tables)?.unwrap_or_default() != counts {
         return Err(broken(Table::Meta, "the counts do not match the heads"));
     }
-    sums(tables, &roster, &counted)
+    check_sums(tables, &roster, &counted)
 }
 
 /// Checks that the sums on each basis and the numbers of units under review match these heads.
-fn sums<T: Tables>(
+fn check_sums<T: Tables>(
     tables: &T,
     roster: &Roster,
     counted: &[(&Unit, Worksheet, Standing)],
@@ -225,7 +225,7 @@ fn sums<T: Tables>(
             worksheet,
             standing: *standing,
         });
-    sums_of(
+    check_contest_sums(
         tables,
         &rules,
         (roster, &scale),
@@ -233,17 +233,17 @@ fn sums<T: Tables>(
     )?;
     for part in rules.parts() {
         if let Some(contest) = part.contest() {
-            let has_it =
+            let has_contest =
                 |head: &CountedHead<'_>| rules.of_unit(head.unit).part(contest.id).is_some();
-            let heads: Vec<_> = heads.clone().filter(has_it).collect();
-            sums_of(tables, part, (roster, &scale), &heads)?;
+            let heads: Vec<_> = heads.clone().filter(has_contest).collect();
+            check_contest_sums(tables, part, (roster, &scale), &heads)?;
         }
     }
     Ok(())
 }
 
-/// As [`sums`], for one contest or for the whole election.
-fn sums_of<T: Tables>(
+/// As [`check_sums`], for one contest or for the whole election.
+fn check_contest_sums<T: Tables>(
     tables: &T,
     rules: &Rules,
     (roster, scale): (&Roster, &Scale),
@@ -253,7 +253,7 @@ fn sums_of<T: Tables>(
     for basis in Basis::ALL {
         let mut sums = Totals::default();
         for head in heads {
-            if let Some((unit, sheet)) = head.on(basis, rules) {
+            if let Some((unit, sheet)) = head.contribution(basis, rules) {
                 sums.add(unit, &sheet, rules, roster, scale)
                     .map_err(|_| broken(Table::CountyTotal, "the heads cannot be added up"))?;
             }
@@ -286,9 +286,9 @@ fn sums_of<T: Tables>(
 
 /// The figures of a head. Checks that they come from the leaf that the head's origin requires.
 fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Worksheet, Broken> {
-    let is_of = |leaf: &Leaf| leaf.unit() == Some(unit);
+    let is_for_unit = |leaf: &Leaf| leaf.unit() == Some(unit);
     let head = rows::content(tables, row.head.index)?;
-    let fits = is_of(&head)
+    let fits = is_for_unit(&head)
         && match (row.origin, &*head) {
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
                 submission.seq == row.head.seq && row.figures == row.head.index
@@ -298,7 +298,7 @@ fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Wor
             }
             (HeadOrigin::Taken, Leaf::Review(review)) => {
                 let taken = rows::leaf(tables, row.figures)?.unwrap_or_default();
-                is_of(&*rows::content(tables, row.figures)?)
+                is_for_unit(&*rows::content(tables, row.figures)?)
                     && review.decision == Decision::Take(merkle::leaf_hash(&taken))
             }
             (HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Adopted, _) => false,
@@ -311,7 +311,7 @@ fn figures_of<T: Tables>(tables: &T, unit: &UnitId, row: &HeadRow) -> Result<Wor
 }
 
 /// Whether every table derived from leaves has the same rows as the replayed one.
-fn same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), Broken> {
+fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), Broken> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
     for table in Table::ALL
         .iter()

@@ -7,18 +7,18 @@ use caucus::{ElectionId, Refusal, Slot, UnitId};
 use note::VerifierKey;
 use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role};
 
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::person;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, KeyRow, Revocation, Signer, Tenure, Use};
-use crate::stop::Stop;
+use crate::rows::{self, GrantState, KeyRow, Revocation, Signer, Usage};
 use crate::tables::{Fault, Tables};
 
 /// The fewest active registrars that a note may leave, because enrol, revoke and roster notes need two.
-const LEAST_REGISTRARS: usize = 2;
+const MIN_REGISTRARS: usize = 2;
 
 /// Grants a key a place, from the next leaf on.
 ///
@@ -28,14 +28,14 @@ pub(crate) fn enrol<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     enrol: &Enrol,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let place = enrol.place.clone();
     let key = KeyReference::from(&enrol.key);
     let known = rows::KEYS.get(draft, &key)?;
     if known.as_ref().is_some_and(|row| row.revoked.is_some()) {
         return Err(Refusal::RevokedKey.into());
     }
-    if stands_elsewhere(draft, &enrol.key, &place)? {
+    if has_other_identity(draft, &enrol.key, &place)? {
         let line = match &enrol.place {
             Place::Slot { .. } => 8,
             Place::Role(_) => 7,
@@ -45,13 +45,13 @@ pub(crate) fn enrol<T: Tables>(
     }
     person::check_enrolment(draft, enrol)?;
     let replaced = match &enrol.replaces {
-        Some(reference) => Some(holder(draft, reference, &place)?),
+        Some(reference) => Some(replaced_key(draft, reference, &place)?),
         None => None,
     };
 
     let leaf = draft.append_note(authentic)?;
     if let Place::Slot { unit, .. } = &place {
-        draft.did(unit, UnitEvent::Enrolled);
+        draft.add_event(unit, UnitEvent::Enrolled);
     }
     if let Some((replaced, mut row)) = replaced {
         row.end(&place);
@@ -60,7 +60,7 @@ pub(crate) fn enrol<T: Tables>(
     let registrars_change = place == Place::Role(Role::Registrar);
     grant(draft, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
-    if registrars_change && are_few(registrars(draft)?) {
+    if registrars_change && below_min_registrars(registrars(draft)?) {
         return Err(Refusal::FewRegistrars.into());
     }
     draft.seal_leaf(leaf.index)?;
@@ -73,7 +73,7 @@ pub(crate) fn revoke<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     revoke: &Revoke,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let key = &revoke.key;
     let mut row = rows::KEYS.get(draft, key)?.ok_or(Refusal::UnknownTarget)?;
     // Only manifests change the authority's keys.
@@ -81,7 +81,7 @@ pub(crate) fn revoke<T: Tables>(
         return Err(Refusal::UnknownTarget.into());
     }
     let was_registrar = row.grant(&Place::Role(Role::Registrar)).is_some();
-    if was_registrar && registrars_without(draft, key)? < LEAST_REGISTRARS {
+    if was_registrar && registrars_without(draft, key)? < MIN_REGISTRARS {
         return Err(Refusal::FewRegistrars.into());
     }
 
@@ -95,14 +95,14 @@ pub(crate) fn revoke<T: Tables>(
     draft.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
         if let Place::Slot { unit, .. } = &grant.place {
-            draft.did(unit, UnitEvent::Revoked);
+            draft.add_event(unit, UnitEvent::Revoked);
         }
     }
     if revoke.earlier == Earlier::Doubt {
         let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
         for id in units_signed_by(draft, key)? {
             if let Some(unit) = rows::UNITS.get(draft, &id)? {
-                draft.did(&id, UnitEvent::Doubted);
+                draft.add_event(&id, UnitEvent::Doubted);
                 let sheet = rows::sheet(draft, &id)?;
                 assess::settle(draft, &unit, &rules, sheet, None)?;
             }
@@ -114,7 +114,7 @@ pub(crate) fn revoke<T: Tables>(
 
 /// Records the use of a spare key. Its first leaf suspends the chair's key, because from then on the two keys could be
 /// used by two people.
-pub(crate) fn note_use<T: Tables>(
+pub(crate) fn record_spare_use<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &UnitId,
     signer: &Signer,
@@ -180,7 +180,7 @@ pub(crate) fn grant<T: Tables>(
     let mut row = rows::KEYS
         .get(draft, &name)?
         .unwrap_or_else(|| KeyRow::new(key.to_string()));
-    row.put_in(place);
+    row.activate_grant(place);
     draft.put(rows::KEYS, &name, row);
     Ok(())
 }
@@ -209,8 +209,8 @@ pub(crate) fn registrars<T: Tables>(tables: &T) -> Result<usize, Fault> {
 }
 
 /// Whether these are fewer registrars than a note may leave.
-pub(crate) const fn are_few(registrars: usize) -> bool {
-    registrars < LEAST_REGISTRARS
+pub(crate) const fn below_min_registrars(registrars: usize) -> bool {
+    registrars < MIN_REGISTRARS
 }
 
 fn registrars_without<T: Tables>(tables: &T, key: &KeyReference) -> Result<usize, Fault> {
@@ -223,11 +223,11 @@ fn registrars_without<T: Tables>(tables: &T, key: &KeyReference) -> Result<usize
 }
 
 /// The key that a note replaces. It must have a grant for the place.
-fn holder<T: Tables>(
+fn replaced_key<T: Tables>(
     tables: &T,
     reference: &KeyReference,
     place: &Place,
-) -> Result<(KeyReference, KeyRow), Stop> {
+) -> Result<(KeyReference, KeyRow), ApplyError> {
     let key = KeyReference {
         id: reference.id,
         name: reference.name.clone(),
@@ -242,7 +242,7 @@ fn holder<T: Tables>(
 }
 
 /// Whether the same public key has another name or another place.
-fn stands_elsewhere<T: Tables>(
+fn has_other_identity<T: Tables>(
     tables: &T,
     key: &VerifierKey,
     place: &Place,
@@ -264,7 +264,7 @@ pub(crate) fn public_part(vkey: &str) -> Option<&str> {
 /// Every unit about which this key signed a leaf. [`rows::SIGNER_IDS`] has a row for each leaf that the key signed.
 fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet<UnitId>, Fault> {
     let mut units = BTreeSet::new();
-    for (_, index) in rows::SIGNER_IDS.of(tables, key)? {
+    for (_, index) in rows::SIGNER_IDS.with_prefix(tables, key)? {
         units.extend(rows::content(tables, index)?.unit().cloned());
     }
     Ok(units)
@@ -273,17 +273,18 @@ fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet
 impl KeyRow {
     fn end(&mut self, place: &Place) {
         if let Some(grant) = self.grants.iter_mut().find(|grant| grant.place == *place) {
-            grant.tenure = Tenure::Ended;
+            grant.state = GrantState::Ended;
         }
     }
 
     /// Suspends the grant. Returns whether it was active until now.
     fn suspend(&mut self, place: &Place) -> bool {
         let mut grants = self.grants.iter_mut();
-        let active = grants.find(|grant| grant.place == *place && grant.tenure == Tenure::Active);
+        let active =
+            grants.find(|grant| grant.place == *place && grant.state == GrantState::Active);
         match active {
             Some(grant) => {
-                grant.tenure = Tenure::Suspended;
+                grant.state = GrantState::Suspended;
                 true
             }
             None => false,
@@ -293,10 +294,10 @@ impl KeyRow {
     /// Marks the grant as used. Returns whether this was its first use.
     fn take_first_use(&mut self, place: &Place) -> bool {
         let mut grants = self.grants.iter_mut();
-        let unused = grants.find(|grant| grant.place == *place && grant.use_so_far == Use::Unused);
+        let unused = grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
         match unused {
             Some(grant) => {
-                grant.use_so_far = Use::Used;
+                grant.usage = Usage::Used;
                 true
             }
             None => false,

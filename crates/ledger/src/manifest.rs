@@ -15,6 +15,7 @@ use note::{Algorithm, VerifierKey, b64};
 use receipt::leaf::{Activate, KeyReference, Place};
 use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
 
+use crate::apply_error::ApplyError;
 use crate::codec::Bytes;
 use crate::draft::Draft;
 use crate::embargo::misplaced_reader;
@@ -22,8 +23,7 @@ use crate::examined::KnownKeys;
 use crate::intake::Authentic;
 use crate::keys;
 use crate::outcome::Outcome;
-use crate::rows::{self, Area, ManifestRow, Tenure, VoucherRow};
-use crate::stop::Stop;
+use crate::rows::{self, Area, GrantState, ManifestRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables};
 
 /// Puts a manifest version in force. `sent` are the files that came with it.
@@ -32,25 +32,25 @@ pub(crate) fn put_in_force<T: Tables>(
     authentic: &Authentic,
     manifest: &Manifest,
     sent: &[Vec<u8>],
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let before = rows::manifest_in_force(draft)?;
     if let Some(before) = &before {
-        follows(draft, before, manifest, &authentic.text_hash)?;
+        check_succession(draft, before, manifest, &authentic.text_hash)?;
     }
     let files = Files::gather(draft, manifest, sent)?;
-    let roll = sound_roll(&authentic.known, manifest, &files)?;
+    let roll = parse_roll(&authentic.known, manifest, &files)?;
 
     let leaf = draft.append_note(authentic)?;
     let old_keys = match &before {
         None => {
-            begin(draft, authentic, manifest, &files);
+            create_election(draft, authentic, manifest, &files);
             Vec::new()
         }
-        Some(before) => listed_keys(draft, before)?,
+        Some(before) => keys_in_version(draft, before)?,
     };
-    change_keys(draft, &old_keys, &keys_of(manifest, &roll)?)?;
+    change_keys(draft, &old_keys, &unique_keys(manifest, &roll)?)?;
     change_vouchers(draft, before.as_ref(), &roll)?;
-    if keys::are_few(keys::registrars(draft)?) {
+    if keys::below_min_registrars(keys::registrars(draft)?) {
         return Err(Refusal::FewRegistrars.into());
     }
     for (hash, bytes) in files.named {
@@ -75,55 +75,60 @@ pub(crate) fn activate<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     activate: &Activate,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let leaf = draft.append_note(authentic)?;
     draft.put(rows::ACTIVATED, &activate.manifest, leaf.index);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
 
-fn bad(what: impl Into<String>) -> Stop {
+fn bad_manifest(what: impl Into<String>) -> ApplyError {
     Refusal::BadManifest { what: what.into() }.into()
 }
 
 /// Checks that a version may follow the one in force.
-fn follows<T: Tables>(
+fn check_succession<T: Tables>(
     draft: &Draft<'_, T>,
     before: &Manifest,
     manifest: &Manifest,
     text: &Hash,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     if before.version.checked_add(1) != Some(manifest.version) {
-        return Err(bad(format!("version {} is in force", before.version)));
+        return Err(bad_manifest(format!(
+            "version {} is in force",
+            before.version
+        )));
     }
     let in_force = rows::MANIFESTS
         .get(draft, &before.version)?
         .map(|row| row.text_hash);
     if manifest.previous != in_force {
-        return Err(bad("`previous` is not the version in force"));
+        return Err(bad_manifest("`previous` is not the version in force"));
     }
     if manifest.rules != before.rules || manifest.roster != before.roster {
-        return Err(bad("rules and roster stay those of version 1"));
+        return Err(bad_manifest("rules and roster stay those of version 1"));
     }
     if manifest.kind != before.kind {
-        return Err(bad(
+        return Err(bad_manifest(
             "a rehearsal cannot become a live election, or the reverse",
         ));
     }
     let tree = rows::FRONTIER.get(draft)?.unwrap_or_default();
     match &manifest.recovered {
         Some(recovered) if recovered.size != tree.size() || recovered.root != tree.root() => {
-            return Err(bad("the recovered log is not the one before this leaf"));
+            return Err(bad_manifest(
+                "the recovered log is not the one before this leaf",
+            ));
         }
         Some(recovered) if recovered.origin != before.origin => {
-            return Err(bad("the recovered origin is not the one in force"));
+            return Err(bad_manifest("the recovered origin is not the one in force"));
         }
         None if manifest.origin != before.origin => {
-            return Err(bad("only a recovered log has a new origin"));
+            return Err(bad_manifest("only a recovered log has a new origin"));
         }
         Some(_) | None => {}
     }
-    keeps_node_names(draft, manifest)?;
+    check_node_names(draft, manifest)?;
     if manifest.effect == Effect::OnceActivated && !rows::ACTIVATED.has(draft, text)? {
         return Err(Refusal::NotActivated.into());
     }
@@ -132,7 +137,10 @@ fn follows<T: Tables>(
 
 /// Checks that a log never reuses a node's ordinal or id for other keys, and that the nodes of a recovered log have new
 /// keys.
-fn keeps_node_names<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<(), Stop> {
+fn check_node_names<T: Tables>(
+    draft: &Draft<'_, T>,
+    manifest: &Manifest,
+) -> Result<(), ApplyError> {
     for (_, row) in rows::MANIFESTS.all(draft)? {
         let earlier = rows::manifest_at_leaf(draft, row.index)?;
         for old in earlier.nodes.iter().chain(&earlier.spares) {
@@ -145,7 +153,7 @@ fn keeps_node_names<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Res
                 }
             };
             if manifest.nodes.iter().chain(&manifest.spares).any(clashes) {
-                return Err(bad(format!(
+                return Err(bad_manifest(format!(
                     "ordinal {}, id `{}` or its keys were another node's in version {}",
                     old.ordinal, old.id, earlier.version
                 )));
@@ -170,7 +178,7 @@ impl Files {
         draft: &Draft<'_, T>,
         manifest: &Manifest,
         sent: &[Vec<u8>],
-    ) -> Result<Self, Stop> {
+    ) -> Result<Self, ApplyError> {
         let sent: BTreeMap<Hash, &Vec<u8>> = sent
             .iter()
             .map(|file| (merkle::sha256(file), file))
@@ -194,27 +202,29 @@ impl Files {
             core::str::from_utf8(bytes).unwrap_or_default()
         };
         let rules = Rules::parse(text(&manifest.rules))
-            .map_err(|error| bad(format!("the rules: {error}")))?;
+            .map_err(|error| bad_manifest(format!("the rules: {error}")))?;
         let roster = Roster::parse(text(&manifest.roster.hash))
-            .map_err(|error| bad(format!("the roster: {error}")))?;
+            .map_err(|error| bad_manifest(format!("the roster: {error}")))?;
         let roll = Roll::parse(text(&manifest.roll.hash))
-            .map_err(|error| bad(format!("the roll: {error}")))?;
-        if !says(
+            .map_err(|error| bad_manifest(format!("the roll: {error}")))?;
+        if !policy_matches(
             text(&manifest.receipt_policy),
             &Policy::receipt_for(manifest),
         ) {
-            return Err(bad("the receipt policy is not a majority of its nodes"));
+            return Err(bad_manifest(
+                "the receipt policy is not a majority of its nodes",
+            ));
         }
         if !Policy::is_final_file(manifest, text(&manifest.final_policy)) {
-            return Err(bad(
+            return Err(bad_manifest(
                 "the final policy is not the strong quorum and an outside witness",
             ));
         }
         roster
             .check(&rules)
-            .map_err(|what| bad(format!("the roster: {what}")))?;
-        count_is("roster", manifest.roster.count, roster.unit_count())?;
-        count_is("roll", manifest.roll.count, roll.line_count())?;
+            .map_err(|what| bad_manifest(format!("the roster: {what}")))?;
+        check_count("roster", manifest.roster.count, roster.unit_count())?;
+        check_count("roll", manifest.roll.count, roll.line_count())?;
         Ok(Self {
             named,
             roster,
@@ -224,45 +234,51 @@ impl Files {
 }
 
 /// Whether a policy file equals the policy that the manifest implies, apart from comments.
-fn says(file: &str, derived: &Policy) -> bool {
+fn policy_matches(file: &str, derived: &Policy) -> bool {
     Policy::parse(file).is_ok_and(|policy| policy.to_string() == derived.to_string())
 }
 
-fn count_is(file: &str, stated: u64, found: usize) -> Result<(), Stop> {
+fn check_count(file: &str, stated: u64, found: usize) -> Result<(), ApplyError> {
     if u64::try_from(found) == Ok(stated) {
         Ok(())
     } else {
-        Err(bad(format!("the {file} has {found} entries, not {stated}")))
+        Err(bad_manifest(format!(
+            "the {file} has {found} entries, not {stated}"
+        )))
     }
 }
 
 /// The roll with its keys and hashes parsed.
 #[derive(Debug)]
-struct SoundRoll {
+struct ParsedRoll {
     keys: Vec<(UnitId, Slot, VerifierKey)>,
     vouchers: BTreeSet<(UnitId, Hash)>,
 }
 
 /// Parses the roll. Every key is examined here, once, before it can sign anything.
-fn sound_roll(examined: &KnownKeys, manifest: &Manifest, files: &Files) -> Result<SoundRoll, Stop> {
-    let known = |unit: &UnitId| {
+fn parse_roll(
+    known_keys: &KnownKeys,
+    manifest: &Manifest,
+    files: &Files,
+) -> Result<ParsedRoll, ApplyError> {
+    let check_unit = |unit: &UnitId| {
         if files.roster.unit(unit).is_some() {
             Ok(())
         } else {
-            Err(bad(format!(
+            Err(bad_manifest(format!(
                 "the roll names `{unit}`, which the roster does not"
             )))
         }
     };
     let mut keys = Vec::new();
     for (unit, slot, vkey) in files.roll.keys() {
-        known(unit)?;
+        check_unit(unit)?;
         let name = format!("{}/{unit}/{slot}", manifest.header.election);
-        let key = examined
-            .sound(vkey)
-            .map_err(|error| bad(format!("the key of `{unit}` {slot}: {error}")))?;
+        let key = known_keys
+            .get_or_parse(vkey)
+            .map_err(|error| bad_manifest(format!("the key of `{unit}` {slot}: {error}")))?;
         if key.algorithm() != Algorithm::Ed25519 || key.name().as_str() != name {
-            return Err(bad(format!(
+            return Err(bad_manifest(format!(
                 "the key of `{unit}` {slot} is not a signing key named `{name}`"
             )));
         }
@@ -270,16 +286,16 @@ fn sound_roll(examined: &KnownKeys, manifest: &Manifest, files: &Files) -> Resul
     }
     let mut vouchers = BTreeSet::new();
     for (unit, hash) in files.roll.vouchers() {
-        known(unit)?;
+        check_unit(unit)?;
         let hash = b64::decode_hash(hash)
-            .ok_or_else(|| bad(format!("a voucher of `{unit}` is not a hash")))?;
+            .ok_or_else(|| bad_manifest(format!("a voucher of `{unit}` is not a hash")))?;
         vouchers.insert((unit.clone(), hash));
     }
-    Ok(SoundRoll { keys, vouchers })
+    Ok(ParsedRoll { keys, vouchers })
 }
 
 /// Creates the election and its units from version 1.
-fn begin<T: Tables>(
+fn create_election<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     manifest: &Manifest,
@@ -296,7 +312,7 @@ fn begin<T: Tables>(
     let mut units = BTreeMap::new();
     for unit in files.roster.units() {
         draft.put(rows::UNITS, &unit.id, unit.clone());
-        let count = units.entry(Area::of(&unit.kind)).or_insert(0_u64);
+        let count = units.entry(Area::from_kind(&unit.kind)).or_insert(0_u64);
         *count = count.saturating_add(1);
     }
     for (area, count) in units {
@@ -305,21 +321,27 @@ fn begin<T: Tables>(
 }
 
 /// A key and the place that a manifest and its roll give it.
-type Listed = (VerifierKey, Place);
+type ListedKey = (VerifierKey, Place);
 
-fn keys_of(manifest: &Manifest, roll: &SoundRoll) -> Result<Vec<Listed>, Stop> {
+fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>, ApplyError> {
     let listed = listed(manifest, roll.keys.iter().cloned());
-    let mut seen = BTreeSet::new();
+    let mut public_keys = BTreeSet::new();
     for (key, _) in &listed {
-        if !seen.insert(*key.public_bytes()) {
-            return Err(bad(format!("the key of `{}` is listed twice", key.name())));
+        if !public_keys.insert(*key.public_bytes()) {
+            return Err(bad_manifest(format!(
+                "the key of `{}` is listed twice",
+                key.name()
+            )));
         }
     }
     Ok(listed)
 }
 
 /// The keys that the version in force and its roll list.
-fn listed_keys<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<Vec<Listed>, Fault> {
+fn keys_in_version<T: Tables>(
+    draft: &Draft<'_, T>,
+    manifest: &Manifest,
+) -> Result<Vec<ListedKey>, Fault> {
     let mut chairs = Vec::new();
     for (unit, slot, vkey) in stored_roll(draft, manifest)?.keys() {
         let key = VerifierKey::parse_enrolled(vkey).map_err(|_| Fault::Corrupt {
@@ -335,7 +357,7 @@ fn listed_keys<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<V
 fn listed(
     manifest: &Manifest,
     chairs: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
-) -> Vec<Listed> {
+) -> Vec<ListedKey> {
     let people = manifest.keys.iter();
     let people = people.map(|PersonKey { role, key }| (key.clone(), Place::Role(*role)));
     let chairs = chairs.into_iter();
@@ -358,22 +380,22 @@ fn stored_roll<T: Tables>(draft: &Draft<'_, T>, manifest: &Manifest) -> Result<R
 /// that later leaves gave it.
 fn change_keys<T: Tables>(
     draft: &mut Draft<'_, T>,
-    old: &[Listed],
-    new: &[Listed],
-) -> Result<(), Stop> {
-    let were: BTreeSet<&Listed> = old.iter().collect();
-    let are: BTreeSet<&Listed> = new.iter().collect();
-    for (key, place) in were.difference(&are) {
+    old: &[ListedKey],
+    new: &[ListedKey],
+) -> Result<(), ApplyError> {
+    let old_set: BTreeSet<&ListedKey> = old.iter().collect();
+    let new_set: BTreeSet<&ListedKey> = new.iter().collect();
+    for (key, place) in old_set.difference(&new_set) {
         keys::end(draft, &KeyReference::from(key), place)?;
     }
     let names = names_of_keys(draft)?;
-    for (key, place) in are.difference(&were) {
+    for (key, place) in new_set.difference(&old_set) {
         let name = KeyReference::from(key);
         let vkey = key.to_string();
         let others = keys::public_part(&vkey).and_then(|public| names.get(public));
         if let Some(other) = others.into_iter().flatten().find(|other| **other != name) {
             let other = &other.name;
-            return Err(bad(format!(
+            return Err(bad_manifest(format!(
                 "the key of `{}` is known as that of `{other}`",
                 name.name
             )));
@@ -388,8 +410,11 @@ fn change_keys<T: Tables>(
 fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyReference>>, Fault> {
     let mut names: BTreeMap<String, Vec<KeyReference>> = BTreeMap::new();
     for (name, row) in rows::KEYS.all(tables)? {
-        let ended =
-            row.revoked.is_none() && row.grants.iter().all(|grant| grant.tenure == Tenure::Ended);
+        let ended = row.revoked.is_none()
+            && row
+                .grants
+                .iter()
+                .all(|grant| grant.state == GrantState::Ended);
         if let Some(public) = keys::public_part(&row.vkey.text).filter(|_| !ended) {
             names.entry(public.to_string()).or_default().push(name);
         }
@@ -401,22 +426,22 @@ fn names_of_keys<T: Tables>(tables: &T) -> Result<BTreeMap<String, Vec<KeyRefere
 fn change_vouchers<T: Tables>(
     draft: &mut Draft<'_, T>,
     before: Option<&Manifest>,
-    roll: &SoundRoll,
-) -> Result<(), Stop> {
-    let mut were = BTreeSet::new();
+    roll: &ParsedRoll,
+) -> Result<(), ApplyError> {
+    let mut old_set = BTreeSet::new();
     if let Some(before) = before {
         for (unit, hash) in stored_roll(draft, before)?.vouchers() {
             if let Some(hash) = b64::decode_hash(hash) {
-                were.insert((unit.clone(), hash));
+                old_set.insert((unit.clone(), hash));
             }
         }
     }
-    for voucher in were.difference(&roll.vouchers) {
+    for voucher in old_set.difference(&roll.vouchers) {
         if rows::VOUCHERS.get(draft, voucher)? == Some(VoucherRow::Unused) {
             draft.delete(rows::VOUCHERS, voucher);
         }
     }
-    for voucher in roll.vouchers.difference(&were) {
+    for voucher in roll.vouchers.difference(&old_set) {
         // A voucher that was used, left out by a version and listed again stays used.
         if !rows::VOUCHERS.has(draft, voucher)? {
             draft.put(rows::VOUCHERS, voucher, VoucherRow::Unused);

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use caucus::{ReadValue, Refusal, WriteValue};
 
-use crate::codec::{Coded, Reader, What, Writer};
+use crate::codec::{Coded, DecodeError, Reader, Writer};
 use crate::outcome::{Effect, Head, LeafRef, Outcome};
 
 /// Which head follows the leaf.
@@ -90,15 +90,15 @@ impl Outcome {
 impl Coded for Refusal {
     fn write(&self, writer: &mut Writer) {
         let mut codes = Self::ALL_CODES.iter();
-        let place = codes.position(|code| *code == self.code());
-        let place = place.and_then(|place| u8::try_from(place).ok());
+        let position = codes.position(|code| *code == self.code());
+        let position = position.and_then(|position| u8::try_from(position).ok());
         // A code outside the list cannot be decoded; the reader reports that.
-        self.write_values(writer.small(place.unwrap_or(u8::MAX)));
+        self.write_values(writer.small(position.unwrap_or(u8::MAX)));
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
-        let place = usize::from(reader.small()?);
-        let code = Self::ALL_CODES.get(place).copied().unwrap_or_default();
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        let position = usize::from(reader.small()?);
+        let code = Self::ALL_CODES.get(position).copied().unwrap_or_default();
         Self::read_values(code, reader)
     }
 }
@@ -110,7 +110,7 @@ impl<V: Coded> WriteValue<V> for Writer {
 }
 
 impl<V: Coded> ReadValue<V> for Reader<'_> {
-    fn read_value(&mut self) -> Result<V, What> {
+    fn read_value(&mut self) -> Result<V, DecodeError> {
         V::read(self)
     }
 }

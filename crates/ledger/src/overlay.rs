@@ -18,16 +18,16 @@ use crate::value::{Shared, Value};
 pub struct Overlay<'a, T> {
     base: &'a T,
     /// In the order of [`Table::ALL`].
-    rows: Box<[Laid; Table::ALL.len()]>,
+    rows: Box<[PendingRows; Table::ALL.len()]>,
     /// What the current leaf does to units.
     pub(crate) moves: Moves,
 }
 
 /// The changed rows of one table, by key.
-type Laid = BTreeMap<Vec<u8>, LaidRow>;
+type PendingRows = BTreeMap<Vec<u8>, PendingRow>;
 
 #[derive(Debug)]
-struct LaidRow {
+struct PendingRow {
     /// `None` if the row is deleted.
     value: Option<Value>,
     /// Written since the last [`Overlay::seal`].
@@ -39,7 +39,7 @@ impl<'a, T: Tables> Overlay<'a, T> {
     pub fn new(base: &'a T) -> Self {
         Self {
             base,
-            rows: Box::new([const { Laid::new() }; Table::ALL.len()]),
+            rows: Box::new([const { PendingRows::new() }; Table::ALL.len()]),
             moves: Moves::default(),
         }
     }
@@ -47,15 +47,15 @@ impl<'a, T: Tables> Overlay<'a, T> {
     /// Adds a command's changes.
     pub fn absorb(&mut self, changes: Changes) {
         for row in changes.rows {
-            self.lay(row.table, row.key, row.value);
+            self.set_row(row.table, row.key, row.value);
         }
     }
 
     /// All changes since the overlay was made, each key once.
     pub fn into_changes(self) -> Changes {
-        let mut rows = Vec::with_capacity(self.rows.iter().map(Laid::len).sum());
-        for (&table, laid) in Table::ALL.iter().zip(*self.rows) {
-            for (key, LaidRow { value, .. }) in laid {
+        let mut rows = Vec::with_capacity(self.rows.iter().map(PendingRows::len).sum());
+        for (&table, pending) in Table::ALL.iter().zip(*self.rows) {
+            for (key, PendingRow { value, .. }) in pending {
                 rows.push(Row { table, key, value });
             }
         }
@@ -63,9 +63,9 @@ impl<'a, T: Tables> Overlay<'a, T> {
     }
 
     /// Changes one row.
-    pub(crate) fn lay(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
-        let row = LaidRow { value, fresh: true };
-        if let Some(rows) = self.rows.get_mut(table.place()) {
+    pub(crate) fn set_row(&mut self, table: Table, key: Vec<u8>, value: Option<Value>) {
+        let row = PendingRow { value, fresh: true };
+        if let Some(rows) = self.rows.get_mut(table.position()) {
             rows.insert(key, row);
         }
     }
@@ -89,23 +89,23 @@ impl<'a, T: Tables> Overlay<'a, T> {
     }
 
     /// The overlay's change of a row, if there is one.
-    fn laid(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
-        Some(&self.rows.get(table.place())?.get(key)?.value)
+    fn pending(&self, table: Table, key: &[u8]) -> Option<&Option<Value>> {
+        Some(&self.rows.get(table.position())?.get(key)?.value)
     }
 }
 
 impl<T: Tables> Tables for Overlay<'_, T> {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
-        match self.laid(table, key) {
+        match self.pending(table, key) {
             Some(value) => Ok(value.clone()),
             None => self.base.read(table, key),
         }
     }
 
     fn scan(&self, table: Table, prefix: &[u8], visit: Visit<'_>) -> Result<(), Fault> {
-        let mut laid = self
+        let mut pending = self
             .rows
-            .get(table.place())
+            .get(table.position())
             .into_iter()
             .flat_map(|rows| rows.range::<[u8], _>((Bound::Included(prefix), Bound::Unbounded)))
             .take_while(|(key, _)| key.starts_with(prefix))
@@ -113,15 +113,17 @@ impl<T: Tables> Tables for Overlay<'_, T> {
             .peekable();
         let mut flow = ControlFlow::Continue(());
         self.base.scan(table, prefix, &mut |key, value| {
-            while let Some((over, new)) = laid.next_if(|(over, _)| *over < key) {
+            while let Some((pending_key, new)) =
+                pending.next_if(|(pending_key, _)| *pending_key < key)
+            {
                 if let Some(new) = new {
-                    flow = visit(over, new);
+                    flow = visit(pending_key, new);
                     if flow.is_break() {
                         return flow;
                     }
                 }
             }
-            flow = match laid.next_if(|(over, _)| *over == key) {
+            flow = match pending.next_if(|(pending_key, _)| *pending_key == key) {
                 Some((_, Some(new))) => visit(key, new),
                 Some((_, None)) => ControlFlow::Continue(()),
                 None => visit(key, value),
@@ -131,7 +133,7 @@ impl<T: Tables> Tables for Overlay<'_, T> {
         if flow.is_break() {
             return Ok(());
         }
-        for (key, value) in laid {
+        for (key, value) in pending {
             if let Some(value) = value
                 && visit(key, value).is_break()
             {
@@ -149,8 +151,8 @@ impl<T: Tables> Tables for Overlay<'_, T> {
         self.base.recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.base.remember(hash, said);
+    fn remember(&self, hash: &Hash, parsed: &Shared) {
+        self.base.remember(hash, parsed);
     }
 }
 
@@ -174,18 +176,18 @@ mod tests {
 
     /// The rows of a scan that is stopped after `stop_after` rows.
     fn scanned<T: Tables>(tables: &T, prefix: &[u8], stop_after: usize) -> Vec<(Vec<u8>, Vec<u8>)> {
-        let mut seen = Vec::new();
+        let mut staleness = Vec::new();
         tables
             .scan(Table::Unit, prefix, &mut |key, value| {
-                seen.push((key.to_vec(), value.to_vec()));
-                if seen.len() >= stop_after {
+                staleness.push((key.to_vec(), value.to_vec()));
+                if staleness.len() >= stop_after {
                     ControlFlow::Break(())
                 } else {
                     ControlFlow::Continue(())
                 }
             })
             .unwrap();
-        seen
+        staleness
     }
 
     proptest! {

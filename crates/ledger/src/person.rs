@@ -16,9 +16,9 @@ use caucus::Refusal;
 use note::KeyName;
 use receipt::leaf::{Enrol, KeyReference, Leaf};
 
+use crate::apply_error::ApplyError;
 use crate::rows;
 use crate::rule_level::RuleChange;
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 
 /// A person at headquarters, as named in a key's name.
@@ -35,7 +35,7 @@ enum Naming {
     Person,
 }
 
-fn person(name: &KeyName) -> Option<(Person<'_>, Naming)> {
+fn parse_person(name: &KeyName) -> Option<(Person<'_>, Naming)> {
     let mut parts = name.as_str().splitn(3, '/');
     let (election, kind, number) = (parts.next()?, parts.next()?, parts.next()?);
     let naming = match kind {
@@ -49,11 +49,11 @@ fn person(name: &KeyName) -> Option<(Person<'_>, Naming)> {
 
 /// Whether two keys count as one signer when records of a sheet are compared. This depends on their names alone, not on
 /// the rule level.
-pub(crate) fn is_one_witness(one: &KeyReference, other: &KeyReference) -> bool {
+pub(crate) fn is_same_person(one: &KeyReference, other: &KeyReference) -> bool {
     if one == other {
         return true;
     }
-    match (person(&one.name), person(&other.name)) {
+    match (parse_person(&one.name), parse_person(&other.name)) {
         (Some((one, first)), Some((other, second))) => {
             one == other && (first, second) != (Naming::Desk, Naming::Desk)
         }
@@ -75,7 +75,7 @@ pub(crate) fn signers<'k, T: Tables>(
     if !has_safeguards && !RuleChange::OnePersonOneSigner.holds(tables)? {
         return Ok(count);
     }
-    let at_desks: Vec<_> = keys.filter_map(|key| person(&key.name)).collect();
+    let at_desks: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
     let files = count.saturating_sub(at_desks.len());
     let people: BTreeSet<_> = at_desks.into_iter().map(|(person, _)| person).collect();
     Ok(if has_safeguards && !matches!(leaf, Leaf::Hold(_)) {
@@ -86,9 +86,9 @@ pub(crate) fn signers<'k, T: Tables>(
 }
 
 /// Refuses a second key of the older name for one person, because the two would count as two people.
-pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<(), Stop> {
+pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<(), ApplyError> {
     let name = enrol.key.name();
-    let Some((person, Naming::Desk)) = person(name) else {
+    let Some((person, Naming::Desk)) = parse_person(name) else {
         return Ok(());
     };
     let key = KeyReference::from(&enrol.key);

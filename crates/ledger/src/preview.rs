@@ -5,10 +5,10 @@ use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 
+use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::overlay::Overlay;
 use crate::rows::{self, GateRow, Release};
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::{apply, intake};
 
@@ -35,8 +35,8 @@ pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview
     let applied = intake::unsigned(tables, leaf).and_then(|act| apply::act(&mut draft, &act, &[]));
     match applied {
         Ok(_) => Ok(Preview::Recorded(draft)),
-        Err(Stop::Refused(refusal)) => Ok(Preview::Refused(refusal)),
-        Err(Stop::Fault(fault)) => Err(fault),
+        Err(ApplyError::Refused(refusal)) => Ok(Preview::Refused(refusal)),
+        Err(ApplyError::Fault(fault)) => Err(fault),
     }
 }
 

@@ -4,15 +4,15 @@
 use caucus::Refusal;
 use receipt::leaf::{Gate, Scope};
 
+use crate::apply_error::ApplyError;
 use crate::close;
 use crate::draft::Draft;
 use crate::embargo;
+use crate::gates;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
-use crate::release;
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, GateRow, Release};
-use crate::stop::Stop;
 use crate::tables::Tables;
 
 /// Sets a gate and derives the totals.
@@ -21,7 +21,7 @@ pub(crate) fn set<T: Tables>(
     authentic: &Authentic,
     gate: &Gate,
     release: Release,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let scope = &gate.scope;
     let before = match scope {
         Scope::All => rows::GATES.get(draft, scope)?,
@@ -29,11 +29,11 @@ pub(crate) fn set<T: Tables>(
             if !rows::COUNTIES.has(draft, county)? {
                 return Err(Refusal::UnknownTarget.into());
             }
-            release::of_county(draft, county)?
+            gates::of_county(draft, county)?
         }
         // Figures of a closed or merged unit are never shown, but its gate can still be set.
         Scope::Unit(id) => match rows::UNITS.get(draft, id)? {
-            Some(unit) => release::of_unit(draft, &unit)?,
+            Some(unit) => gates::of_unit(draft, &unit)?,
             None => rows::GATES.get(draft, &Scope::All)?,
         },
     };
@@ -46,14 +46,14 @@ pub(crate) fn set<T: Tables>(
     let row = GateRow::after(before, release, leaf.index);
     draft.put(rows::GATES, scope, row);
     match scope {
-        Scope::Unit(unit) => draft.did(
+        Scope::Unit(unit) => draft.add_event(
             unit,
             match release {
                 Release::Released => UnitEvent::Released,
                 Release::Withheld => UnitEvent::Withheld,
             },
         ),
-        Scope::All | Scope::County(_) => draft.about(scope.clone()),
+        Scope::All | Scope::County(_) => draft.set_scope(scope.clone()),
     }
     draft.seal_leaf(leaf.index)?;
     close::derive_totals(draft, leaf.index, authentic)?;

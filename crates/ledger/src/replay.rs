@@ -55,7 +55,7 @@ pub(crate) fn replay_trusting<L: AsRef<[u8]>>(
     leaves: impl IntoIterator<Item = L>,
     files: &BTreeMap<Hash, Vec<u8>>,
 ) -> Result<Memory, ReplayError> {
-    Ok(replay_into(leaves, files, Trusting(Memory::new()))?.0)
+    Ok(replay_into(leaves, files, TrustedMemory(Memory::new()))?.0)
 }
 
 fn replay_into<L: AsRef<[u8]>, S: Absorb>(
@@ -88,8 +88,8 @@ impl Absorb for Memory {
 pub struct Replay<'f, S> {
     files: &'f BTreeMap<Hash, Vec<u8>>,
     state: S,
-    kept: RefCell<ReplayCache>,
-    given: u64,
+    cache: RefCell<ReplayCache>,
+    leaf_count: u64,
 }
 
 impl<'f, S: Absorb> Replay<'f, S> {
@@ -98,8 +98,8 @@ impl<'f, S: Absorb> Replay<'f, S> {
         Self {
             files,
             state,
-            kept: RefCell::default(),
-            given: 0,
+            cache: RefCell::default(),
+            leaf_count: 0,
         }
     }
 
@@ -117,15 +117,17 @@ impl<'f, S: Absorb> Replay<'f, S> {
 
     /// Applies the next leaf, which was examined beforehand.
     pub fn push_examined(&mut self, leaf: Examined) -> Result<(), ReplayError> {
-        let index = self.given;
-        self.given = self.given.saturating_add(1);
+        let index = self.leaf_count;
+        self.leaf_count = self.leaf_count.saturating_add(1);
         if let Ok(read) = leaf.content() {
-            let said = Arc::clone(&read.leaf);
-            self.kept.get_mut().put(*leaf.leaf_hash().as_hash(), said);
+            let parsed = Arc::clone(&read.leaf);
+            self.cache
+                .get_mut()
+                .put(*leaf.leaf_hash().as_hash(), parsed);
         }
         let tables = CachedTables {
             tables: &self.state,
-            kept: &self.kept,
+            cache: &self.cache,
         };
         if let Some(changes) = changes_of(&tables, self.files, index, leaf)? {
             self.state.absorb(changes);
@@ -145,9 +147,9 @@ impl<'f, S: Absorb> Replay<'f, S> {
 
     /// Ends the replay. Fails if a derived leaf that must follow is missing.
     pub fn finish(self) -> Result<S, ReplayError> {
-        if View::new(&self.state).tree_size()?.get() > self.given {
+        if View::new(&self.state).tree_size()?.get() > self.leaf_count {
             return Err(ReplayError::Leaf {
-                index: self.given,
+                index: self.leaf_count,
                 what: "the leaf that is derived here is missing".to_string(),
             });
         }
@@ -213,15 +215,15 @@ fn files_of(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Vec<Vec<u8>
 
 /// A state in memory that accepts every signature unchecked.
 #[derive(Debug)]
-struct Trusting(Memory);
+struct TrustedMemory(Memory);
 
-impl Absorb for Trusting {
+impl Absorb for TrustedMemory {
     fn absorb(&mut self, changes: Changes) {
         self.0.absorb(changes);
     }
 }
 
-impl Tables for Trusting {
+impl Tables for TrustedMemory {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.0.read(table, key)
     }

@@ -22,11 +22,11 @@ pub(crate) struct ReplayCache {
 }
 
 impl ReplayCache {
-    pub(crate) fn put(&mut self, hash: Hash, said: Shared) {
+    pub(crate) fn put(&mut self, hash: Hash, parsed: Shared) {
         if self.young.len() >= GENERATION {
             self.old = core::mem::take(&mut self.young);
         }
-        self.young.insert(hash, said);
+        self.young.insert(hash, parsed);
     }
 
     fn get(&self, hash: &Hash) -> Option<Shared> {
@@ -38,7 +38,7 @@ impl ReplayCache {
 /// Tables with the cache of a replay.
 pub(crate) struct CachedTables<'k> {
     pub(crate) tables: &'k dyn Tables,
-    pub(crate) kept: &'k RefCell<ReplayCache>,
+    pub(crate) cache: &'k RefCell<ReplayCache>,
 }
 
 impl Tables for CachedTables<'_> {
@@ -55,10 +55,10 @@ impl Tables for CachedTables<'_> {
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
-        self.kept.borrow().get(hash)
+        self.cache.borrow().get(hash)
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.kept.borrow_mut().put(*hash, Shared::clone(said));
+    fn remember(&self, hash: &Hash, parsed: &Shared) {
+        self.cache.borrow_mut().put(*hash, Shared::clone(parsed));
     }
 }

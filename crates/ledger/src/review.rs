@@ -10,9 +10,10 @@ use caucus::{FindingCode, Refusal, Unit, UnitId, Worksheet};
 use merkle::{LeafHash, LeafIndex};
 use receipt::leaf::{Decision, Leaf, Review, Void};
 
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
-use crate::head::{Change, LookedAt};
+use crate::head::{Change, ReviewedRivals};
 use crate::intake::Authentic;
 use crate::outcome::{Head, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
@@ -20,7 +21,6 @@ use crate::rows::{
     self, HeadOrigin, HeadRow, OtherRecords, RivalRow, RivalStanding, SheetRow, Signer,
 };
 use crate::second_entry;
-use crate::stop::Stop;
 use crate::submit;
 use crate::tables::{Fault, Table, Tables};
 
@@ -29,8 +29,8 @@ pub(crate) fn review<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     review: &Review,
-) -> Result<Outcome, Stop> {
-    let (unit, sheet, head) = standing_head(draft, &review.unit, review.of)?;
+) -> Result<Outcome, ApplyError> {
+    let (unit, sheet, head) = require_unit_head(draft, &review.unit, review.of)?;
     match &review.decision {
         Decision::Accept => accept(draft, authentic, review, &unit, sheet),
         Decision::Take(leaf) => take(draft, authentic, &unit, sheet, &head, leaf),
@@ -38,11 +38,11 @@ pub(crate) fn review<T: Tables>(
             let leaf = draft.append_note(authentic)?;
             let mut sheet = sheet;
             if review.decision == Decision::Ask {
-                sheet.asked = Some(leaf.index);
-                draft.did(&unit.id, UnitEvent::Asked);
+                sheet.asked_by = Some(leaf.index);
+                draft.add_event(&unit.id, UnitEvent::Asked);
             } else {
-                sheet.kept = Some(leaf.index);
-                draft.did(&unit.id, UnitEvent::HeldByReview);
+                sheet.held_by = Some(leaf.index);
+                draft.add_event(&unit.id, UnitEvent::HeldByReview);
             }
             settle(draft, authentic, leaf, &unit, sheet)
         }
@@ -56,7 +56,7 @@ fn accept<T: Tables>(
     review: &Review,
     unit: &Unit,
     mut sheet: SheetRow,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let named = review.findings.iter();
     let codes: Vec<FindingCode> = named
         .map(|name| FindingCode::parse(name.as_str()).filter(|code| sheet.held_for.contains(code)))
@@ -68,7 +68,7 @@ fn accept<T: Tables>(
     for code in codes {
         sheet.settle(code, leaf.index);
     }
-    draft.did(&unit.id, UnitEvent::Accepted);
+    draft.add_event(&unit.id, UnitEvent::Accepted);
     settle(draft, authentic, leaf, unit, sheet)
 }
 
@@ -78,7 +78,7 @@ fn settle<T: Tables>(
     leaf: LeafRef,
     unit: &Unit,
     sheet: SheetRow,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     assess::settle(draft, unit, &rules, sheet, None)?;
     draft.seal_leaf(leaf.index)?;
@@ -92,9 +92,9 @@ fn take<T: Tables>(
     unit: &Unit,
     before: SheetRow,
     head: &HeadRow,
-    takes: &LeafHash,
-) -> Result<Outcome, Stop> {
-    let taken = takable(draft, unit, takes)?.ok_or(Refusal::NotTakable)?;
+    leaf_hash: &LeafHash,
+) -> Result<Outcome, ApplyError> {
+    let taken = find_takable(draft, unit, leaf_hash)?.ok_or(Refusal::NotTakable)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
 
     let leaf = draft.append_note(authentic)?;
@@ -116,9 +116,9 @@ fn take<T: Tables>(
         }),
         figures: Some(&taken.worksheet),
         by: leaf.index,
-        looked_at: LookedAt::All,
+        reviewed: ReviewedRivals::All,
     };
-    draft.did(&unit.id, UnitEvent::Taken);
+    draft.add_event(&unit.id, UnitEvent::Taken);
     change.apply(draft)?;
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
@@ -132,11 +132,11 @@ struct TakenRecord {
 }
 
 /// A rival of the unit, or a signer's newest attestation of it that states every cell.
-fn takable<T: Tables>(
+fn find_takable<T: Tables>(
     draft: &Draft<'_, T>,
     unit: &Unit,
     leaf: &LeafHash,
-) -> Result<Option<TakenRecord>, Stop> {
+) -> Result<Option<TakenRecord>, ApplyError> {
     let Some(index) = rows::LEAF_HASHES.get(draft, leaf)? else {
         return Ok(None);
     };
@@ -171,11 +171,12 @@ pub(crate) fn void<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     void: &Void,
-) -> Result<Outcome, Stop> {
-    let (unit, before, old) = standing_head(draft, &void.unit, void.of)?;
+) -> Result<Outcome, ApplyError> {
+    let (unit, before, old) = require_unit_head(draft, &void.unit, void.of)?;
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
-    let mut beside = rows::rivals(draft, &unit.id)?.into_iter();
-    let next = beside.find(|(_, rival)| second_entry::are_others(&old.signers, &rival.signers));
+    let mut rivals = rows::rivals(draft, &unit.id)?.into_iter();
+    let next =
+        rivals.find(|(_, rival)| second_entry::are_independent(&old.signers, &rival.signers));
 
     let leaf = draft.append_note(authentic)?;
     let row = RivalRow {
@@ -185,14 +186,14 @@ pub(crate) fn void<T: Tables>(
     };
     let key = (OtherRecords::SetAside(unit.id.clone()), old.head.index);
     draft.put(rows::RIVALS, &key, row);
-    draft.did(&unit.id, UnitEvent::Voided);
+    draft.add_event(&unit.id, UnitEvent::Voided);
     let head = match next {
         None => None,
         Some((index, rival)) => {
             let key = (OtherRecords::Rivals(unit.id.clone()), index);
             draft.delete(rows::RIVALS, &key);
-            draft.did(&unit.id, UnitEvent::Promoted);
-            Some(promoted(draft, &unit.id, index, rival)?)
+            draft.add_event(&unit.id, UnitEvent::Promoted);
+            Some(promote(draft, &unit.id, index, rival)?)
         }
     };
     let change = Change {
@@ -202,7 +203,7 @@ pub(crate) fn void<T: Tables>(
         head,
         figures: None,
         by: leaf.index,
-        looked_at: LookedAt::All,
+        reviewed: ReviewedRivals::All,
     };
     change.apply(draft)?;
     draft.seal_leaf(leaf.index)?;
@@ -210,12 +211,12 @@ pub(crate) fn void<T: Tables>(
 }
 
 /// Turns a rival into a head, with its own leaf and `seq`.
-fn promoted<T: Tables>(
+fn promote<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &UnitId,
     index: LeafIndex,
     rival: RivalRow,
-) -> Result<HeadRow, Stop> {
+) -> Result<HeadRow, ApplyError> {
     let content = rows::content(draft, index)?;
     let Leaf::Submission(submission) = &*content else {
         return Err(Fault::Corrupt {
@@ -225,7 +226,7 @@ fn promoted<T: Tables>(
         .into());
     };
     if let Some(predecessor) = submission.supersedes {
-        submit::name_predecessor(draft, unit, predecessor)?;
+        submit::link_predecessor(draft, unit, predecessor)?;
     }
     Ok(HeadRow {
         head: Head {
@@ -240,12 +241,12 @@ fn promoted<T: Tables>(
 }
 
 /// The unit whose head is the leaf `of`. An act about another leaf is stale.
-fn standing_head<T: Tables>(
+fn require_unit_head<T: Tables>(
     draft: &Draft<'_, T>,
     unit: &UnitId,
     of: LeafHash,
-) -> Result<(Unit, SheetRow, HeadRow), Stop> {
-    let (sheet, head) = rows::head_that_is(draft, unit, of)?;
+) -> Result<(Unit, SheetRow, HeadRow), ApplyError> {
+    let (sheet, head) = rows::require_head(draft, unit, of)?;
     // A unit with a head is on the roster in force.
     let unit = rows::UNITS.get(draft, unit)?.ok_or(Refusal::Stale)?;
     Ok((unit, sheet, head))

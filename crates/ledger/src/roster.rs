@@ -10,13 +10,13 @@ use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, Unit
 use merkle::LeafIndex;
 use receipt::leaf::{Amendment, RosterChange, Vouchers};
 
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, Area, GoneRow, VoucherRow};
-use crate::stop::Stop;
+use crate::rows::{self, Area, RemovedRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables};
 
 /// Applies an amendment.
@@ -24,7 +24,7 @@ pub(crate) fn amend<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     change: &RosterChange,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     match &change.amendment {
         Amendment::Add(unit) => add(draft, authentic, &rules, unit),
@@ -34,7 +34,7 @@ pub(crate) fn amend<T: Tables>(
             into,
             delegates,
         } => {
-            let (from, into) = (in_force(draft, from)?, in_force(draft, into)?);
+            let (from, into) = (require_unit(draft, from)?, require_unit(draft, into)?);
             merge(draft, authentic, &rules, &from, &into, *delegates)
         }
         Amendment::Withdraw(group) => withdraw(draft, authentic, &rules, group),
@@ -46,10 +46,12 @@ pub(crate) fn add_vouchers<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     vouchers: &Vouchers,
-) -> Result<Outcome, Stop> {
-    let unit = in_force(draft, &vouchers.unit)?.id;
-    if !rows::VOUCHERS.of(draft, &unit)?.is_empty() {
-        return Err(bad(format!("unit `{unit}` has telephone codes already")));
+) -> Result<Outcome, ApplyError> {
+    let unit = require_unit(draft, &vouchers.unit)?.id;
+    if !rows::VOUCHERS.with_prefix(draft, &unit)?.is_empty() {
+        return Err(bad_amendment(format!(
+            "unit `{unit}` has telephone codes already"
+        )));
     }
     let leaf = draft.append_note(authentic)?;
     for hash in &vouchers.hashes {
@@ -59,17 +61,19 @@ pub(crate) fn add_vouchers<T: Tables>(
     Ok(draft.applied(authentic, leaf)?)
 }
 
-pub(crate) fn bad(what: impl Into<String>) -> Stop {
+pub(crate) fn bad_amendment(what: impl Into<String>) -> ApplyError {
     Refusal::BadAmendment { what: what.into() }.into()
 }
 
 /// A unit on the roster in force. Refuses closed, merged and unknown units.
-fn in_force<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, Stop> {
+fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> {
     if let Some(unit) = rows::UNITS.get(tables, id)? {
         return Ok(unit);
     }
-    match rows::GONE.get(tables, id)? {
-        Some(_) => Err(bad(format!("unit `{id}` was closed or merged before"))),
+    match rows::REMOVED.get(tables, id)? {
+        Some(_) => Err(bad_amendment(format!(
+            "unit `{id}` was closed or merged before"
+        ))),
         None => Err(Refusal::UnknownUnit { unit: id.clone() }.into()),
     }
 }
@@ -79,24 +83,26 @@ fn add<T: Tables>(
     authentic: &Authentic,
     rules: &Rules,
     unit: &Unit,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     if rows::is_known(draft, &unit.id)? {
-        return Err(bad(format!("unit `{}` exists already", unit.id)));
+        return Err(bad_amendment(format!("unit `{}` exists already", unit.id)));
     }
     match &unit.kind {
         Kind::Precinct { county, .. } if !rows::COUNTIES.has(draft, county)? => {
-            return Err(bad(format!("there is no county `{county}`")));
+            return Err(bad_amendment(format!("there is no county `{county}`")));
         }
         Kind::Satellite { pool } if rules.pool(pool).is_none() => {
-            return Err(bad(format!("the rules have no pool `{pool}`")));
+            return Err(bad_amendment(format!("the rules have no pool `{pool}`")));
         }
-        Kind::Precinct { .. } | Kind::Satellite { .. } => unit.check(rules).map_err(bad)?,
+        Kind::Precinct { .. } | Kind::Satellite { .. } => {
+            unit.check(rules).map_err(bad_amendment)?
+        }
     }
 
     let leaf = draft.append_note(authentic)?;
     draft.put(rows::UNITS, &unit.id, unit.clone());
     count_units(draft, unit, |count| count.checked_add(1))?;
-    draft.did(&unit.id, UnitEvent::Added);
+    draft.add_event(&unit.id, UnitEvent::Added);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -105,13 +111,13 @@ fn close<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     id: &UnitId,
-) -> Result<Outcome, Stop> {
-    let unit = in_force(draft, id)?;
-    without_head(draft, id)?;
+) -> Result<Outcome, ApplyError> {
+    let unit = require_unit(draft, id)?;
+    require_no_head(draft, id)?;
 
     let leaf = draft.append_note(authentic)?;
     remove(draft, &unit, leaf.index, None)?;
-    draft.did(id, UnitEvent::Closed);
+    draft.add_event(id, UnitEvent::Closed);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
@@ -125,18 +131,18 @@ fn merge<T: Tables>(
     from: &Unit,
     into: &Unit,
     delegates: Delegates,
-) -> Result<Outcome, Stop> {
-    without_head(draft, &from.id)?;
+) -> Result<Outcome, ApplyError> {
+    require_no_head(draft, &from.id)?;
     let county = match (from.county(), into.county()) {
         (Some(one), Some(other)) if one == other => one.clone(),
-        (Some(_), Some(_)) => return Err(bad("the two units are in different counties")),
-        (None, _) | (_, None) => return Err(bad("a satellite cannot be merged")),
+        (Some(_), Some(_)) => return Err(bad_amendment("the two units are in different counties")),
+        (None, _) | (_, None) => return Err(bad_amendment("a satellite cannot be merged")),
     };
     if from.sheet() != into.sheet() {
-        return Err(bad("the two precincts have different sheets"));
+        return Err(bad_amendment("the two precincts have different sheets"));
     }
     if rules.award().is_some() && !(1..=MAX_DELEGATES).contains(&delegates.get()) {
-        return Err(bad(format!(
+        return Err(bad_amendment(format!(
             "a precinct elects 1 to {MAX_DELEGATES} delegates"
         )));
     }
@@ -146,7 +152,7 @@ fn merge<T: Tables>(
     // In an election without delegates the number is that of the people who may vote in both precincts. There 0 means
     // that it is unknown.
     let size = Some(delegates.get()).filter(|size| rules.award().is_some() || *size > 0);
-    let now = Unit {
+    let merged = Unit {
         kind: Kind::Precinct {
             county,
             size,
@@ -154,12 +160,12 @@ fn merge<T: Tables>(
         },
         ..into.clone()
     };
-    draft.put(rows::UNITS, &now.id, now.clone());
-    draft.did(&from.id, UnitEvent::Merged);
-    draft.did(&into.id, UnitEvent::Joined);
+    draft.put(rows::UNITS, &merged.id, merged.clone());
+    draft.add_event(&from.id, UnitEvent::Merged);
+    draft.add_event(&into.id, UnitEvent::Joined);
     let sheet = rows::sheet(draft, &into.id)?;
     if sheet.head.is_some() {
-        assess::settle_as(draft, into, &now, rules, sheet, None)?;
+        assess::settle_changed_unit(draft, into, &merged, rules, sheet, None)?;
     }
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
@@ -171,22 +177,24 @@ fn withdraw<T: Tables>(
     authentic: &Authentic,
     rules: &Rules,
     group: &GroupId,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     if rules.group(group).is_none() {
-        return Err(bad(format!("there is no group `{group}`")));
+        return Err(bad_amendment(format!("there is no group `{group}`")));
     }
     if rows::WITHDRAWN.has(draft, group)? {
-        return Err(bad(format!("group `{group}` has withdrawn before")));
+        return Err(bad_amendment(format!(
+            "group `{group}` has withdrawn before"
+        )));
     }
 
     let leaf = draft.append_note(authentic)?;
     draft.put(rows::WITHDRAWN, group, leaf.index);
-    draft.about(receipt::leaf::Scope::All);
+    draft.set_scope(receipt::leaf::Scope::All);
     draft.seal_leaf(leaf.index)?;
     Ok(draft.applied(authentic, leaf)?)
 }
 
-fn without_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), Stop> {
+fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyError> {
     if rows::sheet(tables, unit)?.head.is_some() {
         return Err(Refusal::HasHead.into());
     }
@@ -201,12 +209,12 @@ fn remove<T: Tables>(
     into: Option<&UnitId>,
 ) -> Result<(), Fault> {
     draft.delete(rows::UNITS, &unit.id);
-    let row = GoneRow {
+    let row = RemovedRow {
         line: unit.to_line(),
         by,
         into: into.cloned(),
     };
-    draft.put(rows::GONE, &unit.id, row);
+    draft.put(rows::REMOVED, &unit.id, row);
     count_units(draft, unit, |count| count.checked_sub(1))
 }
 
@@ -214,11 +222,11 @@ fn remove<T: Tables>(
 fn count_units<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &Unit,
-    by_one: impl Fn(u64) -> Option<u64>,
+    adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let area = Area::of(&unit.kind);
+    let area = Area::from_kind(&unit.kind);
     let before = rows::AREA_UNITS.get(draft, &area)?.unwrap_or(0);
-    let count = by_one(before).ok_or(Fault::Corrupt {
+    let count = adjust(before).ok_or(Fault::Corrupt {
         table: Table::AreaUnits,
         what: "a count is below zero",
     })?;

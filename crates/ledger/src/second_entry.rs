@@ -12,7 +12,7 @@ use crate::tables::{Fault, Table, Tables};
 
 /// Whether the two records have no signer in common. The chair's key and the spare count as one signer. So do the
 /// spare and the secretary's key, because the secretary may have the envelope with the spare.
-pub(crate) fn are_others(head: &[Signer], other: &[Signer]) -> bool {
+pub(crate) fn are_independent(head: &[Signer], other: &[Signer]) -> bool {
     head.iter().all(|one| {
         other.iter().all(|two| {
             let same_signer = match (one.slot, two.slot) {
@@ -24,13 +24,13 @@ pub(crate) fn are_others(head: &[Signer], other: &[Signer]) -> bool {
                 | (Some(Slot::B), None)
                 | (None, _) => false,
             };
-            !same_signer && !person::is_one_witness(&one.key, &two.key)
+            !same_signer && !person::is_same_person(&one.key, &two.key)
         })
     })
 }
 
 /// The last leaf that revoked one of these keys as stolen.
-pub(crate) fn doubted_by<'k, T: Tables>(
+pub(crate) fn last_theft_revocation<'k, T: Tables>(
     tables: &T,
     keys: impl IntoIterator<Item = &'k KeyReference>,
 ) -> Result<Option<LeafIndex>, Fault> {
@@ -63,7 +63,7 @@ pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool
 
 /// Whether an attestation states enough to verify a head: all votes and delegates, and for a satellite also the
 /// attendees, because its delegates depend on them.
-pub(crate) fn states_enough(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
+pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
     figures.is_complete()
         && figures
             .worksheet
@@ -87,22 +87,27 @@ pub(crate) fn compared_entries<T: Tables>(
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {
     let mut entries = alloc::vec![newest];
     if rules.has_safeguards() && rules.embargo().is_some() && signer.slot == Some(Slot::S) {
-        let signed = rows::SIGNER_IDS.of(tables, &signer.key)?.into_iter();
+        let signed = rows::SIGNER_IDS
+            .with_prefix(tables, &signer.key)?
+            .into_iter();
         entries = signed.map(|(_, leaf)| leaf).collect();
         entries.sort_unstable();
     }
     if entries.len() > 1 {
-        let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+        let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
         let in_a_row = trail.iter().zip(&entries);
         let unread = in_a_row.take_while(|((leaf, ()), entry)| leaf == *entry);
         entries = entries.split_off(unread.count().saturating_sub(1));
     }
-    let read = |index| Ok((index, attested(tables, index)?));
+    let read = |index| Ok((index, attested_figures(tables, index)?));
     entries.into_iter().map(read).collect()
 }
 
 /// The figures of a second entry.
-pub(crate) fn attested<T: Tables>(tables: &T, index: LeafIndex) -> Result<AttestedFigures, Fault> {
+pub(crate) fn attested_figures<T: Tables>(
+    tables: &T,
+    index: LeafIndex,
+) -> Result<AttestedFigures, Fault> {
     let Leaf::Attest(attest) = &*rows::content(tables, index)? else {
         return Err(Fault::Corrupt {
             table: Table::Attest,

@@ -34,13 +34,13 @@ pub(crate) fn advance_time<T: Tables>(
 }
 
 /// Records when a note became a leaf. The time that its signers state may be that of a wrong clock, or long ago.
-pub(crate) fn note_time<T: Tables>(
+pub(crate) fn record_leaf_time<T: Tables>(
     draft: &mut Draft<'_, T>,
     at: UnixMillis,
     outcome: &Outcome,
 ) -> Result<(), Fault> {
     if let Some(leaf) = outcome.leaf()
-        && RuleLevel::BARRIERS.guards(draft)?
+        && RuleLevel::BARRIERS.applies_with_safeguards(draft)?
     {
         draft.put(rows::RECORDED_AT, &leaf.index, at);
     }
@@ -58,7 +58,7 @@ pub fn raise_rule_level<T: Tables>(tables: &T, level: RuleLevel) -> Result<Chang
 }
 
 /// Counts a refused note of known signers and keeps it, unless it is the one kept last.
-pub(crate) fn keep_refused<T: Tables>(
+pub(crate) fn record_refusal<T: Tables>(
     draft: &mut Draft<'_, T>,
     at: UnixMillis,
     authentic: &Authentic,
@@ -79,7 +79,7 @@ pub(crate) fn keep_refused<T: Tables>(
     if let Some(last) = before.checked_sub(1)
         && rows::REFUSED
             .get(draft, &(signer.key.clone(), slot_of(last)))?
-            .is_some_and(|kept| kept.note == row.note)
+            .is_some_and(|last_row| last_row.note == row.note)
     {
         return Ok(());
     }

@@ -13,24 +13,24 @@ use caucus::{Refusal, Slot, Unit};
 use receipt::Manifest;
 use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
 
+use crate::apply_error::ApplyError;
 use crate::certified;
-use crate::examined::ReadNote;
-use crate::others_work;
+use crate::examined::ParsedNote;
+use crate::gates;
+use crate::override_limits;
 use crate::person;
-use crate::release;
-use crate::rows::{self, GateRow, Grant, KeyRow, Release, Signer, Tenure};
-use crate::stop::Stop;
+use crate::rows::{self, GateRow, Grant, GrantState, KeyRow, Release, Signer};
 use crate::tables::{Fault, Table, Tables};
 
 /// Checks the signers of a note and returns them in the note's order. `first` is the manifest that creates the
 /// election; it is signed by the authority that it names.
 pub(crate) fn check<T: Tables>(
     tables: &T,
-    read: &ReadNote,
+    parsed: &ParsedNote,
     first: Option<&Manifest>,
-) -> Result<Vec<Signer>, Stop> {
-    let (note, leaf) = (&read.note, &*read.leaf);
-    let known = match first {
+) -> Result<Vec<Signer>, ApplyError> {
+    let (note, leaf) = (&parsed.note, &*parsed.leaf);
+    let source = match first {
         Some(manifest) => KeySource::Manifest(authority_of(manifest)),
         None => KeySource::Tables(tables),
     };
@@ -38,33 +38,33 @@ pub(crate) fn check<T: Tables>(
     let mut keys = Vec::with_capacity(note.signatures().len());
     for line in note.signatures() {
         let key = KeyReference::of_line(line);
-        let row = known.key(&key)?.ok_or(Refusal::UnknownKey)?;
+        let row = source.key(&key)?.ok_or(Refusal::UnknownKey)?;
         keys.push((key, row));
     }
-    let mut held = Vec::with_capacity(keys.len());
+    let mut grants = Vec::with_capacity(keys.len());
     for (_, row) in &keys {
-        held.push(best_grant(row, required, leaf).ok_or(Refusal::WrongRole)?);
+        grants.push(best_grant(row, required, leaf).ok_or(Refusal::WrongRole)?);
     }
     if keys.len() > required.most() {
         return Err(Refusal::WrongRole.into());
     }
     let people = person::signers(tables, leaf, keys.iter().map(|(key, _)| key))?;
-    let (need, got) = (least(tables, required, leaf)?, count(people));
+    let (need, got) = (min_signers(tables, required, leaf)?, to_u32(people));
     if got < need {
         return Err(Refusal::TooFewSigners { need, got }.into());
     }
     let may_sign =
-        |(row, grant): (&KeyRow, &Grant)| row.revoked.is_none() && grant.tenure != Tenure::Ended;
+        |(row, grant): (&KeyRow, &Grant)| row.revoked.is_none() && grant.state != GrantState::Ended;
     if !keys
         .iter()
         .map(|(_, row)| &**row)
-        .zip(held.iter().copied())
+        .zip(grants.iter().copied())
         .all(may_sign)
     {
         return Err(Refusal::RevokedKey.into());
     }
-    for ((_, row), (line, accepted)) in keys.iter().zip(read.lines()) {
-        if accepted == Some(row.vkey.text.as_str()) {
+    for ((_, row), (line, verified_key)) in keys.iter().zip(parsed.lines()) {
+        if verified_key == Some(row.vkey.text.as_str()) {
             continue;
         }
         let verifier = row.vkey.unpack().map_err(|_| Fault::Corrupt {
@@ -75,7 +75,7 @@ pub(crate) fn check<T: Tables>(
             return Err(Refusal::BadSignature.into());
         }
     }
-    let slots: Vec<Option<Slot>> = held.iter().map(|grant| slot_of(&grant.place)).collect();
+    let slots: Vec<Option<Slot>> = grants.iter().map(|grant| slot_of(&grant.place)).collect();
     let signers = keys
         .into_iter()
         .zip(slots)
@@ -103,7 +103,7 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
         .keys_of(Role::Authority)
         .map(|key| {
             let mut row = KeyRow::new(key.to_string());
-            row.put_in(Place::Role(Role::Authority));
+            row.activate_grant(Place::Role(Role::Authority));
             (KeyReference::from(key), Arc::new(row))
         })
         .collect()
@@ -111,12 +111,12 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
 
 /// The key's best grant for a place that may sign this leaf. `None` if it never had one.
 fn best_grant<'k>(key: &'k KeyRow, required: Signers, leaf: &Leaf) -> Option<&'k Grant> {
-    let held = key
+    let grants = key
         .grants
         .iter()
         .filter(|grant| required.allows(leaf.unit(), &grant.place));
     // A suspended chair may still sign: the report is recorded, as a rival.
-    held.min_by_key(|grant| grant.tenure)
+    grants.min_by_key(|grant| grant.state)
 }
 
 const fn slot_of(place: &Place) -> Option<Slot> {
@@ -127,15 +127,20 @@ const fn slot_of(place: &Place) -> Option<Slot> {
 }
 
 /// How many people must sign. For the authority the version in force sets the number; the first manifest sets its own.
-pub(crate) fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Result<u32, Fault> {
+pub(crate) fn min_signers<T: Tables>(
+    tables: &T,
+    required: Signers,
+    leaf: &Leaf,
+) -> Result<u32, Fault> {
     if let Leaf::Review(review) = leaf
         && let Some(unit) = rows::UNITS.get(tables, &review.unit)?
-        && (needs_two_reviewers(tables, &unit)? || others_work::may_overturn_two(tables, review)?)
+        && (needs_two_reviewers(tables, &unit)?
+            || override_limits::may_overturn_two(tables, review)?)
     {
         return Ok(2);
     }
     if required != Signers::Authority {
-        return Ok(count(required.least()));
+        return Ok(to_u32(required.least()));
     }
     let in_force = rows::manifest_in_force(tables)?;
     let deciding = in_force.as_ref().or_else(|| leaf.manifest());
@@ -147,13 +152,13 @@ pub(crate) fn least<T: Tables>(tables: &T, required: Signers, leaf: &Leaf) -> Re
 /// once, nor in an election that has an embargo or a certification.
 fn needs_two_reviewers<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
     let Some(rules) = rows::rules(tables)?.filter(|rules| rules.has_safeguards()) else {
-        return Ok(release::release_of(tables, unit)? == Release::Released);
+        return Ok(gates::release_of(tables, unit)? == Release::Released);
     };
     Ok(rules.embargo().is_some()
-        || release::of_unit(tables, unit)?.is_some_and(GateRow::was_released)
+        || gates::of_unit(tables, unit)?.is_some_and(GateRow::was_released)
         || certified::newest(tables)?.is_some())
 }
 
-fn count(number: usize) -> u32 {
+fn to_u32(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }

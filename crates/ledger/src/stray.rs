@@ -2,12 +2,12 @@
 
 use caucus::{Refusal, Rules, Unit, UnitId};
 
+use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::intake::Authentic;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{self, MAX_RIVALS, OtherRecords, RivalRow, RivalStanding};
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 
 /// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
@@ -30,8 +30,8 @@ pub(crate) fn check<T: Tables>(
     draft: &Draft<'_, T>,
     authentic: &Authentic,
     unit: &UnitId,
-) -> Result<(), Stop> {
-    let before = rows::RIVALS.of(draft, &OtherRecords::SetAside(unit.clone()))?;
+) -> Result<(), ApplyError> {
+    let before = rows::RIVALS.with_prefix(draft, &OtherRecords::SetAside(unit.clone()))?;
     for signer in &authentic.signers {
         let signed = before.iter().filter(|(_, row)| {
             row.standing == RivalStanding::Stray
@@ -49,7 +49,7 @@ pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     unit: &UnitId,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let leaf = draft.append_note(authentic)?;
     let row = RivalRow {
         hash: leaf.hash,
@@ -58,7 +58,7 @@ pub(crate) fn record<T: Tables>(
     };
     let key = (OtherRecords::SetAside(unit.clone()), leaf.index);
     draft.put(rows::RIVALS, &key, row);
-    draft.did(unit, UnitEvent::Stray);
+    draft.add_event(unit, UnitEvent::Stray);
     draft.seal_leaf(leaf.index)?;
     Ok(Outcome::Recorded {
         effect: Effect::Stray,

@@ -8,26 +8,26 @@ use merkle::{Hash, LeafHash};
 use receipt::leaf::{Channel, Leaf, Scope, Submission};
 
 use crate::added_groups;
+use crate::apply_error::ApplyError;
 use crate::assess;
 use crate::certified;
 use crate::draft::Draft;
-use crate::head::{Change, LookedAt};
+use crate::gates;
+use crate::head::{Change, ReviewedRivals};
 use crate::intake::Authentic;
 use crate::keys;
 use crate::outcome::{Effect, Head, LeafRef, Outcome};
-use crate::release;
 use crate::rows::history::UnitEvent;
 use crate::rows::{
     self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecords, Release, RivalRow, RivalStanding,
     SheetRow, VoucherRow,
 };
-use crate::stop::Stop;
 use crate::stray;
 use crate::tables::{Fault, Tables};
 
 /// How a report relates to the unit's head when it arrives.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Rank {
+enum ChainPosition {
     /// The first of its unit.
     First,
     /// It names the head as its predecessor and has the next `seq`.
@@ -43,20 +43,20 @@ pub(crate) fn record<T: Tables>(
     draft: &mut Draft<'_, T>,
     authentic: &Authentic,
     submission: &Submission,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let has_votes = !submission.figures.worksheet.is_zero();
     let unit = stray::counted_unit(draft, &rules, &submission.unit, has_votes)?;
     let sheet = rows::sheet(draft, &submission.unit)?;
-    let rank = match &unit {
-        Some(unit) => Some(rank(draft, authentic, submission, unit, &sheet)?),
+    let position = match &unit {
+        Some(unit) => Some(classify(draft, authentic, submission, unit, &sheet)?),
         None => None,
     };
 
     let voucher = check_voucher(draft, submission)?;
-    match rank {
-        Some(Rank::Rival) => check_rivals(draft, authentic, &submission.unit)?,
-        Some(Rank::First | Rank::Extends | Rank::Superseded) => {}
+    match position {
+        Some(ChainPosition::Rival) => check_rivals(draft, authentic, &submission.unit)?,
+        Some(ChainPosition::First | ChainPosition::Extends | ChainPosition::Superseded) => {}
         None => stray::check(draft, authentic, &submission.unit)?,
     }
     added_groups::check_cells(
@@ -70,7 +70,7 @@ pub(crate) fn record<T: Tables>(
     {
         return Err(Refusal::EvidenceMissing.into());
     }
-    let Some((unit, rank)) = unit.zip(rank) else {
+    let Some((unit, position)) = unit.zip(position) else {
         return stray::record(draft, authentic, &submission.unit);
     };
 
@@ -80,7 +80,7 @@ pub(crate) fn record<T: Tables>(
         draft.put(rows::VOUCHERS, &key, VoucherRow::Used(leaf.index));
     }
     for signer in &authentic.signers {
-        keys::note_use(draft, &unit.id, signer)?;
+        keys::record_spare_use(draft, &unit.id, signer)?;
     }
     let report = Report {
         unit: &unit,
@@ -89,41 +89,41 @@ pub(crate) fn record<T: Tables>(
         authentic,
         leaf,
     };
-    let outcome = match rank {
-        Rank::First | Rank::Extends => report.become_head(draft, sheet)?,
-        Rank::Superseded => report.enter_chain(draft)?,
-        Rank::Rival => report.stand_beside(draft)?,
+    let outcome = match position {
+        ChainPosition::First | ChainPosition::Extends => report.become_head(draft, sheet)?,
+        ChainPosition::Superseded => report.enter_chain(draft)?,
+        ChainPosition::Rival => report.become_rival(draft)?,
     };
     draft.seal_leaf(leaf.index)?;
     Ok(outcome)
 }
 
-fn rank<T: Tables>(
+fn classify<T: Tables>(
     draft: &Draft<'_, T>,
     authentic: &Authentic,
     submission: &Submission,
     unit: &Unit,
     sheet: &SheetRow,
-) -> Result<Rank, Fault> {
+) -> Result<ChainPosition, Fault> {
     if rows::AWAITED.has(draft, &(submission.unit.clone(), authentic.leaf_hash))? {
-        return Ok(Rank::Superseded);
+        return Ok(ChainPosition::Superseded);
     }
     for signer in &authentic.signers {
         if keys::is_suspended(draft, &submission.unit, signer)? {
-            return Ok(Rank::Rival);
+            return Ok(ChainPosition::Rival);
         }
     }
     if is_settled(draft, unit, sheet)? {
-        return Ok(Rank::Rival);
+        return Ok(ChainPosition::Rival);
     }
     let Some(head) = sheet.head() else {
-        return Ok(Rank::First);
+        return Ok(ChainPosition::First);
     };
     let next = head.seq.checked_add(1) == Some(submission.seq);
     Ok(if next && submission.supersedes == Some(head.hash) {
-        Rank::Extends
+        ChainPosition::Extends
     } else {
-        Rank::Rival
+        ChainPosition::Rival
     })
 }
 
@@ -149,7 +149,7 @@ pub(crate) fn is_settled<T: Tables>(
     };
     Ok(row.origin != HeadOrigin::Submitted
         || sheet.standing() == Standing::Verified
-            && release::release_of(tables, unit)? == Release::Released)
+            && gates::release_of(tables, unit)? == Release::Released)
 }
 
 /// Whether the current report was confirmed once. The secretary may have replaced her entry since, by mistake.
@@ -157,11 +157,11 @@ fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, sheet: &SheetRow) -> Resu
     let Some(head) = sheet.head() else {
         return Ok(false);
     };
-    let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+    let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
     for (leaf, ()) in trail.into_iter().filter(|(leaf, ())| *leaf >= head.index) {
-        let changes = rows::MOVED.get(tables, &leaf)?.unwrap_or_default();
-        let mut own = changes.iter().filter(|it| it.unit == *unit);
-        if own.any(|it| it.after.standing == Standing::Verified) {
+        let changes = rows::UNIT_CHANGES.get(tables, &leaf)?.unwrap_or_default();
+        let mut unit_changes = changes.iter().filter(|it| it.unit == *unit);
+        if unit_changes.any(|it| it.after.standing == Standing::Verified) {
             return Ok(true);
         }
     }
@@ -172,7 +172,7 @@ fn was_confirmed<T: Tables>(tables: &T, unit: &UnitId, sheet: &SheetRow) -> Resu
 fn check_voucher<T: Tables>(
     draft: &Draft<'_, T>,
     submission: &Submission,
-) -> Result<Option<Hash>, Stop> {
+) -> Result<Option<Hash>, ApplyError> {
     let Some(code) = &submission.voucher else {
         return match submission.channel {
             Some(Channel::Phone) => Err(Refusal::VoucherMissing.into()),
@@ -191,7 +191,7 @@ fn check_rivals<T: Tables>(
     draft: &Draft<'_, T>,
     authentic: &Authentic,
     unit: &UnitId,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let rivals = rows::rivals(draft, unit)?;
     for signer in &authentic.signers {
         let signed = rivals
@@ -219,7 +219,7 @@ impl Report<'_> {
         &self,
         draft: &mut Draft<'_, T>,
         before: SheetRow,
-    ) -> Result<Outcome, Stop> {
+    ) -> Result<Outcome, ApplyError> {
         let is_first = before.head.is_none();
         let head = Head {
             index: self.leaf.index,
@@ -227,7 +227,7 @@ impl Report<'_> {
             seq: self.submission.seq,
         };
         if is_first && let Some(predecessor) = self.submission.supersedes {
-            name_predecessor(draft, &self.unit.id, predecessor)?;
+            link_predecessor(draft, &self.unit.id, predecessor)?;
         }
         let leaf = self.leaf;
         let (event, effect) = if is_first {
@@ -235,7 +235,7 @@ impl Report<'_> {
         } else {
             (UnitEvent::Corrected, Effect::Corrected)
         };
-        draft.did(&self.unit.id, event);
+        draft.add_event(&self.unit.id, event);
         let change = Change {
             unit: self.unit,
             rules: self.rules,
@@ -248,7 +248,7 @@ impl Report<'_> {
             }),
             figures: Some(&self.submission.figures.worksheet),
             by: leaf.index,
-            looked_at: LookedAt::Accepted,
+            reviewed: ReviewedRivals::Accepted,
         };
         change.apply(draft)?;
         let head = Some(head);
@@ -256,26 +256,30 @@ impl Report<'_> {
     }
 
     /// Records a predecessor that the head's chain names. It is not a rival.
-    fn enter_chain<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, Stop> {
+    fn enter_chain<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
         let awaited = (self.unit.id.clone(), self.leaf.hash);
         draft.delete(rows::AWAITED, &awaited);
-        self.put_beside(draft, RivalStanding::Superseded);
-        draft.did(&self.unit.id, UnitEvent::Superseded);
+        self.put_rival_row(draft, RivalStanding::Superseded);
+        draft.add_event(&self.unit.id, UnitEvent::Superseded);
         if let Some(predecessor) = self.submission.supersedes {
-            name_predecessor(draft, &self.unit.id, predecessor)?;
+            link_predecessor(draft, &self.unit.id, predecessor)?;
         }
         self.settle(draft, Effect::Superseded)
     }
 
-    fn stand_beside<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, Stop> {
-        self.put_beside(draft, RivalStanding::Agrees);
-        draft.did(&self.unit.id, UnitEvent::Rival);
+    fn become_rival<T: Tables>(&self, draft: &mut Draft<'_, T>) -> Result<Outcome, ApplyError> {
+        self.put_rival_row(draft, RivalStanding::Agrees);
+        draft.add_event(&self.unit.id, UnitEvent::Rival);
         self.settle(draft, Effect::Rival)
     }
 
     /// Recomputes the unit's standing with this report beside its head. A chain belongs to a head, so the unit has one,
     /// unless it was voided. Without a head the effect is [`Effect::Rival`].
-    fn settle<T: Tables>(&self, draft: &mut Draft<'_, T>, effect: Effect) -> Result<Outcome, Stop> {
+    fn settle<T: Tables>(
+        &self,
+        draft: &mut Draft<'_, T>,
+        effect: Effect,
+    ) -> Result<Outcome, ApplyError> {
         let sheet = rows::sheet(draft, &self.unit.id)?;
         let head = sheet.head();
         assess::settle(draft, self.unit, self.rules, sheet, None)?;
@@ -291,7 +295,7 @@ impl Report<'_> {
     }
 
     /// Records the report beside the head. [`assess::settle`] changes `Agrees` to `Differs` if the figures differ.
-    fn put_beside<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
+    fn put_rival_row<T: Tables>(&self, draft: &mut Draft<'_, T>, standing: RivalStanding) {
         let key = (OtherRecords::with(standing, &self.unit.id), self.leaf.index);
         let signers = self.authentic.signers.clone();
         let row = RivalRow {
@@ -305,7 +309,7 @@ impl Report<'_> {
 
 /// Handles a predecessor that a head's chain names. If it was recorded as a rival, it becomes superseded, and so do the
 /// predecessors that it names in turn. If it has not arrived, it is awaited.
-pub(crate) fn name_predecessor<T: Tables>(
+pub(crate) fn link_predecessor<T: Tables>(
     draft: &mut Draft<'_, T>,
     unit: &UnitId,
     predecessor: LeafHash,

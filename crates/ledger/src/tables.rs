@@ -38,7 +38,7 @@ pub enum Table {
 
             /// Its place in [`Table::ALL`].
             #[expect(clippy::as_conversions, reason = "the variants are numbered in the order of `ALL`")]
-            pub(crate) const fn place(self) -> usize {
+            pub(crate) const fn position(self) -> usize {
                 self as usize
             }
 
@@ -190,7 +190,7 @@ pub trait Tables {
 
     /// Offers the adapter the parsed form of the bytes with this hash. Caching it saves parsing: a report is read
     /// when it arrives, when it is applied, and when another replaces it.
-    fn remember(&self, _hash: &Hash, _said: &Shared) {}
+    fn remember(&self, _hash: &Hash, _parsed: &Shared) {}
 
     /// The cached roster in force, if the adapter has it and no county or unit has changed since.
     fn kept_roster(&self) -> Option<Arc<Roster>> {
@@ -202,19 +202,19 @@ pub trait Tables {
 }
 
 /// The parsed form of the bytes with this hash: from the adapter's cache, or else from `read`.
-pub(crate) fn once<T: Tables, V: Send + Sync + 'static, E>(
+pub(crate) fn parse_cached<T: Tables, V: Send + Sync + 'static, E>(
     tables: &T,
     hash: &Hash,
     read: impl FnOnce() -> Result<V, E>,
 ) -> Result<Arc<V>, E> {
-    let known = tables.recall(hash).map(Arc::downcast);
-    if let Some(Ok(known)) = known {
-        return Ok(known);
+    let cached = tables.recall(hash).map(Arc::downcast);
+    if let Some(Ok(cached)) = cached {
+        return Ok(cached);
     }
-    let said = Arc::new(read()?);
-    let shared: Shared = Arc::<V>::clone(&said);
+    let parsed = Arc::new(read()?);
+    let shared: Shared = Arc::<V>::clone(&parsed);
     tables.remember(hash, &shared);
-    Ok(said)
+    Ok(parsed)
 }
 
 /// Reads the bytes of a rule file that is in the state.
@@ -244,8 +244,8 @@ impl<T: Tables + ?Sized> Tables for &T {
         (**self).recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        (**self).remember(hash, said);
+    fn remember(&self, hash: &Hash, parsed: &Shared) {
+        (**self).remember(hash, parsed);
     }
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {

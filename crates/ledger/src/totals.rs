@@ -6,9 +6,9 @@ use alloc::vec::Vec;
 
 use caucus::{Basis, ContestId, CountyId, PoolId, Refusal, Results, Rules, Totals, TotalsError};
 
-use crate::codec::What;
+use crate::apply_error::ApplyError;
+use crate::codec::DecodeError;
 use crate::rows::{self, Area, RowKey as _, Sums};
-use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 
 /// How many units are under review, by area. Areas without any are left out.
@@ -22,14 +22,14 @@ pub struct HeldUnits {
 
 /// All sums on one basis.
 pub(crate) fn read<T: Tables>(tables: &T, sums: Sums) -> Result<Totals, Fault> {
-    let counties = rows::COUNTY_TOTALS.of(tables, &sums)?;
-    let pools = rows::POOL_TOTALS.of(tables, &sums)?;
+    let counties = rows::COUNTY_TOTALS.with_prefix(tables, &sums)?;
+    let pools = rows::POOL_TOTALS.with_prefix(tables, &sums)?;
     let mut totals = Totals {
         counties: counties.into_iter().collect(),
         pools: pools.into_iter().collect(),
         ..Totals::default()
     };
-    for (district, total) in rows::PRECINCTS_TOTALS.of(tables, &sums)? {
+    for (district, total) in rows::PRECINCTS_TOTALS.with_prefix(tables, &sums)? {
         match district {
             None => totals.precincts = total,
             Some(id) => {
@@ -45,7 +45,7 @@ pub(crate) fn results<'r, T: Tables>(
     tables: &T,
     rules: &'r Rules,
     basis: Basis,
-) -> Result<Vec<(&'r Rules, Results)>, Stop> {
+) -> Result<Vec<(&'r Rules, Results)>, ApplyError> {
     let scale = rows::SCALE.get(tables)?;
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
@@ -55,7 +55,7 @@ pub(crate) fn results<'r, T: Tables>(
         let results = totals.results(basis, &counties, part, &scale);
         Ok((
             part,
-            results.map_err(|error| stop(Table::CountyTotal, error))?,
+            results.map_err(|error| apply_error(Table::CountyTotal, error))?,
         ))
     };
     rules.parts().map(of_part).collect()
@@ -85,7 +85,10 @@ pub(crate) fn share_attendance<T: Tables>(tables: &T, totals: &mut Totals) -> Re
 pub(crate) fn held<T: Tables>(tables: &T, contest: Option<ContestId>) -> Result<HeldUnits, Fault> {
     let mut held = HeldUnits::default();
     let found = rows::HELD_UNITS.under(tables, &contest.to_prefix(), usize::MAX)?;
-    for ((_, area), units) in found.into_iter().filter(|((of, _), _)| *of == contest) {
+    for ((_, area), units) in found
+        .into_iter()
+        .filter(|((row_contest, _), _)| *row_contest == contest)
+    {
         match area {
             Area::County(id) => held.counties.insert(id, units),
             Area::Pool(id) => held.pools.insert(id, units),
@@ -94,14 +97,14 @@ pub(crate) fn held<T: Tables>(tables: &T, contest: Option<ContestId>) -> Result<
     Ok(held)
 }
 
-pub(crate) const fn corrupt(table: Table, what: What) -> Fault {
+pub(crate) const fn corrupt(table: Table, what: DecodeError) -> Fault {
     Fault::Corrupt { table, what }
 }
 
 /// Turns an error of the sums into a refusal or a fault. Two thousand sheets with the largest allowed number add up to
 /// more than 64 bits. The report that no longer fits is refused, because an overflow would publish a small number
 /// instead.
-pub(crate) fn stop(table: Table, error: TotalsError) -> Stop {
+pub(crate) fn apply_error(table: Table, error: TotalsError) -> ApplyError {
     match error {
         TotalsError::TooLarge => Refusal::Malformed {
             line: 1,

@@ -9,7 +9,7 @@ use core::ops::Deref;
 
 use once_cell::race::OnceBox;
 
-use crate::codec::{Coded, What};
+use crate::codec::{Coded, DecodeError};
 
 /// A parsed or computed value of any type.
 pub type Shared = Arc<dyn Any + Send + Sync>;
@@ -28,35 +28,35 @@ struct Content {
 }
 
 /// Types that a [`Value`] can keep in decoded form.
-pub(crate) trait Keepable:
+pub(crate) trait Cacheable:
     Coded + Clone + PartialEq + fmt::Debug + Send + Sync + 'static
 {
 }
 
-impl<V: Coded + Clone + PartialEq + fmt::Debug + Send + Sync + 'static> Keepable for V {}
+impl<V: Coded + Clone + PartialEq + fmt::Debug + Send + Sync + 'static> Cacheable for V {}
 
 impl Value {
     /// Encodes a value and keeps its decoded form.
-    pub(crate) fn of<V: Keepable>(said: V) -> Self {
-        let bytes = said.to_row();
-        let said: Shared = Arc::new(said);
-        let decoded = OnceBox::with_value(Box::new(said));
+    pub(crate) fn encode<V: Cacheable>(parsed: V) -> Self {
+        let bytes = parsed.to_row();
+        let parsed: Shared = Arc::new(parsed);
+        let decoded = OnceBox::with_value(Box::new(parsed));
         Self(Arc::new(Content { bytes, decoded }))
     }
 
     /// The decoded form.
-    pub(crate) fn decoded<V: Keepable>(&self) -> Result<Arc<V>, What> {
+    pub(crate) fn decoded<V: Cacheable>(&self) -> Result<Arc<V>, DecodeError> {
         let Content { bytes, decoded } = &*self.0;
-        let known = decoded.get().map(Arc::clone);
-        if let Some(Ok(known)) = known.map(Arc::downcast::<V>) {
-            debug_assert_eq!(V::of_row(bytes).as_ref(), Ok(&*known));
-            return Ok(known);
+        let cached = decoded.get().map(Arc::clone);
+        if let Some(Ok(cached)) = cached.map(Arc::downcast::<V>) {
+            debug_assert_eq!(V::from_row(bytes).as_ref(), Ok(&*cached));
+            return Ok(cached);
         }
-        let said = Arc::new(V::of_row(bytes)?);
-        let shared: Shared = Arc::<V>::clone(&said);
+        let parsed = Arc::new(V::from_row(bytes)?);
+        let shared: Shared = Arc::<V>::clone(&parsed);
         // If another thread was first, its result is the same.
         let _ = decoded.set(Box::new(shared));
-        Ok(said)
+        Ok(parsed)
     }
 }
 

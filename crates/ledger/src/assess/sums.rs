@@ -8,12 +8,12 @@ use caucus::{
     PrecinctsTotal, Ratio, Rules, Sign, Standing, TotalsError, Unit, Worksheet,
 };
 
+use crate::apply_error::ApplyError;
 use crate::draft::Draft;
 use crate::rows::{self, Area, RowKey, Sums, TypedTable};
-use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
-use crate::totals::{corrupt, stop};
-use crate::value::Keepable;
+use crate::totals::{apply_error, corrupt};
+use crate::value::Cacheable;
 
 /// A head as it enters the sums: its unit, its figures and the unit's standing.
 #[derive(Debug, Clone, Copy)]
@@ -25,31 +25,35 @@ pub(crate) struct CountedHead<'a> {
 
 impl<'a> CountedHead<'a> {
     /// What the head adds to the sums that belong to these rules: those of a contest, or those of the whole election.
-    pub(crate) fn on(self, basis: Basis, rules: &Rules) -> Option<(&'a Unit, BasisSheet)> {
-        self.in_sums_of(rules)(basis)
+    pub(crate) fn contribution(
+        self,
+        basis: Basis,
+        rules: &Rules,
+    ) -> Option<(&'a Unit, BasisSheet)> {
+        self.contributions(rules)(basis)
     }
 
-    /// As [`CountedHead::on`] for any basis. A contest's figures are taken from the sheet only once.
-    fn in_sums_of(self, rules: &Rules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
+    /// As [`CountedHead::contribution`] for any basis. A contest's figures are taken from the sheet only once.
+    fn contributions(self, rules: &Rules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
         let part = rules.contest().map(|_| self.worksheet.part(rules));
         move |basis| {
-            let of = |rules: &Rules, worksheet: &Worksheet| {
+            let sheet_for = |rules: &Rules, worksheet: &Worksheet| {
                 basis.sheet(rules, self.unit, worksheet, self.standing)
             };
             let sheet = match &part {
                 _ if rules.has_contests() => {
-                    of(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
+                    sheet_for(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
                 }
-                Some(part) => of(rules, part.as_ref()?),
-                None => of(rules, self.worksheet),
+                Some(part) => sheet_for(rules, part.as_ref()?),
+                None => sheet_for(rules, self.worksheet),
             };
             Some((self.unit, sheet?))
         }
     }
 
-    fn held_in(self) -> Option<Area> {
+    fn review_area(self) -> Option<Area> {
         match self.standing {
-            Standing::Held => Some(Area::of(&self.unit.kind)),
+            Standing::Held => Some(Area::from_kind(&self.unit.kind)),
             Standing::Silent | Standing::Received | Standing::Verified => None,
         }
     }
@@ -62,7 +66,7 @@ pub(crate) fn move_unit<T: Tables>(
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     move_in(draft, rules, before, after)?;
     // A unit never changes its sheet.
     if let Some(head) = before.or(after).filter(|_| rules.has_contests()) {
@@ -79,33 +83,33 @@ fn move_in<T: Tables>(
     rules: &Rules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let contest = rules.contest().map(|contest| contest.id);
-    let mut moved = ChangedSums::new(rules);
-    let heads = [before, after].map(|head| head.map(|head| head.in_sums_of(rules)));
+    let mut changed = ChangedSums::new(rules);
+    let heads = [before, after].map(|head| head.map(|head| head.contributions(rules)));
     for basis in Basis::ALL {
         let [before, after] = heads.each_ref().map(|head| head.as_ref()?(basis));
         if before == after {
             continue;
         }
         if let Some((unit, sheet)) = before {
-            moved.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
+            changed.change(draft, (contest, basis), unit, &sheet, Sign::Remove)?;
         }
         if let Some((unit, sheet)) = after {
-            moved.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
+            changed.change(draft, (contest, basis), unit, &sheet, Sign::Add)?;
         }
     }
-    moved.write(draft);
-    move_held(
+    changed.write(draft);
+    move_review_count(
         draft,
         contest,
-        before.and_then(CountedHead::held_in),
-        after.and_then(CountedHead::held_in),
+        before.and_then(CountedHead::review_area),
+        after.and_then(CountedHead::review_area),
     )?;
     Ok(())
 }
 
-fn move_held<T: Tables>(
+fn move_review_count<T: Tables>(
     draft: &mut Draft<'_, T>,
     contest: Option<ContestId>,
     before: Option<Area>,
@@ -115,23 +119,23 @@ fn move_held<T: Tables>(
         return Ok(());
     }
     if let Some(area) = before {
-        count_held(draft, &(contest, area), |held| held.checked_sub(1))?;
+        adjust_review_count(draft, &(contest, area), |count| count.checked_sub(1))?;
     }
     if let Some(area) = after {
-        count_held(draft, &(contest, area), |held| held.checked_add(1))?;
+        adjust_review_count(draft, &(contest, area), |count| count.checked_add(1))?;
     }
     Ok(())
 }
 
-fn count_held<T: Tables>(
+fn adjust_review_count<T: Tables>(
     draft: &mut Draft<'_, T>,
     area: &(Option<ContestId>, Area),
-    by_one: impl FnOnce(u64) -> Option<u64>,
+    adjust: impl FnOnce(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
-    let held = rows::HELD_UNITS.get(draft, area)?.unwrap_or(0);
-    match by_one(held) {
+    let count = rows::HELD_UNITS.get(draft, area)?.unwrap_or(0);
+    match adjust(count) {
         Some(0) => draft.delete(rows::HELD_UNITS, area),
-        Some(held) => draft.put(rows::HELD_UNITS, area, held),
+        Some(count) => draft.put(rows::HELD_UNITS, area, count),
         None => return Err(corrupt(Table::AreaHeld, "a count is below zero")),
     }
     Ok(())
@@ -148,7 +152,7 @@ struct CountyInputs {
 #[derive(Debug)]
 struct ChangedSums<'m> {
     rules: &'m Rules,
-    grounds: BTreeMap<CountyId, CountyInputs>,
+    county_inputs: BTreeMap<CountyId, CountyInputs>,
     counties: BTreeMap<(Sums, CountyId), CountyTotal>,
     pools: BTreeMap<(Sums, PoolId), PoolTotal>,
     precincts: BTreeMap<(Sums, Option<DistrictId>), PrecinctsTotal>,
@@ -158,7 +162,7 @@ impl<'m> ChangedSums<'m> {
     const fn new(rules: &'m Rules) -> Self {
         Self {
             rules,
-            grounds: BTreeMap::new(),
+            county_inputs: BTreeMap::new(),
             counties: BTreeMap::new(),
             pools: BTreeMap::new(),
             precincts: BTreeMap::new(),
@@ -168,34 +172,34 @@ impl<'m> ChangedSums<'m> {
     fn change<T: Tables>(
         &mut self,
         draft: &Draft<'_, T>,
-        of: Sums,
+        sums_key: Sums,
         unit: &Unit,
         sheet: &BasisSheet,
         sign: Sign,
-    ) -> Result<(), Stop> {
+    ) -> Result<(), ApplyError> {
         let rules = self.rules;
         match &unit.kind {
             Kind::Satellite { pool } => {
-                let key = (of, pool.clone());
+                let key = (sums_key, pool.clone());
                 change_sum(draft, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
                     sum.change(sheet, rules, sign)
                 })
             }
             Kind::Precinct { county, .. } => {
-                let key = (of, county.clone());
+                let key = (sums_key, county.clone());
                 change_sum(draft, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
                     sum.change(sheet, sign)
                 })?;
-                let ground = match self.grounds.entry(county.clone()) {
+                let inputs = match self.county_inputs.entry(county.clone()) {
                     Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(unknown) => unknown.insert(ground(draft, county)?),
+                    Entry::Vacant(unknown) => unknown.insert(read_county_inputs(draft, county)?),
                 };
-                let district = ground.district.clone().map(Some);
+                let district = inputs.district.clone().map(Some);
                 for district in district.into_iter().chain([None]) {
-                    let key = (of, district);
+                    let key = (sums_key, district);
                     let sums = &mut self.precincts;
                     change_sum(draft, rows::PRECINCTS_TOTALS, sums, key, |sum| {
-                        sum.change(sheet, &ground.ratio, sign)
+                        sum.change(sheet, &inputs.ratio, sign)
                     })?;
                 }
                 Ok(())
@@ -214,13 +218,13 @@ impl<'m> ChangedSums<'m> {
 }
 
 /// Changes a sum, and reads it first if it has not been changed yet.
-fn change_sum<T: Tables, K: RowKey + Ord, V: Keepable + Default>(
+fn change_sum<T: Tables, K: RowKey + Ord, V: Cacheable + Default>(
     draft: &Draft<'_, T>,
     table: TypedTable<K, V>,
     changed: &mut BTreeMap<K, V>,
     key: K,
     change: impl FnOnce(&mut V) -> Result<(), TotalsError>,
-) -> Result<(), Stop> {
+) -> Result<(), ApplyError> {
     let sum = match changed.entry(key) {
         Entry::Occupied(sum) => sum.into_mut(),
         Entry::Vacant(sum) => {
@@ -228,10 +232,10 @@ fn change_sum<T: Tables, K: RowKey + Ord, V: Keepable + Default>(
             sum.insert(row.unwrap_or_default())
         }
     };
-    change(sum).map_err(|error| stop(table.table, error))
+    change(sum).map_err(|error| apply_error(table.table, error))
 }
 
-fn write_sums<T: Tables, K: RowKey, V: Keepable>(
+fn write_sums<T: Tables, K: RowKey, V: Cacheable>(
     draft: &mut Draft<'_, T>,
     table: TypedTable<K, V>,
     changed: BTreeMap<K, V>,
@@ -246,7 +250,7 @@ fn write_sums<T: Tables, K: RowKey, V: Keepable>(
     }
 }
 
-fn ground<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
+fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<CountyInputs, Fault> {
     let county = rows::COUNTIES
         .get(tables, county)?
         .ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
@@ -329,7 +333,7 @@ mod tests {
         let mut draft = Draft::new(&state);
         let refused = move_unit(&mut draft, &rules, None, Some(received(&unit, &sheet(11))));
         assert!(
-            matches!(refused, Err(Stop::Refused(Refusal::Malformed { .. }))),
+            matches!(refused, Err(ApplyError::Refused(Refusal::Malformed { .. }))),
             "{refused:?}"
         );
         assert!(draft.into_changes().is_empty());
@@ -362,7 +366,7 @@ mod tests {
         }
         let missing = move_unit(&mut draft, &rules, counted, None);
         assert!(
-            matches!(missing, Err(Stop::Fault(Fault::Corrupt { .. }))),
+            matches!(missing, Err(ApplyError::Fault(Fault::Corrupt { .. }))),
             "{missing:?}"
         );
     }

@@ -12,7 +12,7 @@ use merkle::{Frontier, Hash, LeafHash, LeafIndex};
 use note::{KeyId, KeyName};
 use receipt::leaf::{Answered, Place, Role};
 
-use super::{Coded, Reader, What, Writer, coded};
+use super::{Coded, DecodeError, Reader, Writer, coded};
 use crate::command::UnixMillis;
 use crate::outcome::{Head, LeafRef};
 
@@ -25,7 +25,7 @@ macro_rules! coded_as {
                 $write;
             }
 
-            fn read($reader: &mut Reader<'_>) -> Result<Self, What> {
+            fn read($reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
                 $read
             }
         }
@@ -75,7 +75,7 @@ impl Coded for Bytes {
         writer.fixed(&self.0);
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self(reader.rest().to_vec()))
     }
 
@@ -88,7 +88,7 @@ impl Coded for Bytes {
 impl Coded for () {
     fn write(&self, _writer: &mut Writer) {}
 
-    fn read(_reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(_reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(())
     }
 }
@@ -98,7 +98,7 @@ impl<V: Coded> Coded for Option<V> {
         writer.option(self.as_ref(), |writer, value| value.write(writer));
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         reader.option(V::read)
     }
 }
@@ -113,7 +113,7 @@ impl<V: Coded> Coded for Vec<V> {
         }
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         let length = reader.length()?;
         // An item has at least one byte, so a wrong length reserves no more than the rest of the row could contain.
         let mut items = Self::with_capacity(length.min(reader.rest.len()));
@@ -133,7 +133,7 @@ impl<K: Coded + Ord, V: Coded> Coded for BTreeMap<K, V> {
         }
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Vec::<(K, V)>::read(reader)?.into_iter().collect())
     }
 }
@@ -144,7 +144,7 @@ impl<A: Coded, B: Coded> Coded for (A, B) {
         self.1.write(writer);
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok((A::read(reader)?, B::read(reader)?))
     }
 }
@@ -154,7 +154,7 @@ impl Coded for GroupTotal {
         writer.fixed(self.0.map(u64::to_be_bytes).as_flattened());
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         Ok(Self([reader.number()?, reader.number()?, reader.number()?]))
     }
 }
@@ -190,21 +190,21 @@ mod tests {
     fn row_codec_reads_back_exactly_its_own_bytes() {
         let row: Row = (1 << 40, ("P-12".into(), (Some(3), vec![Slot::B, Slot::S])));
         let bytes = row.to_row();
-        assert_eq!(Row::of_row(&bytes), Ok(row));
+        assert_eq!(Row::from_row(&bytes), Ok(row));
         for length in 0..bytes.len() {
             assert!(
-                Row::of_row(&bytes[..length]).is_err(),
+                Row::from_row(&bytes[..length]).is_err(),
                 "read from {length} bytes"
             );
         }
         let longer = [bytes.as_slice(), &[0]].concat();
-        assert_eq!(Row::of_row(&longer), Err("bytes after its end"));
+        assert_eq!(Row::from_row(&longer), Err("bytes after its end"));
     }
 
     #[test]
     fn an_option_has_two_forms_only() {
-        assert_eq!(Option::<Slot>::of_row(&[0]), Ok(None));
-        assert!(Option::<Slot>::of_row(&[2, 1]).is_err());
+        assert_eq!(Option::<Slot>::from_row(&[0]), Ok(None));
+        assert!(Option::<Slot>::from_row(&[2, 1]).is_err());
     }
 
     #[test]
@@ -215,7 +215,7 @@ mod tests {
                 units: 1,
                 groups: vec![total],
             };
-            assert_eq!(CountyTotal::of_row(&county.to_row()), Ok(county));
+            assert_eq!(CountyTotal::from_row(&county.to_row()), Ok(county));
         }
     }
 }

@@ -42,7 +42,7 @@ pub(crate) struct DisputeRow {
 
 /// A recanvass or recount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct CountAgainRow {
+pub(crate) struct RecountRow {
     pub(crate) hash: LeafHash,
     pub(crate) kind: CountKind,
     pub(crate) adopted: Answered,
@@ -59,7 +59,7 @@ pub enum CountKind {
 
 /// A unit that was closed or merged.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct GoneRow {
+pub(crate) struct RemovedRow {
     pub(crate) line: String,
     /// The act that closed or merged it.
     pub(crate) by: LeafIndex,
@@ -86,16 +86,16 @@ coded!(enum Release { 0 => Withheld, 1 => Released });
 coded!(struct GateRow { release, by, shown_until });
 coded!(struct DisputeRow { hash, of, by, answer });
 coded!(enum CountKind { 0 => Recanvass, 1 => Recount });
-coded!(struct CountAgainRow { hash, kind, adopted });
-coded!(struct GoneRow { line, by, into });
+coded!(struct RecountRow { hash, kind, adopted });
+coded!(struct RemovedRow { line, by, into });
 coded!(struct RefusedRow { at, code, note });
 coded!(struct ManifestRow { index, text_hash });
 
 impl GateRow {
     /// The row of the act `by`. Until then `before` has decided about its scope.
     pub(crate) fn after(before: Option<Self>, release: Release, by: LeafIndex) -> Self {
-        let shown = before.is_some_and(|row| row.release == Release::Released);
-        let shown_until = if shown && release == Release::Withheld {
+        let was_published = before.is_some_and(|row| row.release == Release::Released);
+        let shown_until = if was_published && release == Release::Withheld {
             Some(by)
         } else {
             before.and_then(|row| row.shown_until)
@@ -113,10 +113,10 @@ impl GateRow {
     }
 }
 
-impl GoneRow {
+impl RemovedRow {
     /// The unit as it was.
     pub(crate) fn unit(&self) -> Result<Unit, Fault> {
         let table = Table::Gone;
-        Unit::of_row(self.line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })
+        Unit::from_row(self.line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })
     }
 }

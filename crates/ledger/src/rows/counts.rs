@@ -20,23 +20,23 @@ pub struct Counts {
 impl Counts {
     /// The counts with one more unit of this standing. `None` if they would overflow.
     pub(crate) fn with(self, standing: Standing) -> Option<Self> {
-        self.moved(standing, |count| count.checked_add(1))
+        self.adjusted(standing, |count| count.checked_add(1))
     }
 
     /// The counts with one unit less of this standing. `None` if a count would be below zero.
     pub(crate) fn without(self, standing: Standing) -> Option<Self> {
-        self.moved(standing, |count| count.checked_sub(1))
+        self.adjusted(standing, |count| count.checked_sub(1))
     }
 
-    fn moved(self, standing: Standing, by_one: impl Fn(u64) -> Option<u64>) -> Option<Self> {
+    fn adjusted(self, standing: Standing, adjust: impl Fn(u64) -> Option<u64>) -> Option<Self> {
         let mut counts = self;
         match standing {
             Standing::Silent => return Some(counts),
             Standing::Received => {}
-            Standing::Verified => counts.verified = by_one(counts.verified)?,
-            Standing::Held => counts.held = by_one(counts.held)?,
+            Standing::Verified => counts.verified = adjust(counts.verified)?,
+            Standing::Held => counts.held = adjust(counts.held)?,
         }
-        counts.reported = by_one(counts.reported)?;
+        counts.reported = adjust(counts.reported)?;
         Some(counts)
     }
 }

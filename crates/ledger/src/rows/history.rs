@@ -7,7 +7,7 @@ use caucus::{Standing, UnitId};
 use receipt::leaf::Scope;
 
 use super::SheetRow;
-use crate::codec::{Coded, Reader, What, Writer, coded};
+use crate::codec::{Coded, DecodeError, Reader, Writer, coded};
 use crate::outcome::Head;
 
 /// Declares the events with their stable number and name.
@@ -93,7 +93,7 @@ unit_events! {
 }
 
 impl UnitEvent {
-    fn of_number(number: u8) -> Option<Self> {
+    fn from_number(number: u8) -> Option<Self> {
         let mut all = Self::ALL.iter().copied();
         all.find(|event| event.number() == number)
     }
@@ -136,7 +136,7 @@ struct Move {
 
 impl Moves {
     /// Records what the leaf does to a unit.
-    pub(crate) fn did(&mut self, unit: &UnitId, event: UnitEvent) {
+    pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
         let entry = self.units.entry(unit.clone()).or_default();
         if !entry.events.contains(&event) {
             entry.events.push(event);
@@ -144,14 +144,14 @@ impl Moves {
     }
 
     /// Records a unit's state before and after a step. Of several steps the first `before` and the last `after` count.
-    pub(crate) fn moved(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
+    pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
         let entry = self.units.entry(unit.clone()).or_default();
         let first = entry.states.map_or(before, |(first, _)| first);
         entry.states = Some((first, after));
     }
 
     /// Records that the leaf is about a county or about everything.
-    pub(crate) fn about(&mut self, scope: Scope) {
+    pub(crate) fn set_scope(&mut self, scope: Scope) {
         self.scope = Some(scope);
     }
 
@@ -165,17 +165,17 @@ impl Moves {
         units.chain(self.scope.clone())
     }
 
-    /// The changed units. `now` returns the current state of a unit whose state the leaf did not change.
+    /// The changed units. `current_state` returns the current state of a unit whose state the leaf did not change.
     pub(crate) fn changes<E>(
         self,
-        mut now: impl FnMut(&UnitId) -> Result<UnitState, E>,
+        mut current_state: impl FnMut(&UnitId) -> Result<UnitState, E>,
     ) -> Result<Vec<UnitChange>, E> {
         let mut changes = Vec::with_capacity(self.units.len());
         for (unit, Move { events, states }) in self.units {
             let (before, after) = if let Some(states) = states {
                 states
             } else {
-                let state = now(&unit)?;
+                let state = current_state(&unit)?;
                 (state, state)
             };
             changes.push(UnitChange {
@@ -197,14 +197,14 @@ impl Coded for UnitEvent {
         writer.small(self.number());
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
-        Self::of_number(reader.small()?).ok_or("an unknown event")
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
+        Self::from_number(reader.small()?).ok_or("an unknown event")
     }
 }
 
 impl UnitState {
     /// The state of a unit with this sheet.
-    pub(crate) fn of(sheet: &SheetRow) -> Self {
+    pub(crate) fn from_sheet(sheet: &SheetRow) -> Self {
         Self {
             head: sheet.head(),
             standing: sheet.standing(),
@@ -219,7 +219,7 @@ mod tests {
     #[test]
     fn every_event_has_a_number_and_a_name_of_its_own() {
         for event in UnitEvent::ALL {
-            assert_eq!(UnitEvent::of_number(event.number()), Some(*event));
+            assert_eq!(UnitEvent::from_number(event.number()), Some(*event));
         }
         let names: alloc::collections::BTreeSet<_> =
             UnitEvent::ALL.iter().map(|event| event.as_str()).collect();

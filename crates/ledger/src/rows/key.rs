@@ -11,12 +11,12 @@ use once_cell::race::OnceBox;
 use receipt::leaf::{KeyReference, Place};
 
 use super::KEYS;
-use crate::codec::{Coded, Reader, What, Writer, coded};
+use crate::codec::{Coded, DecodeError, Reader, Writer, coded};
 use crate::tables::{Fault, Tables};
 
 /// Whether a key may still sign for its place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Tenure {
+pub(crate) enum GrantState {
     /// It may.
     Active,
     /// A chair's key after the spare was used: what it signs is recorded as a rival.
@@ -29,14 +29,14 @@ pub(crate) enum Tenure {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Grant {
     pub(crate) place: Place,
-    pub(crate) tenure: Tenure,
+    pub(crate) state: GrantState,
     /// Whether a leaf was recorded under this grant: the first one of a spare suspends its chair's.
-    pub(crate) use_so_far: Use,
+    pub(crate) usage: Usage,
 }
 
 /// Whether a grant was ever used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Use {
+pub(crate) enum Usage {
     Unused,
     Used,
 }
@@ -107,7 +107,7 @@ impl Coded for KeyText {
         self.text.write(writer);
     }
 
-    fn read(reader: &mut Reader<'_>) -> Result<Self, What> {
+    fn read(reader: &mut Reader<'_>) -> Result<Self, DecodeError> {
         reader.string().map(Self::new)
     }
 }
@@ -116,8 +116,8 @@ impl Grant {
     pub(crate) fn new(place: Place) -> Self {
         Self {
             place,
-            tenure: Tenure::Active,
-            use_so_far: Use::Unused,
+            state: GrantState::Active,
+            usage: Usage::Unused,
         }
     }
 }
@@ -137,7 +137,7 @@ impl KeyRow {
             && self
                 .grants
                 .iter()
-                .any(|grant| grant.tenure != Tenure::Ended)
+                .any(|grant| grant.state != GrantState::Ended)
     }
 
     /// The grant for a place, if the key ever had it.
@@ -146,9 +146,9 @@ impl KeyRow {
     }
 
     /// Grants the key a place, or makes an earlier grant active again.
-    pub(crate) fn put_in(&mut self, place: Place) {
+    pub(crate) fn activate_grant(&mut self, place: Place) {
         match self.grants.iter_mut().find(|grant| grant.place == place) {
-            Some(grant) => grant.tenure = Tenure::Active,
+            Some(grant) => grant.state = GrantState::Active,
             None => self.grants.push(Grant::new(place)),
         }
     }
@@ -156,7 +156,7 @@ impl KeyRow {
     /// Whether its reports in this place are recorded as rivals.
     pub(crate) fn is_suspended(&self, place: &Place) -> bool {
         self.grant(place)
-            .is_some_and(|grant| grant.tenure == Tenure::Suspended)
+            .is_some_and(|grant| grant.state == GrantState::Suspended)
     }
 
     /// Whether the key may sign in this place now.
@@ -164,16 +164,16 @@ impl KeyRow {
         self.revoked.is_none()
             && self
                 .grant(place)
-                .is_some_and(|grant| grant.tenure == Tenure::Active)
+                .is_some_and(|grant| grant.state == GrantState::Active)
     }
 }
 
 coded!(struct KeyReference { id, name });
 coded!(struct Signer { key, slot });
 coded!(struct KeyRow { vkey, revoked, grants });
-coded!(struct Grant { place, tenure, use_so_far });
-coded!(enum Tenure { 0 => Active, 1 => Suspended, 2 => Ended });
-coded!(enum Use { 0 => Unused, 1 => Used });
+coded!(struct Grant { place, state, usage });
+coded!(enum GrantState { 0 => Active, 1 => Suspended, 2 => Ended });
+coded!(enum Usage { 0 => Unused, 1 => Used });
 coded!(enum Revocation { 0 => Stands, 1 => Doubted(by) });
 
 /// The keys of one name: those that were ever enrolled for one slot of one unit.

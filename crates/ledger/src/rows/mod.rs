@@ -32,7 +32,7 @@ use crate::changes::EMPTY_DIGEST;
 use crate::codec::Bytes;
 use crate::command::UnixMillis;
 use crate::outcome::LeafRef;
-use crate::tables::{Fault, Table, Tables, once, read_rules};
+use crate::tables::{Fault, Table, Tables, parse_cached, read_rules};
 
 pub use acts::{CountKind, Release};
 pub use counts::Counts;
@@ -40,12 +40,12 @@ pub use history::UnitChange;
 pub use key::Signer;
 pub use sheet::{HeadOrigin, MAX_RIVALS, RivalStanding};
 
-pub(crate) use acts::{CountAgainRow, DisputeRow, GateRow, GoneRow, ManifestRow, RefusedRow};
-pub(crate) use key::{Grant, KeyRow, Revocation, Tenure, Use, keys_named};
+pub(crate) use acts::{DisputeRow, GateRow, ManifestRow, RecountRow, RefusedRow, RemovedRow};
+pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
 pub(crate) use row_key::{Area, RowKey};
 pub(crate) use sheet::{
     AttestRow, HeadRow, OtherRecords, RivalRow, SheetRow, VoucherRow, attests, figures_of, head_of,
-    head_that_is, rivals, sheet, worksheet_of,
+    require_head, rivals, sheet, worksheet_of,
 };
 pub(crate) use typed_table::{NamedRow, TypedTable, scan};
 
@@ -103,10 +103,10 @@ pub(crate) const REFUSED_COUNTS: TypedTable<String, u64> = TypedTable::new(Table
 pub(crate) const GATES: TypedTable<Scope, GateRow> = TypedTable::new(Table::Gate);
 pub(crate) const DISPUTES: TypedTable<(UnitId, LeafIndex), DisputeRow> =
     TypedTable::new(Table::Dispute);
-pub(crate) const COUNTS_AGAIN: TypedTable<(UnitId, LeafIndex), CountAgainRow> =
+pub(crate) const RECOUNTS: TypedTable<(UnitId, LeafIndex), RecountRow> =
     TypedTable::new(Table::CountAgain);
 /// Units that were closed or merged.
-pub(crate) const GONE: TypedTable<UnitId, GoneRow> = TypedTable::new(Table::Gone);
+pub(crate) const REMOVED: TypedTable<UnitId, RemovedRow> = TypedTable::new(Table::Gone);
 /// The leaf that withdrew a group.
 pub(crate) const WITHDRAWN: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
 /// How many units are on the roster in force.
@@ -116,7 +116,8 @@ pub(crate) const PRINTS: TypedTable<(Hash, UnitId), LeafIndex> = TypedTable::new
 /// The leaves about a unit, a county or everything: one row, however many units an act concerns.
 pub(crate) const TRAILS: TypedTable<(Scope, LeafIndex), ()> = TypedTable::new(Table::Trail);
 /// The units that a leaf changed, before and after.
-pub(crate) const MOVED: TypedTable<LeafIndex, Vec<UnitChange>> = TypedTable::new(Table::Moved);
+pub(crate) const UNIT_CHANGES: TypedTable<LeafIndex, Vec<UnitChange>> =
+    TypedTable::new(Table::Moved);
 
 pub(crate) const ELECTION: NamedRow<ElectionId> = NamedRow::new(Table::Meta, "election");
 /// The text of manifest version 1.
@@ -155,7 +156,7 @@ pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> 
         })?;
         read_rules(&file.0)
     };
-    once(tables, &hash, read).map(Some)
+    parse_cached(tables, &hash, read).map(Some)
 }
 
 /// Whether the rules in force have safeguards.
@@ -220,14 +221,17 @@ pub(crate) fn leaf_by_text<T: Tables>(tables: &T, text: &Hash) -> Result<Option<
 
 /// Whether a unit is on the roster in force or was on it before.
 pub(crate) fn is_known<T: Tables>(tables: &T, id: &UnitId) -> Result<bool, Fault> {
-    Ok(UNITS.has(tables, id)? || GONE.has(tables, id)?)
+    Ok(UNITS.has(tables, id)? || REMOVED.has(tables, id)?)
 }
 
 /// A unit as it is on the roster in force, or was on it last.
 pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Unit>, Fault> {
     match UNITS.get(tables, id)? {
         Some(unit) => Ok(Some(unit)),
-        None => GONE.get(tables, id)?.map(|gone| gone.unit()).transpose(),
+        None => REMOVED
+            .get(tables, id)?
+            .map(|removed| removed.unit())
+            .transpose(),
     }
 }
 
@@ -261,7 +265,7 @@ pub(crate) fn content<T: Tables>(tables: &T, index: LeafIndex) -> Result<Arc<Lea
 
 /// As [`content`], for callers that have the leaf's hash already.
 pub(crate) fn content_of<T: Tables>(tables: &T, leaf: &LeafRef) -> Result<Arc<Leaf>, Fault> {
-    once(tables, leaf.hash.as_hash(), || {
+    parse_cached(tables, leaf.hash.as_hash(), || {
         Ok(parsed_entry(tables, leaf.index)?.0)
     })
 }

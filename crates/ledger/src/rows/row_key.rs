@@ -17,10 +17,10 @@ use merkle::{Hash, LeafHash, LeafIndex};
 use note::{KeyId, KeyName};
 use receipt::leaf::{KeyReference, Scope};
 
-use crate::codec::{What, as_text};
+use crate::codec::{DecodeError, as_text};
 
 /// The initial capacity in bytes. It is enough for most keys; a longer one grows.
-const A_KEY: usize = 64;
+const KEY_CAPACITY: usize = 64;
 
 /// A key, or a part of one.
 pub(crate) trait RowKey: Sized {
@@ -30,10 +30,10 @@ pub(crate) trait RowKey: Sized {
     fn write_key(&self, key: &mut Vec<u8>);
 
     /// Reads this part from the front of a key.
-    fn read_key(key: &mut &[u8]) -> Result<Self, What>;
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError>;
 
     fn to_key(&self) -> Vec<u8> {
-        let mut key = Vec::with_capacity(A_KEY);
+        let mut key = Vec::with_capacity(KEY_CAPACITY);
         self.write_key(&mut key);
         key
     }
@@ -55,7 +55,7 @@ impl<A: RowKey, B: RowKey> RowKey for (A, B) {
         self.1.write_key(key);
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let first = A::read_key(key)?;
         *key = key
             .strip_prefix(A::END)
@@ -72,7 +72,7 @@ macro_rules! fixed_keys {
                 key.extend_from_slice(&$bytes);
             }
 
-            fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+            fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
                 let (bytes, rest) = key.split_first_chunk().ok_or("a key that ends too early")?;
                 *key = rest;
                 Ok($read(*bytes))
@@ -100,7 +100,7 @@ macro_rules! text_keys {
                 key.extend_from_slice(self.as_str().as_bytes());
             }
 
-            fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+            fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
                 $parse(take_text(key)?).map_err(|_| "a key with an invalid id")
             }
         }
@@ -118,7 +118,7 @@ text_keys! {
 }
 
 /// Reads text up to the first byte below 0x20, which no id or name contains.
-fn take_text<'k>(key: &mut &'k [u8]) -> Result<&'k str, What> {
+fn take_text<'k>(key: &mut &'k [u8]) -> Result<&'k str, DecodeError> {
     let end = key.iter().position(|byte| *byte < 0x20);
     let (text, rest) = key
         .split_at_checked(end.unwrap_or(key.len()))
@@ -135,7 +135,7 @@ impl RowKey for Option<DistrictId> {
         }
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         if key.is_empty() {
             Ok(None)
         } else {
@@ -153,7 +153,7 @@ impl RowKey for Option<ContestId> {
         }
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let text = take_text(key)?;
         if text.is_empty() {
             return Ok(None);
@@ -171,7 +171,7 @@ impl RowKey for KeyReference {
         self.id.write_key(key);
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let (name, id) = RowKey::read_key(key)?;
         Ok(Self { id, name })
     }
@@ -186,7 +186,7 @@ impl RowKey for Basis {
         });
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         match u8::read_key(key)? {
             0 => Ok(Self::Reported),
             1 => Ok(Self::Recomputed),
@@ -211,7 +211,7 @@ impl RowKey for Scope {
         }
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         match key.split_first() {
             Some((2, rest)) => {
                 *key = rest;
@@ -234,7 +234,7 @@ pub(crate) enum Area {
 }
 
 impl Area {
-    pub(crate) fn of(kind: &Kind) -> Self {
+    pub(crate) fn from_kind(kind: &Kind) -> Self {
         match kind {
             Kind::Precinct { county, .. } => Self::County(county.clone()),
             Kind::Satellite { pool } => Self::Pool(pool.clone()),
@@ -256,7 +256,7 @@ impl RowKey for Area {
         }
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         match u8::read_key(key)? {
             0 => CountyId::read_key(key).map(Self::County),
             1 => PoolId::read_key(key).map(Self::Pool),

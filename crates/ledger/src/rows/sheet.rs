@@ -9,9 +9,9 @@ use receipt::Leaf;
 use super::key::Signer;
 use super::row_key::RowKey;
 use super::{ATTESTS, RIVALS, SHEETS, content, content_of};
-use crate::codec::{What, coded};
+use crate::apply_error::ApplyError;
+use crate::codec::{DecodeError, coded};
 use crate::outcome::{Head, LeafRef};
-use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 
 /// The head of a unit.
@@ -56,9 +56,9 @@ pub(crate) struct SheetRow {
     /// The last review whose settlements count.
     pub(crate) accepted: Option<LeafIndex>,
     /// The last question about this head.
-    pub(crate) asked: Option<LeafIndex>,
+    pub(crate) asked_by: Option<LeafIndex>,
     /// The last review that keeps the unit under review.
-    pub(crate) kept: Option<LeafIndex>,
+    pub(crate) held_by: Option<LeafIndex>,
     /// The leaf that last changed figures which the result pages had shown.
     pub(crate) changed_after: Option<LeafIndex>,
 }
@@ -109,8 +109,8 @@ coded!(struct SheetRow {
     witnesses,
     settled,
     accepted,
-    asked,
-    kept,
+    asked_by,
+    held_by,
     changed_after,
 });
 
@@ -139,16 +139,16 @@ impl OtherRecords {
 
 impl RowKey for OtherRecords {
     fn write_key(&self, key: &mut Vec<u8>) {
-        let (unit, place) = match self {
+        let (unit, tag) = match self {
             Self::Rivals(unit) => (unit, 0),
             Self::Superseded(unit) => (unit, 1),
             Self::SetAside(unit) => (unit, 2),
         };
         unit.write_key(key);
-        key.push(place);
+        key.push(tag);
     }
 
-    fn read_key(key: &mut &[u8]) -> Result<Self, What> {
+    fn read_key(key: &mut &[u8]) -> Result<Self, DecodeError> {
         let unit = UnitId::read_key(key)?;
         match u8::read_key(key)? {
             0 => Ok(Self::Rivals(unit)),
@@ -181,12 +181,15 @@ impl SheetRow {
     /// The last review of this head that settled a code, if one did.
     pub(crate) fn settled_by(&self, code: FindingCode) -> Option<LeafIndex> {
         let mut settled = self.settled.iter();
-        settled.find(|(of, _)| *of == code).map(|(_, by)| *by)
+        settled
+            .find(|(settled_code, _)| *settled_code == code)
+            .map(|(_, by)| *by)
     }
 
     /// Settles a code by a review of this head.
     pub(crate) fn settle(&mut self, code: FindingCode, by: LeafIndex) {
-        self.settled.retain(|(of, _)| *of != code);
+        self.settled
+            .retain(|(settled_code, _)| *settled_code != code);
         self.settled.push((code, by));
         self.settled.sort_unstable();
     }
@@ -196,14 +199,14 @@ pub(crate) fn sheet<T: Tables>(tables: &T, unit: &UnitId) -> Result<SheetRow, Fa
     Ok(SHEETS.get(tables, unit)?.unwrap_or_default())
 }
 
-/// The sheet and head of a unit whose head is the leaf `of`. Refuses an act about another leaf as stale.
-pub(crate) fn head_that_is<T: Tables>(
+/// The sheet and head of a unit whose head is the leaf `expected`. Refuses an act about another leaf as stale.
+pub(crate) fn require_head<T: Tables>(
     tables: &T,
     unit: &UnitId,
-    of: LeafHash,
-) -> Result<(SheetRow, HeadRow), Stop> {
+    expected: LeafHash,
+) -> Result<(SheetRow, HeadRow), ApplyError> {
     let sheet = sheet(tables, unit)?;
-    let head = sheet.head.clone().filter(|row| row.head.hash == of);
+    let head = sheet.head.clone().filter(|row| row.head.hash == expected);
     let head = head.ok_or(Refusal::Stale)?;
     Ok((sheet, head))
 }
@@ -221,7 +224,7 @@ pub(crate) fn rivals<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<(LeafIndex, RivalRow)>, Fault> {
-    RIVALS.of(tables, &OtherRecords::Rivals(unit.clone()))
+    RIVALS.with_prefix(tables, &OtherRecords::Rivals(unit.clone()))
 }
 
 /// The newest attestation of each signer of a unit.
@@ -229,7 +232,7 @@ pub(crate) fn attests<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<(Signer, LeafIndex)>, Fault> {
-    let rows = ATTESTS.of(tables, unit)?.into_iter();
+    let rows = ATTESTS.with_prefix(tables, unit)?.into_iter();
     let attests = rows.map(|(key, AttestRow { leaf, slot })| (Signer { key, slot }, leaf));
     Ok(attests.collect())
 }

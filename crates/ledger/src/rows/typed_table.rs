@@ -6,22 +6,22 @@ use core::marker::PhantomData;
 use core::ops::ControlFlow;
 
 use super::row_key::RowKey;
-use crate::codec::What;
+use crate::codec::DecodeError;
 use crate::tables::{Fault, Table, Tables};
-use crate::value::{Keepable, Value};
+use crate::value::{Cacheable, Value};
 
 /// A table with keys `K` and rows `V`.
 pub(crate) struct TypedTable<K, V> {
     pub(crate) table: Table,
-    reads: Reads,
+    reads: Decoding,
     types: PhantomData<fn() -> (K, V)>,
 }
 
 /// How often a row is decoded.
 #[derive(Debug, Clone, Copy)]
-enum Reads {
+enum Decoding {
     /// At every read, which is faster than keeping the decoded form.
-    Anew,
+    EveryRead,
     /// Once. The decoded form is kept with the bytes.
     Once,
 }
@@ -53,7 +53,7 @@ impl<K, V> TypedTable<K, V> {
     pub(super) const fn new(table: Table) -> Self {
         Self {
             table,
-            reads: Reads::Anew,
+            reads: Decoding::EveryRead,
             types: PhantomData,
         }
     }
@@ -61,18 +61,18 @@ impl<K, V> TypedTable<K, V> {
     /// A table that keeps its rows in decoded form.
     pub(super) const fn decoded(table: Table) -> Self {
         Self {
-            reads: Reads::Once,
+            reads: Decoding::Once,
             ..Self::new(table)
         }
     }
 }
 
-impl<K: RowKey, V: Keepable> TypedTable<K, V> {
+impl<K: RowKey, V: Cacheable> TypedTable<K, V> {
     pub(crate) fn get<T: Tables>(self, tables: &T, key: &K) -> Result<Option<V>, Fault> {
         read(tables, self.table, &key.to_key(), |value| {
             match self.reads {
-                Reads::Anew => V::of_row(value),
-                Reads::Once => value.decoded().map(Arc::unwrap_or_clone),
+                Decoding::EveryRead => V::from_row(value),
+                Decoding::Once => value.decoded().map(Arc::unwrap_or_clone),
             }
         })
     }
@@ -85,8 +85,8 @@ impl<K: RowKey, V: Keepable> TypedTable<K, V> {
     /// Encodes a row.
     pub(crate) fn value(self, row: V) -> Value {
         match self.reads {
-            Reads::Anew => row.to_row().into(),
-            Reads::Once => Value::of(row),
+            Decoding::EveryRead => row.to_row().into(),
+            Decoding::Once => Value::encode(row),
         }
     }
 
@@ -99,17 +99,17 @@ impl<K: RowKey, V: Keepable> TypedTable<K, V> {
         self.under(tables, &[], usize::MAX)
     }
 
-    /// The first `most` rows whose keys begin with `prefix`.
+    /// The first `limit` rows whose keys begin with `prefix`.
     pub(crate) fn under<T: Tables>(
         self,
         tables: &T,
         prefix: &[u8],
-        most: usize,
+        limit: usize,
     ) -> Result<Vec<(K, V)>, Fault> {
-        scan(tables, self.table, prefix, most, |mut key, value| {
+        scan(tables, self.table, prefix, limit, |mut key, value| {
             let read = K::read_key(&mut key)?;
             if key.is_empty() {
-                Ok((read, V::of_row(value)?))
+                Ok((read, V::from_row(value)?))
             } else {
                 Err("bytes after the end of a key")
             }
@@ -117,15 +117,15 @@ impl<K: RowKey, V: Keepable> TypedTable<K, V> {
     }
 }
 
-impl<P: RowKey, K: RowKey, V: Keepable> TypedTable<(P, K), V> {
+impl<P: RowKey, K: RowKey, V: Cacheable> TypedTable<(P, K), V> {
     /// The rows whose keys begin with this part, ascending by the rest of their keys.
-    pub(crate) fn of<T: Tables>(self, tables: &T, part: &P) -> Result<Vec<(K, V)>, Fault> {
+    pub(crate) fn with_prefix<T: Tables>(self, tables: &T, part: &P) -> Result<Vec<(K, V)>, Fault> {
         let rows = self.under(tables, &part.to_prefix(), usize::MAX)?;
         Ok(rows.into_iter().map(|((_, key), row)| (key, row)).collect())
     }
 }
 
-impl<V: Keepable> NamedRow<V> {
+impl<V: Cacheable> NamedRow<V> {
     pub(super) const fn new(table: Table, name: &'static str) -> Self {
         let types = PhantomData;
         Self { table, name, types }
@@ -142,29 +142,29 @@ fn read<T: Tables, R>(
     tables: &T,
     table: Table,
     key: &[u8],
-    decode: impl FnOnce(&Value) -> Result<R, What>,
+    decode: impl FnOnce(&Value) -> Result<R, DecodeError>,
 ) -> Result<Option<R>, Fault> {
     let value = tables.read(table, key)?;
     let row = value.as_ref().map(decode).transpose();
     row.map_err(|what| Fault::Corrupt { table, what })
 }
 
-/// Reads the first `most` rows under a prefix, each with `read`.
+/// Reads the first `limit` rows under a prefix, each with `read`.
 pub(crate) fn scan<T: Tables, R>(
     tables: &T,
     table: Table,
     prefix: &[u8],
-    most: usize,
-    mut read: impl FnMut(&[u8], &[u8]) -> Result<R, What>,
+    limit: usize,
+    mut read: impl FnMut(&[u8], &[u8]) -> Result<R, DecodeError>,
 ) -> Result<Vec<R>, Fault> {
-    let mut found = Vec::new();
+    let mut rows = Vec::new();
     let mut corrupt = None;
     tables.scan(table, prefix, &mut |key, value| {
         match read(key, value) {
-            Ok(row) => found.push(row),
+            Ok(row) => rows.push(row),
             Err(what) => corrupt = Some(what),
         }
-        if corrupt.is_some() || found.len() >= most {
+        if corrupt.is_some() || rows.len() >= limit {
             ControlFlow::Break(())
         } else {
             ControlFlow::Continue(())
@@ -172,6 +172,6 @@ pub(crate) fn scan<T: Tables, R>(
     })?;
     match corrupt {
         Some(what) => Err(Fault::Corrupt { table, what }),
-        None => Ok(found),
+        None => Ok(rows),
     }
 }

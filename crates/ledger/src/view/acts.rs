@@ -6,7 +6,7 @@ use receipt::leaf::Scope;
 
 use super::View;
 use crate::outcome::LeafRef;
-use crate::seen::{self, Seen};
+use crate::staleness::{self, SignerKnowledge};
 use crate::tables::{Fault, Tables};
 use crate::{rows, signers};
 
@@ -18,33 +18,36 @@ impl<T: Tables> View<'_, T> {
 
     /// How many people must sign an act now.
     pub fn signers_needed(&self, act: &Leaf) -> Result<u32, Fault> {
-        signers::least(self.tables, act.signers(), act)
+        signers::min_signers(self.tables, act.signers(), act)
     }
 
     /// The leaf that a new act must [name](Leaf::naming). A publish or hold can be signed together with the same act
     /// for the scopes `others`; all of them name this leaf. There must be a manifest.
     pub fn leaf_to_name(&self, act: &Leaf, others: &[Scope]) -> Result<LeafRef, Fault> {
-        rows::leaf_ref(self.tables, seen::leaf_to_name(self.tables, act, others)?)
+        rows::leaf_ref(
+            self.tables,
+            staleness::leaf_to_name(self.tables, act, others)?,
+        )
     }
 
     /// The leaf that an act's id names, if the log has it.
     pub fn named_by(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-        Ok(Seen::by(self.tables, act)?.named)
+        Ok(SignerKnowledge::of_act(self.tables, act)?.named)
     }
 
     /// Whether the signers of an act had seen a leaf: by the leaf that the act names, or else by the signed times.
     pub fn has_seen(&self, act: &Leaf, leaf: LeafIndex) -> Result<bool, Fault> {
-        Seen::by(self.tables, act)?.includes(self.tables, leaf)
+        SignerKnowledge::of_act(self.tables, act)?.includes(self.tables, leaf)
     }
 
     /// The newest leaf that the signers of an act should have seen, and had not, such as a hold or a certification. With
     /// safeguards the act is then refused as stale.
     pub fn overtaking(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-        seen::overtaking(self.tables, act)
+        staleness::overtaking(self.tables, act)
     }
 
     /// Whether a certification is refused as stale, because its time precedes its totals.
     pub fn is_dated_early(&self, act: &Leaf) -> Result<bool, Fault> {
-        seen::is_dated_early(self.tables, act)
+        staleness::is_dated_early(self.tables, act)
     }
 }

@@ -36,7 +36,7 @@ impl<T: Tables> View<'_, T> {
         let Some((by, signed, totals)) = certified::newest(self.tables)? else {
             return Ok(None);
         };
-        if self.signer_stolen_by(by)?.is_some() {
+        if self.theft_revocation(by)?.is_some() {
             return Ok(None);
         }
         let is_corrected = self.have_names_changed(by)?
@@ -55,12 +55,12 @@ impl<T: Tables> View<'_, T> {
         let Some((by, ..)) = certified::newest(self.tables)? else {
             return Ok(None);
         };
-        Ok(self.signer_stolen_by(by)?.map(|_| by))
+        Ok(self.theft_revocation(by)?.map(|_| by))
     }
 
     /// Whether this leaf is a certification, even if a later one replaces it.
     pub fn is_certification(&self, leaf: LeafIndex) -> Result<bool, Fault> {
-        Ok(certified::at(self.tables, leaf)?.is_some())
+        Ok(certified::read_at(self.tables, leaf)?.is_some())
     }
 
     /// Whether the same figures give another outcome than at the certification `by`. That happens if a sheet that
@@ -69,7 +69,7 @@ impl<T: Tables> View<'_, T> {
         let mut heads = BTreeMap::new();
         for index in (by.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
-                if doubt::may_change(&change) {
+                if doubt::may_change_doubt(&change) {
                     heads.entry(change.unit).or_insert(change.before.head);
                 }
             }
@@ -89,9 +89,9 @@ impl<T: Tables> View<'_, T> {
                 let Some(mut scenario) = contest.scenario()? else {
                     continue;
                 };
-                let now = scenario.winners();
+                let winners = scenario.winners();
                 contest.rewind_to(&mut scenario, totals, by)?;
-                if scenario.winners() != now {
+                if scenario.winners() != winners {
                     return Ok(true);
                 }
             }
@@ -129,7 +129,8 @@ impl<T: Tables> View<'_, T> {
                 && units.last() != Some(&unit)
                 && self.head(&unit)?.is_none()
                 && rows::UNITS.has(self.tables, &unit)?
-                && (rows::COUNTS_AGAIN.of(self.tables, &unit)?.last()).is_none_or(|it| it.0 < leaf)
+                && (rows::RECOUNTS.with_prefix(self.tables, &unit)?.last())
+                    .is_none_or(|it| it.0 < leaf)
             {
                 units.push(unit);
             }
@@ -141,7 +142,11 @@ impl<T: Tables> View<'_, T> {
     pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
         let gates = rows::GATES.all(self.tables)?;
         let mut newest = gates.into_iter().map(|(_, row)| row.by).max();
-        for (by, ()) in rows::TRAILS.of(self.tables, &Scope::All)?.into_iter().rev() {
+        for (by, ()) in rows::TRAILS
+            .with_prefix(self.tables, &Scope::All)?
+            .into_iter()
+            .rev()
+        {
             if matches!(*rows::content(self.tables, by)?, Leaf::Close(_)) {
                 newest = newest.max(Some(by));
                 break;
@@ -156,16 +161,16 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether the log has these totals, and no precinct's figures have changed since. With safeguards the roster, the
     /// names and the withdrawals must be unchanged too.
-    pub fn are_current(&self, named: &CertifiedTotals) -> Result<bool, Fault> {
+    pub fn are_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
         let end = LeafIndex::new(self.tree_size()?.get());
         let signed = if self.has_safeguards()? {
-            named.index
+            totals.index
         } else {
             end
         };
-        Ok(certified::has_totals(self.tables, named, end)?
+        Ok(certified::has_totals(self.tables, totals, end)?
             && !self.have_names_changed(signed)?
-            && !self.have_units_changed(named.index, signed)?)
+            && !self.have_units_changed(totals.index, signed)?)
     }
 
     /// Whether a precinct's figures differ from those at the leaf `totals`, or the roster has changed after `signed`.
@@ -191,13 +196,13 @@ impl<T: Tables> View<'_, T> {
             let sheet = head.map(|it| self.figures_of(&it)).transpose()?;
             Ok(sheet.flatten().filter(|it| !it.is_zero()))
         };
-        for (id, then) in heads {
-            let now = match roster.unit(&id) {
+        for (id, old_head) in heads {
+            let new_head = match roster.unit(&id) {
                 Some(unit) if roster.is_test_line(unit) => continue,
                 Some(_) => self.head(&id)?,
                 None => None,
             };
-            if then != now && figures(then)? != figures(now)? {
+            if old_head != new_head && figures(old_head)? != figures(new_head)? {
                 return Ok(true);
             }
         }

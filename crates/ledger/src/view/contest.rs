@@ -42,7 +42,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether this view shows the unit.
-    pub(super) fn shows(&self, unit: &Unit) -> Result<bool, Fault> {
+    pub(super) fn includes_unit(&self, unit: &Unit) -> Result<bool, Fault> {
         let Some(contest) = self.contest else {
             return Ok(true);
         };
@@ -69,7 +69,7 @@ impl<T: Tables> View<'_, T> {
         let mut disputed = 0_u64;
         for id in &open {
             if let Some(unit) = rows::known_unit(self.tables, id)? {
-                disputed = disputed.saturating_add(self.shows(&unit)?.into());
+                disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
         let held = self.held()?.counties.into_values();
@@ -88,7 +88,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut areas = BTreeMap::new();
         for unit in roster.units() {
-            let units: &mut u64 = areas.entry(Area::of(&unit.kind)).or_default();
+            let units: &mut u64 = areas.entry(Area::from_kind(&unit.kind)).or_default();
             *units = units.saturating_add(1);
         }
         Ok(areas.into_iter().collect())
@@ -104,21 +104,22 @@ impl UnitView {
             let sheet = count.worksheet.part(part);
             sheet.map(|sheet| count.worksheet = sheet).is_some()
         });
-        self.findings.retain_mut(|found| narrow(found, part));
+        self.findings
+            .retain_mut(|finding| narrow_to_contest(finding, part));
         self
     }
 }
 
 /// Leaves a finding only the cells of one contest. Returns whether that contest shows it.
-fn narrow(found: &mut UnitFinding, part: &Rules) -> bool {
-    let own = own_cells(&found.finding.cells, part);
-    let is_shown = own.is_some() || found.state == FindingState::Open;
-    found.finding.cells = own.unwrap_or_default();
+fn narrow_to_contest(finding: &mut UnitFinding, part: &Rules) -> bool {
+    let own = contest_cells(&finding.finding.cells, part);
+    let is_shown = own.is_some() || finding.state == FindingState::Open;
+    finding.finding.cells = own.unwrap_or_default();
     is_shown
 }
 
 /// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
-pub(super) fn own_cells(cells: &[Cell], part: &Rules) -> Option<Vec<Cell>> {
+pub(super) fn contest_cells(cells: &[Cell], part: &Rules) -> Option<Vec<Cell>> {
     let rows = || cells.iter().filter(|cell| cell.group.is_some());
     let is_of_others = rows().count() > 0 && rows().all(|cell| part.part_cell(cell).is_none());
     let own = cells.iter().filter_map(|cell| part.part_cell(cell));

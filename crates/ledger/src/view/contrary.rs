@@ -83,7 +83,7 @@ impl ContraryRecord {
 }
 
 /// What decides whether a unit's records are settled.
-struct Course {
+struct UnitHistory {
     sheet: SheetRow,
     /// The leaves that changed its head, and whether reviewers or registrars signed each.
     heads: Vec<(LeafIndex, bool)>,
@@ -103,8 +103,8 @@ impl<T: Tables> View<'_, T> {
             .flat_map(|it| it.precincts())
             .cloned()
             .collect();
-        for (_, gone) in rows::GONE.all(self.tables)? {
-            units.push(gone.unit()?);
+        for (_, removed) in rows::REMOVED.all(self.tables)? {
+            units.push(removed.unit()?);
         }
         units.sort_by(|one, other| one.id.cmp(&other.id));
         let mut records = Vec::new();
@@ -124,30 +124,30 @@ impl<T: Tables> View<'_, T> {
                 *candidates.entry(unit).or_default() |= row.answer.is_none();
             }
         }
-        let counts = rows::COUNTS_AGAIN.all(self.tables)?.into_iter();
+        let counts = rows::RECOUNTS.all(self.tables)?.into_iter();
         let counts = counts.filter(|(_, row)| row.adopted != Answered::Yes);
-        let gone: BTreeSet<UnitId> = rows::GONE
+        let removed: BTreeSet<UnitId> = rows::REMOVED
             .all(self.tables)?
             .into_iter()
             .map(|it| it.0)
             .collect();
-        for unit in counts.map(|((unit, _), _)| unit).chain(gone.clone()) {
+        for unit in counts.map(|((unit, _), _)| unit).chain(removed.clone()) {
             candidates.entry(unit).or_default();
         }
-        let (mut found, Some(part)) = (Vec::new(), self.shared_rules()?) else {
+        let (mut questioned, Some(part)) = (Vec::new(), self.shared_rules()?) else {
             return Ok(Vec::new());
         };
         for (id, is_disputed) in candidates {
             let Some(mut unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
             };
-            if !self.shows(&unit)? || rows::is_test_line(self.tables, &unit)? {
+            if !self.includes_unit(&unit)? || rows::is_test_line(self.tables, &unit)? {
                 continue;
             }
             let mut records = self.contrary_records_of(&unit)?;
             records.retain(|it| it.settled_by.is_none());
             if let Kind::Precinct { size, .. } = &mut unit.kind
-                && gone.contains(&id)
+                && removed.contains(&id)
                 && part.award().is_none()
             {
                 let cells = records
@@ -158,26 +158,26 @@ impl<T: Tables> View<'_, T> {
                     .map(|it| it.total(part.form().result()).max(part.base_of(&it)))
                     .max();
             }
-            if is_disputed && !gone.contains(&id) {
-                found.push((unit, OpenReason::Disputed));
+            if is_disputed && !removed.contains(&id) {
+                questioned.push((unit, OpenReason::Disputed));
             } else if !records.is_empty() {
-                found.push((unit, OpenReason::Contradicted));
+                questioned.push((unit, OpenReason::Contradicted));
             }
         }
-        Ok(found)
+        Ok(questioned)
     }
 
     /// The contrary records of one precinct that differ in this view's contest, the oldest first.
     pub fn contrary_records_of(&self, unit: &Unit) -> Result<Vec<ContraryRecord>, Fault> {
-        let trail = rows::TRAILS.of(self.tables, &Scope::Unit(unit.id.clone()))?;
-        let (Some(part), true) = (self.shared_rules()?, self.shows(unit)?) else {
+        let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))?;
+        let (Some(part), true) = (self.shared_rules()?, self.includes_unit(unit)?) else {
             return Ok(Vec::new());
         };
         let (mut records, counted) = (Vec::new(), self.sheet_of(self.head(&unit.id)?)?);
         for (leaf, ()) in &trail {
             let content = rows::content(self.tables, *leaf)?;
             let Some((kind, mut cells)) =
-                stated(&content).filter(|_| content.unit() == Some(&unit.id))
+                stated_cells(&content).filter(|_| content.unit() == Some(&unit.id))
             else {
                 continue;
             };
@@ -196,15 +196,15 @@ impl<T: Tables> View<'_, T> {
             }
         }
         if !records.is_empty() {
-            let course = self.course(&unit.id, &trail)?;
+            let history = self.history(&unit.id, &trail)?;
             for record in &mut records {
-                self.settle(record, &course)?;
+                self.settle(record, &history)?;
             }
         }
         Ok(records)
     }
 
-    fn course(&self, unit: &UnitId, trail: &[(LeafIndex, ())]) -> Result<Course, Fault> {
+    fn history(&self, unit: &UnitId, trail: &[(LeafIndex, ())]) -> Result<UnitHistory, Fault> {
         let (mut heads, mut entries) = (Vec::new(), Vec::new());
         for (leaf, ()) in trail {
             let content = rows::content(self.tables, *leaf)?;
@@ -221,11 +221,12 @@ impl<T: Tables> View<'_, T> {
         }
         let rivals = rows::rivals(self.tables, unit)?.into_iter().map(|it| it.0);
         let attests = rows::attests(self.tables, unit)?.into_iter().map(|it| it.1);
-        let aside = rows::RIVALS.of(self.tables, &OtherRecords::SetAside(unit.clone()))?;
-        let strays = aside
+        let set_aside =
+            rows::RIVALS.with_prefix(self.tables, &OtherRecords::SetAside(unit.clone()))?;
+        let strays = set_aside
             .into_iter()
             .filter(|(_, row)| row.standing == RivalStanding::Stray);
-        Ok(Course {
+        Ok(UnitHistory {
             sheet: rows::sheet(self.tables, unit)?,
             heads,
             compared: rivals.chain(attests).collect(),
@@ -235,12 +236,12 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Finds who has settled a record. The answer to a dispute and a closed precinct also change its kind.
-    fn settle(&self, record: &mut ContraryRecord, course: &Course) -> Result<(), Fault> {
+    fn settle(&self, record: &mut ContraryRecord, history: &UnitHistory) -> Result<(), Fault> {
         let leaf = record.leaf;
-        let later = || course.heads.iter().filter(|(index, _)| *index > leaf);
+        let later = || history.heads.iter().filter(|(index, _)| *index > leaf);
         let decided = later().find(|(_, is_decision)| *is_decision).map(|it| it.0);
         let settled_by = match record.kind {
-            _ if course.strays.contains(&leaf) => {
+            _ if history.strays.contains(&leaf) => {
                 record.kind = RecordKind::OfClosedPrecinct;
                 None
             }
@@ -256,7 +257,7 @@ impl<T: Tables> View<'_, T> {
             }
             RecordKind::Recanvass | RecordKind::Recount => {
                 // Without safeguards a chair can replace an adopted count.
-                let was_adopted = course.heads.iter().any(|(index, _)| *index == leaf);
+                let was_adopted = history.heads.iter().any(|(index, _)| *index == leaf);
                 later()
                     .next()
                     .filter(|_| was_adopted)
@@ -272,17 +273,17 @@ impl<T: Tables> View<'_, T> {
                 } else {
                     FindingCode::AttestDiffers
                 };
-                let head = course.sheet.head().map(|it| it.index);
-                if course.compared.contains(&leaf) {
-                    let accepted = self.accepted_after(&course.sheet, code, leaf)?;
-                    accepted.or_else(|| head.filter(|_| !course.sheet.held_for.contains(&code)))
+                let head = history.sheet.head().map(|it| it.index);
+                if history.compared.contains(&leaf) {
+                    let accepted = self.accepted_after(&history.sheet, code, leaf)?;
+                    accepted.or_else(|| head.filter(|_| !history.sheet.held_for.contains(&code)))
                 } else {
-                    let replaced = self.next_entry(leaf, &course.entries)?;
+                    let replaced = self.next_entry(leaf, &history.entries)?;
                     replaced.or_else(|| later().next().map(|it| it.0)).or(head)
                 }
             }
         };
-        record.settled_by = self.signer_stolen_by(leaf)?.or(settled_by);
+        record.settled_by = self.theft_revocation(leaf)?.or(settled_by);
         Ok(())
     }
 
@@ -303,7 +304,7 @@ impl<T: Tables> View<'_, T> {
 }
 
 /// The kind of a leaf with figures, and the numbers that it states.
-fn stated(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
+fn stated_cells(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
     if let Leaf::Dispute(dispute) = leaf {
         let cells = dispute.cells.iter().map(|it| (it.cell.clone(), it.claimed));
         return Some((RecordKind::Dispute, cells.collect()));

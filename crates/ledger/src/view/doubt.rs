@@ -8,7 +8,7 @@ use merkle::LeafIndex;
 use receipt::leaf::{Decision, Leaf, Scope};
 
 use super::View;
-use super::contest::own_cells;
+use super::contest::contest_cells;
 use crate::outcome::Head;
 use crate::rows::history::{UnitChange, UnitEvent};
 use crate::tables::{Fault, Tables};
@@ -38,16 +38,17 @@ impl<T: Tables> View<'_, T> {
         let Some(((whole, part), sheet)) = rules.zip(self.figures_of(head)?) else {
             return Ok(false);
         };
-        let mut found = caucus::findings(unit, &whole, &sheet);
-        found.retain(|it| {
-            let is_own = own_cells(&it.cells, &part).is_some_and(|cells| !cells.is_empty());
+        let mut findings = caucus::findings(unit, &whole, &sheet);
+        findings.retain(|it| {
+            let is_own = contest_cells(&it.cells, &part).is_some_and(|cells| !cells.is_empty());
             it.code.is_impossible() && (is_own || self.contest.is_none())
         });
-        if !found.is_empty() {
+        if !findings.is_empty() {
             let accepted = self.accepted_codes(unit, head, end)?;
-            found.retain(|it| !accepted.contains(&it.code));
+            findings.retain(|it| !accepted.contains(&it.code));
         }
-        Ok(!found.is_empty() && self.shows(unit)? || self.has_too_many_ballots(unit, head, end)?)
+        Ok(!findings.is_empty() && self.includes_unit(unit)?
+            || self.has_too_many_ballots(unit, head, end)?)
     }
 
     /// No finding says so, and therefore the acceptance of any finding settles it.
@@ -75,11 +76,11 @@ impl<T: Tables> View<'_, T> {
         end: LeafIndex,
     ) -> Result<Vec<FindingCode>, Fault> {
         let mut codes = Vec::new();
-        for (index, ()) in rows::TRAILS.of(self.tables, &Scope::Unit(unit.id.clone()))? {
+        for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.id.clone()))? {
             if let Leaf::Review(review) = &*rows::content(self.tables, index)?
                 && (review.of, &review.decision) == (head.hash, &Decision::Accept)
                 && index < end
-                && self.signer_stolen_by(index)?.is_none_or(|it| it >= end)
+                && self.theft_revocation(index)?.is_none_or(|it| it >= end)
             {
                 let names = review.findings.iter();
                 codes.extend(names.filter_map(|it| FindingCode::parse(it.as_str())));
@@ -89,17 +90,17 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The first leaf that revoked a key of this leaf as stolen.
-    pub(super) fn signer_stolen_by(&self, leaf: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
+    pub(super) fn theft_revocation(&self, leaf: LeafIndex) -> Result<Option<LeafIndex>, Fault> {
         let mut revocations = Vec::new();
         for key in second_entry::signers_of_leaf(self.tables, leaf)? {
-            revocations.extend(second_entry::doubted_by(self.tables, [&key])?);
+            revocations.extend(second_entry::last_theft_revocation(self.tables, [&key])?);
         }
         Ok(revocations.into_iter().min())
     }
 }
 
 /// Whether a leaf may have put a unit in doubt, or ended the doubt.
-pub(super) fn may_change(change: &UnitChange) -> bool {
+pub(super) fn may_change_doubt(change: &UnitChange) -> bool {
     let mut events = change.deeds.iter();
     change.before.head != change.after.head
         || events.any(|it| matches!(it, UnitEvent::Accepted | UnitEvent::Doubted))

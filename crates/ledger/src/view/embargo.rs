@@ -7,7 +7,7 @@ use receipt::leaf::{KeyReference, Place, Role, StatedReason};
 use receipt::{Leaf, ReadRequest};
 
 use super::View;
-use crate::rows::{self, Tenure};
+use crate::rows::{self, GrantState};
 use crate::tables::{Fault, Tables};
 use crate::{embargo, second_entry};
 
@@ -93,7 +93,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         }
         let mut reach = Reach::Nothing;
-        for grant in row.grants.iter().filter(|it| it.tenure != Tenure::Ended) {
+        for grant in row.grants.iter().filter(|it| it.state != GrantState::Ended) {
             reach = reach.max(self.reach_of_place(&key, &grant.place)?);
         }
         Ok(Some(reach))
@@ -128,7 +128,7 @@ impl<T: Tables> View<'_, T> {
         ) else {
             return Ok(false);
         };
-        let figures = second_entry::attested(self.tables, entry.leaf)?;
-        Ok(second_entry::states_enough(&figures, &unit, &rules))
+        let figures = second_entry::attested_figures(self.tables, entry.leaf)?;
+        Ok(second_entry::can_confirm(&figures, &unit, &rules))
     }
 }

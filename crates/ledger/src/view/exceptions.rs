@@ -9,7 +9,7 @@ use merkle::LeafIndex;
 use receipt::leaf::Scope;
 
 use super::View;
-use crate::release;
+use crate::gates;
 use crate::rows::{self, Release};
 use crate::tables::{Fault, Tables};
 
@@ -25,43 +25,43 @@ pub struct Exception {
 impl<T: Tables> View<'_, T> {
     /// The scopes within `scope` whose own act decides the opposite of `release`, in the order of these acts.
     pub fn exceptions(&self, scope: &Scope, release: Release) -> Result<Vec<Exception>, Fault> {
-        let mut found: BTreeMap<LeafIndex, Exception> = BTreeMap::new();
+        let mut exceptions: BTreeMap<LeafIndex, Exception> = BTreeMap::new();
         for (narrower, row) in rows::GATES.all(self.tables)? {
             if row.release != release && self.is_within(&narrower, scope)? {
                 let exception = Exception {
                     scope: narrower,
                     reported: 0,
                 };
-                found.insert(row.by, exception);
+                exceptions.insert(row.by, exception);
             }
         }
-        let roster = if found.is_empty() {
+        let roster = if exceptions.is_empty() {
             None
         } else {
             self.shared_roster()?
         };
         for unit in roster.iter().flat_map(|roster| roster.units()) {
-            let decides = release::of_unit(self.tables, unit)?;
-            if let Some(exception) = decides.and_then(|row| found.get_mut(&row.by))
+            let gate = gates::of_unit(self.tables, unit)?;
+            if let Some(exception) = gate.and_then(|row| exceptions.get_mut(&row.by))
                 && self.head(&unit.id)?.is_some()
             {
                 exception.reported = exception.reported.saturating_add(1);
             }
         }
-        Ok(found.into_values().collect())
+        Ok(exceptions.into_values().collect())
     }
 
     /// The acts in force that a new act for `scope` would overrule. A hold overrules only the publish of the same scope;
     /// a publish also overrules the holds of wider scopes.
     pub fn overruled(&self, scope: &Scope, release: Release) -> Result<Vec<LeafIndex>, Fault> {
-        let mut found = Vec::new();
+        let mut overruled = Vec::new();
         for (other, row) in rows::GATES.all(self.tables)? {
             let is_wider = release == Release::Released && self.is_within(scope, &other)?;
             if row.release != release && (other == *scope || is_wider) {
-                found.push(row.by);
+                overruled.push(row.by);
             }
         }
-        Ok(found)
+        Ok(overruled)
     }
 
     /// Units that have left the roster are within no scope, because their figures are never shown.

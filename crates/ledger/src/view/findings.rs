@@ -75,17 +75,17 @@ impl ComparedFinding {
 
 impl<T: Tables> View<'_, T> {
     /// Those of a unit's findings that come from comparisons, with their data.
-    pub fn compared_findings(&self, recorded: &UnitView) -> Result<Vec<ComparedFinding>, Fault> {
-        let (unit, rules) = (&recorded.unit, self.shared_rules()?);
+    pub fn compared_findings(&self, unit_view: &UnitView) -> Result<Vec<ComparedFinding>, Fault> {
+        let (unit, rules) = (&unit_view.unit, self.shared_rules()?);
         let (Some(rules), Some(source), Some(worksheet)) =
-            (rules, &recorded.source, &recorded.worksheet)
+            (rules, &unit_view.source, &unit_view.worksheet)
         else {
             return Ok(Vec::new());
         };
         let rules = rules.of_unit(unit);
-        let mut found = self.duplicates(unit, rules, worksheet)?;
-        found.extend(self.other_records(unit, rules, (source.figures, worksheet))?);
-        Ok(found)
+        let mut findings = self.duplicates(unit, rules, worksheet)?;
+        findings.extend(self.other_records(unit, rules, (source.figures, worksheet))?);
+        Ok(findings)
     }
 
     pub(super) fn findings_of(
@@ -95,14 +95,14 @@ impl<T: Tables> View<'_, T> {
         sheet: &SheetRow,
         worksheet: Option<&Worksheet>,
     ) -> Result<Vec<UnitFinding>, Fault> {
-        let mut found = match (&sheet.head, worksheet) {
+        let mut findings = match (&sheet.head, worksheet) {
             (Some(head), Some(worksheet)) => self.findings_of_head(unit, sheet, head, worksheet)?,
-            (Some(_) | None, _) => self.findings_of_silence(unit, membership)?,
+            (Some(_) | None, _) => self.findings_without_report(unit, membership)?,
         };
         if let Some(by) = sheet.changed_after {
             let figures = format!("leaf {} changed figures that had been shown", by.get());
             let code = FindingCode::ChangedAfterPublication;
-            found.push(Finding::new(code, Vec::new(), figures));
+            findings.push(Finding::new(code, Vec::new(), figures));
         }
         let state = |code: FindingCode| match code.severity() {
             Severity::Warning | Severity::Evidence => FindingState::Noted,
@@ -111,7 +111,7 @@ impl<T: Tables> View<'_, T> {
                 .settled_by(code)
                 .map_or(FindingState::Noted, FindingState::Settled),
         };
-        Ok(found
+        Ok(findings
             .into_iter()
             .map(|finding| UnitFinding {
                 state: state(finding.code),
@@ -120,7 +120,7 @@ impl<T: Tables> View<'_, T> {
             .collect())
     }
 
-    fn findings_of_silence(
+    fn findings_without_report(
         &self,
         unit: &Unit,
         membership: &Membership,
@@ -131,7 +131,7 @@ impl<T: Tables> View<'_, T> {
         let total = ((None, Basis::Reported), county.clone());
         let total = rows::COUNTY_TOTALS.get(self.tables, &total)?;
         let reported = total.map_or(0, |total| total.units);
-        let units = rows::AREA_UNITS.get(self.tables, &Area::of(&unit.kind))?;
+        let units = rows::AREA_UNITS.get(self.tables, &Area::from_kind(&unit.kind))?;
         let units = units.unwrap_or(0);
         Ok(if caucus::silent_while_neighbours_report(reported, units) {
             alloc::vec![Finding::silent_while_neighbours_report(reported, units)]
@@ -152,33 +152,33 @@ impl<T: Tables> View<'_, T> {
             return Ok(Vec::new());
         };
         let rules = rules.of_unit(unit);
-        let mut found = caucus::findings(unit, rules, worksheet);
+        let mut findings = caucus::findings(unit, rules, worksheet);
         let duplicates = self.duplicates(unit, rules, worksheet)?;
-        found.extend(duplicates.into_iter().map(|it| it.finding));
+        findings.extend(duplicates.into_iter().map(|it| it.finding));
         for (group, _) in rows::WITHDRAWN.all(self.tables)? {
-            found.extend(Finding::withdrawn_group(rules, &group, worksheet));
+            findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
         for group in added_groups::missed_groups(self.tables, unit, rules, worksheet)? {
-            found.push(Finding::missing_group(rules, group));
+            findings.push(Finding::missing_group(rules, group));
         }
-        let of_records = self.other_records(unit, rules, (head.figures, worksheet))?;
-        found.extend(of_records.into_iter().map(|it| it.finding));
+        let from_records = self.other_records(unit, rules, (head.figures, worksheet))?;
+        findings.extend(from_records.into_iter().map(|it| it.finding));
         for key in self.doubted_keys(unit, sheet, head)? {
-            found.push(Finding::key_doubted(key.name.as_str()));
+            findings.push(Finding::key_doubted(key.name.as_str()));
         }
-        if let Some(asked) = sheet.asked {
-            found.push(Finding::asked(&self.words_of(asked)?));
+        if let Some(review) = sheet.asked_by {
+            findings.push(Finding::asked(&self.review_reason(review)?));
         }
-        if let Some(kept) = sheet.kept {
-            found.push(Finding::held_by_review(&self.words_of(kept)?));
+        if let Some(review) = sheet.held_by {
+            findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
-        if let Some(closed) = self.late_by(sheet)? {
-            found.push(Finding::late_report(head.figures.get(), closed.get()));
+        if let Some(closed) = self.missed_close(sheet)? {
+            findings.push(Finding::late_report(head.figures.get(), closed.get()));
         }
-        Ok(found)
+        Ok(findings)
     }
 
-    /// The findings for units with the same counts. For each print only the first [`count_hashes::MOST_PARTNERS`] units are
+    /// The findings for units with the same counts. For each print only the first [`count_hashes::MAX_PARTNERS`] units are
     /// compared.
     fn duplicates(
         &self,
@@ -186,26 +186,26 @@ impl<T: Tables> View<'_, T> {
         rules: &Rules,
         worksheet: &Worksheet,
     ) -> Result<Vec<ComparedFinding>, Fault> {
-        let mut found = Vec::new();
+        let mut findings = Vec::new();
         let partners = |print| -> Result<Vec<UnitId>, Fault> {
             let partners = count_hashes::partners(self.tables, &unit.id, print)?;
             Ok(partners.into_iter().map(|(partner, _)| partner).collect())
         };
-        let hashed = CountHashes::of(rules, worksheet);
-        let same_row = partners(hashed.all)?;
-        for (column, print) in hashed.columns {
+        let hashes = CountHashes::new(rules, worksheet);
+        let same_row = partners(hashes.all)?;
+        for (column, print) in hashes.columns {
             let mut same_half = partners(Some(print))?;
             same_half.retain(|partner| !same_row.contains(partner));
             if !same_half.is_empty() {
                 let finding = Finding::duplicate_half(rules, column, &same_half);
-                found.push(ComparedFinding::of_units(finding, same_half));
+                findings.push(ComparedFinding::of_units(finding, same_half));
             }
         }
         if !same_row.is_empty() {
             let finding = Finding::duplicate_row(rules, &same_row);
-            found.push(ComparedFinding::of_units(finding, same_row));
+            findings.push(ComparedFinding::of_units(finding, same_row));
         }
-        Ok(found)
+        Ok(findings)
     }
 
     /// The findings for rivals and attestations that differ from the head, and for rivals that repeat it.
@@ -215,19 +215,19 @@ impl<T: Tables> View<'_, T> {
         rules: &Rules,
         (source, head): (LeafIndex, &Worksheet),
     ) -> Result<Vec<ComparedFinding>, Fault> {
-        let mut found = Vec::new();
+        let mut findings = Vec::new();
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
                 RivalStanding::Agrees if index == source => {}
                 RivalStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
-                    found.push(ComparedFinding::of_units(finding, Vec::new()));
+                    findings.push(ComparedFinding::of_units(finding, Vec::new()));
                 }
                 RivalStanding::Differs => {
                     let figures = rows::worksheet_of(self.tables, index)?.completed(rules);
                     let differences = caucus::differences(rules, head, &figures);
-                    found.push(ComparedFinding::of_record(
+                    findings.push(ComparedFinding::of_record(
                         Finding::rival_differs,
                         differences,
                     ));
@@ -241,13 +241,13 @@ impl<T: Tables> View<'_, T> {
             let mut newest_first = entries.iter().rev().map(|(_, entry)| entry);
             if let Some(entry) = newest_first.find(|it| second_entry::differs_from(it, head)) {
                 let differences = caucus::differences(rules, head, &entry.worksheet);
-                found.push(ComparedFinding::of_record(
+                findings.push(ComparedFinding::of_record(
                     Finding::attest_differs,
                     differences,
                 ));
             }
         }
-        Ok(found)
+        Ok(findings)
     }
 
     /// The stolen keys that signed the head, a record that would confirm it, or a review of it.
@@ -285,7 +285,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The close, if the head's figures came after it. An adopted recanvass or recount is not a report, and never late.
-    pub(super) fn late_by(&self, sheet: &SheetRow) -> Result<Option<LeafIndex>, Fault> {
+    pub(super) fn missed_close(&self, sheet: &SheetRow) -> Result<Option<LeafIndex>, Fault> {
         let Some(row) = &sheet.head else {
             return Ok(None);
         };
@@ -298,7 +298,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The reason that a review states.
-    fn words_of(&self, review: LeafIndex) -> Result<String, Fault> {
+    fn review_reason(&self, review: LeafIndex) -> Result<String, Fault> {
         let content = rows::content(self.tables, review)?;
         let Leaf::Review(review) = &*content else {
             return Ok(String::new());

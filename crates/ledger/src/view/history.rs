@@ -46,7 +46,9 @@ impl<T: Tables> View<'_, T> {
     /// What the leaf `index` did to units, without reading the leaf itself: acts about a county or about everything
     /// name no units here.
     pub fn unit_changes(&self, index: LeafIndex) -> Result<Vec<UnitChange>, Fault> {
-        Ok(rows::MOVED.get(self.tables, &index)?.unwrap_or_default())
+        Ok(rows::UNIT_CHANGES
+            .get(self.tables, &index)?
+            .unwrap_or_default())
     }
 
     /// The figures that counted while this was a unit's head: those of its leaf, or of the record that a review took.
@@ -85,8 +87,8 @@ impl<T: Tables> View<'_, T> {
     pub fn trail(&self, id: &UnitId) -> Result<Vec<LeafChange>, Fault> {
         let unit = match rows::UNITS.get(self.tables, id)? {
             Some(unit) => unit,
-            None => match rows::GONE.get(self.tables, id)? {
-                Some(gone) => gone.unit()?,
+            None => match rows::REMOVED.get(self.tables, id)? {
+                Some(removed) => removed.unit()?,
                 None => return Ok(Vec::new()),
             },
         };
@@ -96,7 +98,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut leaves = Vec::new();
         for scope in &scopes {
-            leaves.extend(rows::TRAILS.of(self.tables, scope)?);
+            leaves.extend(rows::TRAILS.with_prefix(self.tables, scope)?);
         }
         leaves.sort_unstable();
         let mut trail = Vec::with_capacity(leaves.len());
@@ -122,7 +124,7 @@ impl<T: Tables> View<'_, T> {
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
     pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
-        let trail = rows::TRAILS.of(self.tables, &Scope::Unit(id.clone()))?;
+        let trail = rows::TRAILS.with_prefix(self.tables, &Scope::Unit(id.clone()))?;
         for (index, ()) in trail.into_iter().rev() {
             let leaf = rows::leaf_ref(self.tables, index)?;
             if let Leaf::Submission(report) = &*rows::content_of(self.tables, &leaf)?

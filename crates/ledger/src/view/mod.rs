@@ -54,13 +54,13 @@ pub use unit::{
 };
 pub use worth::Worth;
 
+use crate::apply_error::ApplyError;
 use crate::changes::EMPTY_DIGEST;
 use crate::command::UnixMillis;
 use crate::keys;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{self, Counts, VoucherRow};
 use crate::rule_level::{RuleChange, RuleLevel};
-use crate::stop::Stop;
 use crate::tables::{Fault, Table, Tables};
 use crate::totals::{self, HeldUnits};
 
@@ -189,9 +189,12 @@ impl<'a, T: Tables> View<'a, T> {
         index: LeafIndex,
         size: TreeSize,
     ) -> Result<InclusionProof, ProveError<Fault>> {
-        let held = self.tree_size().map_err(ProveError::Nodes)?;
-        if size > held {
-            return Err(ProveError::NotInTree { index, size: held });
+        let tree_size = self.tree_size().map_err(ProveError::Nodes)?;
+        if size > tree_size {
+            return Err(ProveError::NotInTree {
+                index,
+                size: tree_size,
+            });
         }
         merkle::prove_inclusion(&StoredNodes(self.tables), index, size)
     }
@@ -202,9 +205,12 @@ impl<'a, T: Tables> View<'a, T> {
         from: TreeSize,
         to: TreeSize,
     ) -> Result<ConsistencyProof, ProveError<Fault>> {
-        let held = self.tree_size().map_err(ProveError::Nodes)?;
-        if to > held {
-            return Err(ProveError::NotAnExtension { from, to: held });
+        let tree_size = self.tree_size().map_err(ProveError::Nodes)?;
+        if to > tree_size {
+            return Err(ProveError::NotAnExtension {
+                from,
+                to: tree_size,
+            });
         }
         merkle::prove_consistency(&StoredNodes(self.tables), from, to)
     }
@@ -269,8 +275,8 @@ impl<'a, T: Tables> View<'a, T> {
         basis: Basis,
     ) -> Result<Vec<(&'r Rules, Results)>, Fault> {
         totals::results(self.tables, rules, basis).map_err(|stop| match stop {
-            Stop::Fault(fault) => fault,
-            Stop::Refused(_) => Fault::Corrupt {
+            ApplyError::Fault(fault) => fault,
+            ApplyError::Refused(_) => Fault::Corrupt {
                 table: Table::CountyTotal,
                 what: "the statewide sums are beyond 64 bits",
             },
@@ -445,15 +451,15 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// A unit's key with this public half, whether it may still sign or not. The card itself does not say that.
     pub fn key_on_card(&self, public: &[u8; 32]) -> Result<Option<KeyReference>, Fault> {
-        let typed: Vec<u8> = [1].iter().chain(public).copied().collect();
-        let public = b64::encode(&typed);
+        let tagged_key: Vec<u8> = [1].iter().chain(public).copied().collect();
+        let public = b64::encode(&tagged_key);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
-        let mut of_units = keys.filter(|(_, row)| {
+        let mut unit_keys = keys.filter(|(_, row)| {
             let is_of_unit = |place: &Place| matches!(place, Place::Slot { .. });
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
                 && keys::public_part(&row.vkey.text) == Some(public.as_str())
         });
-        Ok(of_units.next().map(|(key, _)| key))
+        Ok(unit_keys.next().map(|(key, _)| key))
     }
 
     /// Whether the roll has this voucher for a unit, used or not.
@@ -467,8 +473,8 @@ impl<'a, T: Tables> View<'a, T> {
         let row = rows::KEYS.get(self.tables, &KeyReference::from(key))?;
         let place = Place::Role(role);
         Ok(row.is_some_and(|row| {
-            let stood = row.grant(&place).is_some();
-            row.revoked.is_some() || stood && !row.is_active(&place)
+            let had_role = row.grant(&place).is_some();
+            row.revoked.is_some() || had_role && !row.is_active(&place)
         }))
     }
 

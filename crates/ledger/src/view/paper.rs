@@ -86,10 +86,10 @@ impl<T: Tables> View<'_, T> {
             let leaf = rows::content(self.tables, index)?;
             compared.push((index, compare(&leaf, figures.as_ref(), unit, &rules)));
         }
-        let was_seen_to_agree = |(index, it): &(LeafIndex, _)| {
+        let agreed_before_review = |(index, it): &(LeafIndex, _)| {
             matches!(it, Some((Channel::Paper, Comparison::Equal))) && Some(*index) < sheet.accepted
         };
-        let is_mistyped = compared.iter().any(was_seen_to_agree);
+        let is_mistyped = compared.iter().any(agreed_before_review);
         for (index, comparison) in compared.into_iter().rev() {
             let (state, overruled_by) = match comparison {
                 Some((Channel::Paper, Comparison::Differs(code))) => {
@@ -118,7 +118,7 @@ impl<T: Tables> View<'_, T> {
     /// The leaves of the current figures, the rivals and the second entries, ascending, without those of stolen keys.
     fn trusted_records(&self, unit: &Unit, sheet: &SheetRow) -> Result<Vec<LeafIndex>, Fault> {
         let keys = |signers: &[Signer]| second_entry::keys(signers).cloned().collect();
-        let mut signers = self.typed_sheets(&unit.id)?;
+        let mut signers = self.newest_sheet_entries(&unit.id)?;
         if let Some(head) = &sheet.head {
             signers
                 .entry(head.figures)
@@ -129,7 +129,7 @@ impl<T: Tables> View<'_, T> {
         }
         let mut trusted = Vec::new();
         for (index, signers) in signers {
-            if second_entry::doubted_by(self.tables, &signers)?.is_none() {
+            if second_entry::last_theft_revocation(self.tables, &signers)?.is_none() {
                 trusted.push(index);
             }
         }
@@ -138,9 +138,12 @@ impl<T: Tables> View<'_, T> {
 
     /// Each signer's newest second entry from paper and from a photograph. They come from the trail, because the rows
     /// keep one entry for each signer, and a photograph that she types later must not hide her paper.
-    fn typed_sheets(&self, unit: &UnitId) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
+    fn newest_sheet_entries(
+        &self,
+        unit: &UnitId,
+    ) -> Result<BTreeMap<LeafIndex, Vec<KeyReference>>, Fault> {
         let mut newest = BTreeMap::new();
-        for (index, ()) in rows::TRAILS.of(self.tables, &Scope::Unit(unit.clone()))? {
+        for (index, ()) in rows::TRAILS.with_prefix(self.tables, &Scope::Unit(unit.clone()))? {
             if let Leaf::Attest(attest) = &*rows::content(self.tables, index)?
                 && attest.unit == *unit
                 && matches!(attest.channel, Channel::Paper | Channel::Photo)
@@ -163,7 +166,7 @@ impl<T: Tables> View<'_, T> {
         let Some(review) = sheet.settled_by(code).filter(|review| *review > record) else {
             return Ok(None);
         };
-        Ok(self.signer_stolen_by(review)?.is_none().then_some(review))
+        Ok(self.theft_revocation(review)?.is_none().then_some(review))
     }
 }
 
@@ -192,7 +195,7 @@ fn compare(
         Some(current) if second_entry::differs_from(&attest.figures, current) => {
             Comparison::Differs(FindingCode::AttestDiffers)
         }
-        Some(_) if second_entry::states_enough(&attest.figures, unit, rules) => Comparison::Equal,
+        Some(_) if second_entry::can_confirm(&attest.figures, unit, rules) => Comparison::Equal,
         Some(_) => Comparison::Incomplete,
     };
     Some((attest.channel, comparison))

@@ -4,7 +4,7 @@ use merkle::LeafIndex;
 use note::UnixSeconds;
 
 use super::View;
-use crate::seen;
+use crate::staleness;
 use crate::tables::{Fault, Tables};
 
 /// The version of the manifest that has continued the log from a copy.
@@ -20,9 +20,9 @@ pub struct Recovery {
 impl<T: Tables> View<'_, T> {
     /// The newest recovery, if there was one.
     pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {
-        let Some(by) = seen::newest_recovery(self.tables)? else {
+        let Some(by) = staleness::newest_recovery(self.tables)? else {
             return Ok(None);
         };
-        Ok(seen::signed_at(self.tables, by)?.map(|signed| Recovery { by, signed }))
+        Ok(staleness::signed_at(self.tables, by)?.map(|signed| Recovery { by, signed }))
     }
 }

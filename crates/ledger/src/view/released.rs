@@ -12,7 +12,7 @@ use super::View;
 use crate::assess::sums::CountedHead;
 use crate::rows::{self, Area, GateRow, Release};
 use crate::tables::{Fault, Table, Tables};
-use crate::{release, totals};
+use crate::{gates, totals};
 
 /// The act that decides about a scope.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -50,13 +50,13 @@ pub struct ReleasedResults {
 }
 
 /// By county and by pool.
-type Covered = (BTreeMap<CountyId, Coverage>, BTreeMap<PoolId, Coverage>);
+type AreaCoverage = (BTreeMap<CountyId, Coverage>, BTreeMap<PoolId, Coverage>);
 
 impl<T: Tables> View<'_, T> {
     /// Whether the result pages may show a unit's figures. `None` if it is not on the roster in force.
     pub fn released(&self, id: &UnitId) -> Result<Option<Release>, Fault> {
         match rows::UNITS.get(self.tables, id)? {
-            Some(unit) => release::release_of(self.tables, &unit).map(Some),
+            Some(unit) => gates::release_of(self.tables, &unit).map(Some),
             None => Ok(None),
         }
     }
@@ -65,14 +65,14 @@ impl<T: Tables> View<'_, T> {
     pub fn gate(&self, scope: &Scope) -> Result<GateView, Fault> {
         let row = match scope {
             Scope::All => rows::GATES.get(self.tables, scope)?,
-            Scope::County(county) => release::of_county(self.tables, county)?,
+            Scope::County(county) => gates::of_county(self.tables, county)?,
             Scope::Unit(id) => match rows::UNITS.get(self.tables, id)? {
-                Some(unit) => release::of_unit(self.tables, &unit)?,
+                Some(unit) => gates::of_unit(self.tables, &unit)?,
                 None => rows::GATES.get(self.tables, scope)?,
             },
         };
         Ok(GateView {
-            release: release(row),
+            release: gate_release(row),
             by: row.map(|row| row.by),
         })
     }
@@ -89,41 +89,41 @@ impl<T: Tables> View<'_, T> {
     /// As [`View::released_results`], on several bases in their order. Empty before the first manifest. The roster is
     /// read once for all of them, which is most of the work if few units have gates of their own.
     pub fn released_results_on(&self, bases: &[Basis]) -> Result<Vec<ReleasedResults>, Fault> {
-        let Some(ground) = self.ground()? else {
+        let Some(inputs) = self.result_inputs()? else {
             return Ok(Vec::new());
         };
-        let reported = self.released_totals(Basis::Reported, &ground)?;
-        let (counties, pools) = self.coverage(&ground.roster, &reported)?;
-        let shown = bases.iter().map(|basis| {
-            let of_basis = match basis {
+        let reported = self.released_totals(Basis::Reported, &inputs)?;
+        let (counties, pools) = self.coverage(&inputs.roster, &reported)?;
+        let sums = bases.iter().map(|basis| {
+            let basis_sums = match basis {
                 Basis::Reported => None,
-                Basis::Recomputed | Basis::Verified => Some(self.released_totals(*basis, &ground)?),
+                Basis::Recomputed | Basis::Verified => Some(self.released_totals(*basis, &inputs)?),
             };
-            let shown = of_basis.as_ref().unwrap_or(&reported);
+            let sums = basis_sums.as_ref().unwrap_or(&reported);
             Ok(ReleasedResults {
-                results: self.results_of_released(*basis, shown, &ground)?,
-                units: shown.units(),
+                results: self.results_of_released(*basis, sums, &inputs)?,
+                units: sums.units(),
                 counties: counties.clone(),
                 pools: pools.clone(),
             })
         });
-        shown.collect()
+        sums.collect()
     }
 
     /// The results of these released sums. With contests the sums count only units, and each contest is added up.
     fn results_of_released(
         &self,
         basis: Basis,
-        shown: &Totals,
-        ground: &ResultInputs,
+        sums: &Totals,
+        inputs: &ResultInputs,
     ) -> Result<Results, Fault> {
         let ResultInputs {
             roster,
             rules,
             scale,
-        } = ground;
+        } = inputs;
         if !rules.has_contests() {
-            let results = shown.results(basis, roster.counties(), rules, scale);
+            let results = sums.results(basis, roster.counties(), rules, scale);
             return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
         }
         let mut parts = Vec::new();
@@ -136,17 +136,17 @@ impl<T: Tables> View<'_, T> {
 
     /// How many released units the sums on one basis include. On the verified basis only verified units count.
     pub fn released_units(&self, basis: Basis) -> Result<u64, Fault> {
-        let Some(ground) = self.ground()? else {
+        let Some(inputs) = self.result_inputs()? else {
             return Ok(0);
         };
-        Ok(self.released_totals(basis, &ground)?.units())
+        Ok(self.released_totals(basis, &inputs)?.units())
     }
 
     /// The coverage of each area. It counts units, whatever their figures are worth.
-    fn coverage(&self, roster: &Roster, released: &Totals) -> Result<Covered, Fault> {
+    fn coverage(&self, roster: &Roster, released: &Totals) -> Result<AreaCoverage, Fault> {
         let reported = self.totals(Basis::Reported)?;
         let verified = self.totals(Basis::Verified)?;
-        let (mut counties, mut pools) = Covered::default();
+        let (mut counties, mut pools) = AreaCoverage::default();
         for (area, units) in self.area_units(roster)? {
             let count = |sums: &Totals| match &area {
                 Area::County(id) => sums.counties.get(id).map_or(0, |sum| sum.units),
@@ -166,7 +166,7 @@ impl<T: Tables> View<'_, T> {
         Ok((counties, pools))
     }
 
-    fn ground(&self) -> Result<Option<ResultInputs>, Fault> {
+    fn result_inputs(&self) -> Result<Option<ResultInputs>, Fault> {
         let (Some(roster), Some(rules), Some(scale)) =
             (self.shared_roster()?, self.shared_rules()?, self.scale()?)
         else {
@@ -180,38 +180,41 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The sums of the released units.
-    fn released_totals(&self, basis: Basis, ground: &ResultInputs) -> Result<Totals, Fault> {
+    fn released_totals(&self, basis: Basis, inputs: &ResultInputs) -> Result<Totals, Fault> {
         let Totals {
-            counties: mut shown,
+            counties: mut county_sums,
             mut pools,
             ..
         } = self.totals(basis)?;
-        let of_everything = release(rows::GATES.get(self.tables, &Scope::All)?);
-        if of_everything == Release::Withheld {
+        let global_release = gate_release(rows::GATES.get(self.tables, &Scope::All)?);
+        if global_release == Release::Withheld {
             pools.clear();
         }
         let mut counties = BTreeMap::new();
-        for county in ground.roster.counties() {
-            let gate = release(release::of_county(self.tables, &county.id)?);
+        for county in inputs.roster.counties() {
+            let gate = gate_release(gates::of_county(self.tables, &county.id)?);
             if gate == Release::Withheld {
-                shown.remove(&county.id);
+                county_sums.remove(&county.id);
             }
             counties.insert(county.id.clone(), gate);
         }
-        let mut sums =
-            Totals::of_areas(shown, pools, (&ground.rules, &ground.roster, &ground.scale))
-                .map_err(|_| TOO_LARGE)?;
+        let mut sums = Totals::of_areas(
+            county_sums,
+            pools,
+            (&inputs.rules, &inputs.roster, &inputs.scale),
+        )
+        .map_err(|_| TOO_LARGE)?;
         for (scope, row) in rows::GATES.all(self.tables)? {
             let Scope::Unit(id) = scope else { continue };
             let Some(unit) = rows::UNITS.get(self.tables, &id)? else {
                 continue;
             };
-            let of_area = match &unit.kind {
+            let area_release = match &unit.kind {
                 Kind::Precinct { county, .. } => counties.get(county).copied(),
-                Kind::Satellite { .. } => Some(of_everything),
+                Kind::Satellite { .. } => Some(global_release),
             };
-            if of_area != Some(row.release) {
-                self.except(&mut sums, basis, &unit, row.release, ground)?;
+            if area_release != Some(row.release) {
+                self.apply_unit_override(&mut sums, basis, &unit, row.release, inputs)?;
             }
         }
         totals::share_attendance(self.tables, &mut sums)?;
@@ -219,19 +222,19 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Adds a released unit to the sums of a withheld area, or subtracts a withheld unit from those of a released area.
-    fn except(
+    fn apply_unit_override(
         &self,
         sums: &mut Totals,
         basis: Basis,
         unit: &Unit,
         release: Release,
-        ground: &ResultInputs,
+        inputs: &ResultInputs,
     ) -> Result<(), Fault> {
         let ResultInputs {
             roster,
             rules,
             scale,
-        } = ground;
+        } = inputs;
         let sheet = rows::sheet(self.tables, &unit.id)?;
         let Some(head) = &sheet.head else {
             return Ok(());
@@ -242,7 +245,7 @@ impl<T: Tables> View<'_, T> {
             worksheet: &worksheet,
             standing: sheet.standing(),
         };
-        let Some((_, counts)) = head.on(basis, rules) else {
+        let Some((_, counts)) = head.contribution(basis, rules) else {
             return Ok(());
         };
         match release {
@@ -265,6 +268,6 @@ const TOO_LARGE: Fault = Fault::Corrupt {
     what: "the sums of the released units are beyond 64 bits",
 };
 
-fn release(row: Option<GateRow>) -> Release {
+fn gate_release(row: Option<GateRow>) -> Release {
     row.map_or(Release::Withheld, |row| row.release)
 }

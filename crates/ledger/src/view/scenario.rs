@@ -93,7 +93,7 @@ impl Scenario {
     }
 
     /// Puts a unit's whole sheet in doubt, or with `None` ends the doubt. Returns whether that is a change.
-    fn doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
+    fn set_doubt(&mut self, unit: &Unit, sheet: Option<Worksheet>) -> bool {
         match sheet.and_then(|it| it.part(&self.rules)) {
             Some(sheet) => self
                 .doubted
@@ -125,8 +125,8 @@ impl<T: Tables> View<'_, T> {
             scale,
         };
         for unit in roster.precincts() {
-            if self.shows(unit)? && self.is_in_doubt(unit)? {
-                scenario.doubt(unit, self.sheet_of(self.head(&unit.id)?)?);
+            if self.includes_unit(unit)? && self.is_in_doubt(unit)? {
+                scenario.set_doubt(unit, self.sheet_of(self.head(&unit.id)?)?);
             }
         }
         Ok(Some(scenario))
@@ -139,7 +139,7 @@ impl<T: Tables> View<'_, T> {
         for change in self
             .unit_changes(leaf)?
             .into_iter()
-            .filter(doubt::may_change)
+            .filter(doubt::may_change_doubt)
         {
             let unit = rows::known_unit(self.tables, &change.unit)?;
             let Some(unit) = unit.filter(|it| !scenario.roster.is_test_line(it)) else {
@@ -155,7 +155,7 @@ impl<T: Tables> View<'_, T> {
                 .head
                 .map(|head| self.was_in_doubt(&unit, &head, leaf));
             let was_in_doubt = doubted.transpose()? == Some(true);
-            if scenario.doubt(&unit, before.filter(|_| was_in_doubt)) || has_moved {
+            if scenario.set_doubt(&unit, before.filter(|_| was_in_doubt)) || has_moved {
                 changed.push(unit);
             }
         }

@@ -31,17 +31,18 @@ impl<T: Tables> View<'_, T> {
     /// Every unit of `roster`, ascending by id.
     pub fn unit_summaries<'r>(&self, roster: &'r Roster) -> Result<Vec<UnitSummary<'r>>, Fault> {
         let gates = rows::GATES.all(self.tables)?;
-        let (mut of_all, mut of_county, mut of_unit) = (None, BTreeMap::new(), BTreeMap::new());
+        let (mut global_gate, mut county_gates, mut unit_gates) =
+            (None, BTreeMap::new(), BTreeMap::new());
         for gate in &gates {
             match &gate.0 {
-                Scope::All => of_all = Some(gate),
-                Scope::County(id) => of_county.extend([(id, gate)]),
-                Scope::Unit(id) => of_unit.extend([(id, gate)]),
+                Scope::All => global_gate = Some(gate),
+                Scope::County(id) => county_gates.extend([(id, gate)]),
+                Scope::Unit(id) => unit_gates.extend([(id, gate)]),
             }
         }
         let summaries = roster.units().map(|unit| {
-            let county = unit.county().and_then(|county| of_county.get(county));
-            let gate = of_unit.get(&unit.id).or(county).copied().or(of_all);
+            let county = unit.county().and_then(|county| county_gates.get(county));
+            let gate = unit_gates.get(&unit.id).or(county).copied().or(global_gate);
             let sheet = rows::sheet(self.tables, &unit.id)?;
             let settled = sheet.settled.iter().map(|(code, _)| code);
             let settled = settled.filter(|code| !unit.is_excused_from(**code));

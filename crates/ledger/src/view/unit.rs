@@ -11,11 +11,11 @@ use receipt::leaf::{Answered, KeyReference};
 use super::View;
 use super::findings::UnitFinding;
 use super::membership::Membership;
+use crate::gates;
 use crate::outcome::{Head, LeafRef};
-use crate::release;
 use crate::rows::{
-    self, CountKind, GoneRow, HeadOrigin, OtherRecords, Release, RivalRow, RivalStanding, SheetRow,
-    Signer,
+    self, CountKind, HeadOrigin, OtherRecords, Release, RemovedRow, RivalRow, RivalStanding,
+    SheetRow, Signer,
 };
 use crate::second_entry;
 use crate::tables::{Fault, Tables};
@@ -187,7 +187,7 @@ impl Mark {
         }
     }
 
-    const fn of(set: bool) -> Self {
+    const fn from_bool(set: bool) -> Self {
         if set { Self::Set } else { Self::Unset }
     }
 }
@@ -200,16 +200,16 @@ impl<T: Tables> View<'_, T> {
             else {
                 return Ok(None);
             };
-            return Ok(self.shows(&unit.unit)?.then(|| unit.part(&part)));
+            return Ok(self.includes_unit(&unit.unit)?.then(|| unit.part(&part)));
         }
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
             return self.unit_view(unit, Membership::InForce).map(Some);
         }
-        let Some(gone) = rows::GONE.get(self.tables, id)? else {
+        let Some(removed) = rows::REMOVED.get(self.tables, id)? else {
             return Ok(None);
         };
-        let unit = gone.unit()?;
-        let GoneRow { by, into, .. } = gone;
+        let unit = removed.unit()?;
+        let RemovedRow { by, into, .. } = removed;
         let membership = match into {
             None => Membership::Closed { by },
             Some(into) => Membership::Merged { by, into },
@@ -220,7 +220,7 @@ impl<T: Tables> View<'_, T> {
     /// Whether the roster has or had the unit. Unlike [`View::unit`] it reads no other unit.
     pub fn knows_unit(&self, id: &UnitId) -> Result<bool, Fault> {
         Ok(rows::UNITS.get(self.tables, id)?.is_some()
-            || rows::GONE.get(self.tables, id)?.is_some())
+            || rows::REMOVED.get(self.tables, id)?.is_some())
     }
 
     /// All findings of a unit, those of its sheet first. Empty if the roster never had it.
@@ -253,7 +253,7 @@ impl<T: Tables> View<'_, T> {
             findings: self.findings_of(&unit, &membership, &sheet, worksheet.as_ref())?,
             rivals: self.rivals(&unit.id)?,
             attests: self.attests(&unit, worksheet.as_ref())?,
-            release: release::release_of(tables, &unit)?,
+            release: gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
             held_for: sheet.held_for,
             witnesses: sheet.witnesses,
@@ -271,24 +271,24 @@ impl<T: Tables> View<'_, T> {
         disputes: &[DisputeView],
         counts_again: &[CountAgainView],
     ) -> Result<Marks, Fault> {
-        let counted = |kind| Mark::of(counts_again.iter().any(|count| count.kind == kind));
+        let counted = |kind| Mark::from_bool(counts_again.iter().any(|count| count.kind == kind));
         Ok(Marks {
-            corrected: Mark::of(sheet.head().is_some_and(|head| head.seq > 1)),
-            disputed: Mark::of(disputes.iter().any(|dispute| dispute.answer.is_none())),
+            corrected: Mark::from_bool(sheet.head().is_some_and(|head| head.seq > 1)),
+            disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
             recanvassed: counted(CountKind::Recanvass),
             recounted: counted(CountKind::Recount),
-            late: Mark::of(self.late_by(sheet)?.is_some()),
+            late: Mark::from_bool(self.missed_close(sheet)?.is_some()),
         })
     }
 
     fn rivals(&self, unit: &UnitId) -> Result<Vec<RivalView>, Fault> {
         let mut rows = Vec::new();
-        for beside in [
+        for record_group in [
             OtherRecords::Rivals,
             OtherRecords::Superseded,
             OtherRecords::SetAside,
         ] {
-            rows.extend(rows::RIVALS.of(self.tables, &beside(unit.clone()))?);
+            rows.extend(rows::RIVALS.with_prefix(self.tables, &record_group(unit.clone()))?);
         }
         rows.sort_unstable_by_key(|(index, _)| *index);
         let view = |(index, row): (LeafIndex, RivalRow)| RivalView {
@@ -316,7 +316,7 @@ impl<T: Tables> View<'_, T> {
             let standing = match head {
                 None => AttestStanding::Waits,
                 Some(head) if second_entry::differs_from(figures, head) => AttestStanding::Differs,
-                Some(_) if second_entry::states_enough(figures, unit, &rules) => {
+                Some(_) if second_entry::can_confirm(figures, unit, &rules) => {
                     AttestStanding::Agrees
                 }
                 Some(_) => AttestStanding::Incomplete,
@@ -332,7 +332,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     fn disputes(&self, unit: &UnitId) -> Result<Vec<DisputeView>, Fault> {
-        let rows = rows::DISPUTES.of(self.tables, unit)?.into_iter();
+        let rows = rows::DISPUTES.with_prefix(self.tables, unit)?.into_iter();
         Ok(rows
             .map(|(index, row)| DisputeView {
                 leaf: LeafRef {
@@ -348,7 +348,7 @@ impl<T: Tables> View<'_, T> {
 
     fn counts_again(&self, unit: &UnitId) -> Result<Vec<CountAgainView>, Fault> {
         let mut views = Vec::new();
-        for (index, row) in rows::COUNTS_AGAIN.of(self.tables, unit)? {
+        for (index, row) in rows::RECOUNTS.with_prefix(self.tables, unit)? {
             views.push(CountAgainView {
                 leaf: LeafRef {
                     index,
@@ -371,7 +371,7 @@ impl<T: Tables> View<'_, T> {
                 *count = count.saturating_add(1);
             }
         }
-        let mut found = Vec::new();
+        let mut open_units = Vec::new();
         for unit in self.units()? {
             let sheet = rows::sheet(self.tables, &unit.id)?;
             let disputes = disputed.get(&unit.id).copied().unwrap_or(0);
@@ -381,7 +381,7 @@ impl<T: Tables> View<'_, T> {
                 Standing::Received | Standing::Verified => disputes > 0,
             };
             if is_open {
-                found.push(OpenUnit {
+                open_units.push(OpenUnit {
                     unit,
                     standing,
                     held_for: sheet.held_for,
@@ -389,7 +389,7 @@ impl<T: Tables> View<'_, T> {
                 });
             }
         }
-        Ok(found)
+        Ok(open_units)
     }
 }
 

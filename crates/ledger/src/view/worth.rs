@@ -44,7 +44,7 @@ impl Worth {
             .rules
             .award()
             .and_then(|_| self.rules.form().result().columns().next());
-        let given = delegates.into_iter().flat_map(|column| {
+        let cells = delegates.into_iter().flat_map(|column| {
             let groups = self.rules.groups().iter();
             groups.map(move |group| {
                 (
@@ -53,6 +53,6 @@ impl Worth {
                 )
             })
         });
-        sheet.clone().with(given)
+        sheet.clone().with(cells)
     }
 }

@@ -6,7 +6,7 @@ use crate::tables::Fault;
 
 /// Why an act stopped: it was refused, or the state cannot be read.
 #[derive(Debug, derive_more::From)]
-pub(crate) enum Stop {
+pub(crate) enum ApplyError {
     Refused(Refusal),
     Fault(Fault),
 }

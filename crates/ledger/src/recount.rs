@@ -7,13 +7,13 @@
 use caucus::Refusal;
 use receipt::leaf::{Answered, CountAgain};
 
+use crate::apply_error::ApplyError;
 use crate::draft::Draft;
-use crate::head::{Change, LookedAt};
+use crate::head::{Change, ReviewedRivals};
 use crate::intake::Authentic;
 use crate::outcome::{Head, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, CountAgainRow, CountKind, HeadOrigin, HeadRow};
-use crate::stop::Stop;
+use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
 use crate::stray;
 use crate::tables::Tables;
 
@@ -24,15 +24,15 @@ pub(crate) fn record<T: Tables>(
     authentic: &Authentic,
     count: &CountAgain,
     kind: CountKind,
-) -> Result<Outcome, Stop> {
+) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(draft)?.ok_or(Refusal::NoManifest)?;
     let has_votes = !count.figures.worksheet.is_zero();
     let unit = stray::counted_unit(draft, &rules, &count.unit, has_votes)?;
     if unit.is_none() {
         stray::check(draft, authentic, &count.unit)?;
     }
-    let own = rows::rules_of(draft, &rules, &count.unit)?;
-    if !count.figures.worksheet.lists_cells_of(own) {
+    let unit_rules = rows::rules_of(draft, &rules, &count.unit)?;
+    if !count.figures.worksheet.lists_cells_of(unit_rules) {
         return Err(Refusal::WrongGroups.into());
     }
     let Some(unit) = unit else {
@@ -41,13 +41,13 @@ pub(crate) fn record<T: Tables>(
     let before = rows::sheet(draft, &unit.id)?;
 
     let leaf = draft.append_note(authentic)?;
-    let row = CountAgainRow {
+    let row = RecountRow {
         hash: leaf.hash,
         kind,
         adopted: count.adopt,
     };
-    draft.put(rows::COUNTS_AGAIN, &(unit.id.clone(), leaf.index), row);
-    draft.did(
+    draft.put(rows::RECOUNTS, &(unit.id.clone(), leaf.index), row);
+    draft.add_event(
         &unit.id,
         match kind {
             CountKind::Recanvass => UnitEvent::Recanvassed,
@@ -56,7 +56,7 @@ pub(crate) fn record<T: Tables>(
     );
     if count.adopt == Answered::Yes {
         let seq = before.head().map_or(0, |head| head.seq).saturating_add(1);
-        draft.did(&unit.id, UnitEvent::Adopted);
+        draft.add_event(&unit.id, UnitEvent::Adopted);
         let change = Change {
             unit: &unit,
             rules: &rules,
@@ -73,7 +73,7 @@ pub(crate) fn record<T: Tables>(
             }),
             figures: Some(&count.figures.worksheet),
             by: leaf.index,
-            looked_at: LookedAt::All,
+            reviewed: ReviewedRivals::All,
         };
         change.apply(draft)?;
     }

@@ -20,9 +20,9 @@ use note::UnixSeconds;
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, Scope};
 
+use crate::apply_error::ApplyError;
 use crate::rows::{self, Release};
 use crate::rule_level::RuleLevel;
-use crate::stop::Stop;
 use crate::tables::{Fault, Tables};
 use crate::{barriers, certified};
 
@@ -31,21 +31,21 @@ const SLOW_CLOCK_SECONDS: u64 = 300;
 
 /// How much of the log the signers of an act had seen.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Seen {
+pub(crate) struct SignerKnowledge {
     /// The leaf that the act's id names.
     pub(crate) named: Option<LeafIndex>,
     time: UnixSeconds,
 }
 
-impl Seen {
-    pub(crate) fn by<T: Tables>(tables: &T, act: &Leaf) -> Result<Self, Fault> {
+impl SignerKnowledge {
+    pub(crate) fn of_act<T: Tables>(tables: &T, act: &Leaf) -> Result<Self, Fault> {
         let Some(header) = act.header() else {
             let (named, time) = (None, UnixSeconds::new(0));
             return Ok(Self { named, time });
         };
-        let found = rows::LEAF_HASHES.under(tables, header.named(), 1)?;
+        let matches = rows::LEAF_HASHES.under(tables, header.named(), 1)?;
         Ok(Self {
-            named: found.first().map(|(_, index)| *index),
+            named: matches.first().map(|(_, index)| *index),
             time: header.time,
         })
     }
@@ -81,7 +81,7 @@ impl Seen {
 }
 
 /// With safeguards, refuses an act that a later leaf has overtaken, and a certification that is dated before its totals.
-pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), Stop> {
+pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError> {
     // Reports are the most frequent notes, and nothing overtakes them.
     if !matches!(act, Leaf::Submission(_))
         && rows::has_safeguards(tables)?
@@ -101,7 +101,9 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
     let Some(totals) = close.certified() else {
         return Ok(false);
     };
-    if !RuleLevel::BARRIERS.guards(tables)? || !certified::has_totals(tables, &totals, end)? {
+    if !RuleLevel::BARRIERS.applies_with_safeguards(tables)?
+        || !certified::has_totals(tables, &totals, end)?
+    {
         return Ok(false);
     }
     let written = LeafIndex::new(totals.index.get().saturating_sub(1));
@@ -114,12 +116,12 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
 
 /// The newest leaf that has overtaken an act.
 pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-    let seen = Seen::by(tables, act)?;
+    let knowledge = SignerKnowledge::of_act(tables, act)?;
     let mut later = Vec::new();
     let mut newest = None;
-    if RuleLevel::BARRIERS.guards(tables)?
+    if RuleLevel::BARRIERS.applies_with_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
-        && !seen.includes_barrier(tables, barrier)?
+        && !knowledge.includes_barrier(tables, barrier)?
     {
         newest = Some(barrier);
     }
@@ -128,20 +130,20 @@ pub(crate) fn overtaking<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<Lea
         let holds = gates.filter(|(_, row)| row.release == Release::Withheld);
         later.extend(holds.map(|(_, row)| row.by));
         if let Some(recovery) = newest_recovery(tables)?
-            && !seen.includes_recovery(tables, recovery)?
+            && !knowledge.includes_recovery(tables, recovery)?
         {
             newest = newest.max(Some(recovery));
         }
     }
     if let Some(unit) = decided_unit(act) {
-        let mut quoted = seen.named;
+        let mut quoted = knowledge.named;
         for hash in quoted_leaves(act) {
             quoted = quoted.max(rows::LEAF_HASHES.get(tables, &hash)?);
         }
         later.extend(records(tables, unit, quoted)?);
     }
     for leaf in later {
-        if !seen.includes(tables, leaf)? {
+        if !knowledge.includes(tables, leaf)? {
             newest = newest.max(Some(leaf));
         }
     }
@@ -211,7 +213,7 @@ fn records<T: Tables>(
     after: Option<LeafIndex>,
 ) -> Result<Vec<LeafIndex>, Fault> {
     let mut records = Vec::new();
-    for (index, ()) in rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))? {
+    for (index, ()) in rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))? {
         if Some(index) > after {
             let leaf = rows::content(tables, index)?;
             if leaf.unit() == Some(unit) && !matches!(*leaf, Leaf::Dispute(_)) {

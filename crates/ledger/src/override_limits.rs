@@ -7,11 +7,11 @@ use merkle::LeafIndex;
 use receipt::Leaf;
 use receipt::leaf::{Channel, Decision, KeyReference, Review, Scope};
 
-use crate::person::is_one_witness;
+use crate::apply_error::ApplyError;
+use crate::person::is_same_person;
 use crate::rows::{self, MAX_RIVALS};
 use crate::rule_level::RuleLevel;
-use crate::second_entry::{attested, differs_from, signers_of_leaf};
-use crate::stop::Stop;
+use crate::second_entry::{attested_figures, differs_from, signers_of_leaf};
 use crate::tables::{Fault, Tables};
 
 /// Refuses an operator's entry if she has sent too many for this unit, or if her paper entry differs from the current
@@ -20,8 +20,8 @@ pub(crate) fn check_operator<T: Tables>(
     tables: &T,
     unit: &UnitId,
     key: &KeyReference,
-) -> Result<(), Stop> {
-    if !RuleLevel::OTHERS_WORK.guards(tables)? {
+) -> Result<(), ApplyError> {
+    if !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
         return Ok(());
     }
     let (mut entries, mut paper) = (0_usize, None);
@@ -29,16 +29,17 @@ pub(crate) fn check_operator<T: Tables>(
         if let Leaf::Attest(entry) = &*rows::content(tables, index)?
             && signers_of_leaf(tables, index)?
                 .iter()
-                .any(|it| is_one_witness(it, key))
+                .any(|it| is_same_person(it, key))
         {
             entries = entries.saturating_add(1);
             paper = paper.max((entry.channel == Channel::Paper).then_some(index));
         }
     }
     let differs = match (paper, rows::sheet(tables, unit)?.head) {
-        (Some(paper), Some(head)) => {
-            differs_from(&attested(tables, paper)?, &rows::figures_of(tables, &head)?)
-        }
+        (Some(paper), Some(head)) => differs_from(
+            &attested_figures(tables, paper)?,
+            &rows::figures_of(tables, &head)?,
+        ),
         (None, _) | (_, None) => false,
     };
     if differs || entries >= MAX_RIVALS {
@@ -51,7 +52,7 @@ pub(crate) fn check_operator<T: Tables>(
 /// that was never confirmed, and while the night is open.
 pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result<bool, Fault> {
     let decides = matches!(review.decision, Decision::Accept | Decision::Take(_));
-    if !decides || !RuleLevel::OTHERS_WORK.guards(tables)? {
+    if !decides || !RuleLevel::OTHERS_WORK.applies_with_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();
@@ -60,7 +61,7 @@ pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result
         if leaf.unit() != Some(&review.unit) || matches!(*leaf, Leaf::Dispute(_)) {
             continue;
         }
-        let changes = rows::MOVED.get(tables, &index)?.unwrap_or_default();
+        let changes = rows::UNIT_CHANGES.get(tables, &index)?.unwrap_or_default();
         if changes
             .iter()
             .any(|it| it.unit == review.unit && it.after.standing == Standing::Verified)
@@ -72,7 +73,7 @@ pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result
             continue;
         }
         for signer in signers {
-            if !people.iter().any(|it| is_one_witness(it, &signer)) {
+            if !people.iter().any(|it| is_same_person(it, &signer)) {
                 people.push(signer);
             }
         }
@@ -81,6 +82,6 @@ pub(crate) fn may_overturn_two<T: Tables>(tables: &T, review: &Review) -> Result
 }
 
 fn trail<T: Tables>(tables: &T, unit: &UnitId) -> Result<impl Iterator<Item = LeafIndex>, Fault> {
-    let trail = rows::TRAILS.of(tables, &Scope::Unit(unit.clone()))?;
+    let trail = rows::TRAILS.with_prefix(tables, &Scope::Unit(unit.clone()))?;
     Ok(trail.into_iter().map(|(index, ())| index))
 }
