@@ -59,8 +59,8 @@ impl EmbargoNotice {
             Some(self.time.to_string()),
             self.leaf.map(|leaf| leaf.get().to_string()),
         ];
-        let named = HEADERS.map(HeaderName::from_static).into_iter().zip(values);
-        named
+        let pairs = HEADERS.map(HeaderName::from_static).into_iter().zip(values);
+        pairs
             .filter_map(|(name, value)| Some((name, HeaderValue::try_from(value?).ok()?)))
             .collect()
     }

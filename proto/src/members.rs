@@ -12,7 +12,7 @@ use crate::v1::node_status::Member;
 pub const NEAR: u64 = 250;
 
 /// A member is unreachable if it has not answered the leader for longer than this.
-const SILENT_MS: u64 = 1_000;
+const UNREACHABLE_MS: u64 = 1_000;
 
 /// The voters. While the membership changes, these are the old and the new ones.
 pub fn voters(leader: &NodeStatus) -> BTreeSet<u64> {
@@ -42,8 +42,8 @@ pub fn behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
 
 /// Whether a member answers the leader.
 pub fn answers(leader: &NodeStatus, member: &Member) -> bool {
-    let silent = member.answered_ms_ago;
-    member.ordinal == leader.ordinal || silent.is_some_and(|silent| silent <= SILENT_MS)
+    let age = member.answered_ms_ago;
+    member.ordinal == leader.ordinal || age.is_some_and(|age| age <= UNREACHABLE_MS)
 }
 
 /// Whether a member answers the leader and has caught up with it.
@@ -65,15 +65,15 @@ pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
 /// longer names. No step is taken if a majority of the new voters would not answer, or if it would leave fewer voters
 /// than both the current membership and the manifest have.
 pub fn next_voters(leader: &NodeStatus, nodes: &BTreeSet<u64>) -> Option<BTreeSet<u64>> {
-    let now = voters(leader);
+    let current = voters(leader);
     let may_vote = |member: &&Member| {
         let joins = || is_near(leader, member) && !member.excluded;
         nodes.contains(&member.ordinal) && (member.voter || joins())
     };
     let next = leader.members.iter().filter(may_vote);
     let next: BTreeSet<u64> = next.map(|member| member.ordinal).collect();
-    let is_due = leader.joint || next != now;
-    let is_safe = majority_answers(leader, &next) && next.len() >= now.len().min(nodes.len());
+    let is_due = leader.joint || next != current;
+    let is_safe = majority_answers(leader, &next) && next.len() >= current.len().min(nodes.len());
     (is_due && is_safe).then_some(next)
 }
 
@@ -83,12 +83,12 @@ mod tests {
 
     use super::*;
 
-    fn member(ordinal: u64, voter: bool, matched: u64, silent: u64) -> Member {
+    fn member(ordinal: u64, voter: bool, matched: u64, age: u64) -> Member {
         Member {
             ordinal,
             voter,
             matched_index: Some(matched),
-            answered_ms_ago: Some(silent),
+            answered_ms_ago: Some(age),
             ..Member::default()
         }
     }
@@ -105,8 +105,8 @@ mod tests {
 
     #[test]
     fn near_is_who_answers_and_holds_nearly_all() {
-        let is_near = |matched, silent| {
-            let member = member(2, true, matched, silent);
+        let is_near = |matched, age| {
+            let member = member(2, true, matched, age);
             is_near(&led(Vec::new()), &member)
         };
         assert!(is_near(750, 1_000));
@@ -145,9 +145,9 @@ mod tests {
 
     prop_compose! {
         fn any_member(ordinal: u64)(
-            voter in any::<bool>(), excluded in any::<bool>(), matched in 600..=1_000_u64, silent in 0..=2_000_u64,
+            voter in any::<bool>(), excluded in any::<bool>(), matched in 600..=1_000_u64, age in 0..=2_000_u64,
         ) -> Member {
-            Member { excluded, ..member(ordinal, voter, matched, silent) }
+            Member { excluded, ..member(ordinal, voter, matched, age) }
         }
     }
 
@@ -172,13 +172,13 @@ mod tests {
             mut leader in any_cluster(),
             nodes in proptest::collection::btree_set(1..=7_u64, 1..=7),
         ) {
-            let now = voters(&leader);
+            let current = voters(&leader);
             let Some(next) = next_voters(&leader, &nodes) else { return Ok(()) };
             let reachable = next.iter().filter(|node| answers(&leader, member_of(&leader, **node)));
             prop_assert!(reachable.count() > next.len() / 2);
             prop_assert!(next.is_subset(&nodes));
-            prop_assert!(next.len() >= now.len().min(nodes.len()), "{now:?} shrank to {next:?}");
-            for joined in next.difference(&now) {
+            prop_assert!(next.len() >= current.len().min(nodes.len()), "{current:?} shrank to {next:?}");
+            for joined in next.difference(&current) {
                 let joined = member_of(&leader, *joined);
                 prop_assert!(is_near(&leader, joined) && !joined.excluded);
             }

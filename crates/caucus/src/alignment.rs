@@ -40,9 +40,9 @@ impl Alignments {
         let people = |count: u64| People::of_sum(count);
         Self {
             attendees: rules.attendees(worksheet),
-            first: column(rules, worksheet, &reads.first, people),
-            last: column(rules, worksheet, &reads.last, people),
-            reported: column(rules, worksheet, rules.form().result(), Delegates::of_sum),
+            first: sum_columns(rules, worksheet, &reads.first, people),
+            last: sum_columns(rules, worksheet, &reads.last, people),
+            reported: sum_columns(rules, worksheet, rules.form().result(), Delegates::of_sum),
             ties: worksheet.ties.clone(),
         }
     }
@@ -57,43 +57,44 @@ impl Rules {
 }
 
 /// Adds up several columns into one.
-fn column<T, C: FromIterator<(GroupId, T)>>(
+fn sum_columns<T, C: FromIterator<(GroupId, T)>>(
     rules: &Rules,
     worksheet: &Worksheet,
     sum: &Sum,
-    count: impl Fn(u64) -> T,
+    to_count: impl Fn(u64) -> T,
 ) -> C {
     if let [column] = sum.0.as_slice() {
         let cells = worksheet.column(*column);
         let mut groups = Vec::with_capacity(cells.len());
         for (cell, number) in cells {
-            groups.extend(cell.group.clone().map(|group| (group, count(*number))));
+            groups.extend(cell.group.clone().map(|group| (group, to_count(*number))));
         }
         return groups.into_iter().collect();
     }
     let groups = rules.groups().iter().map(|group| &group.id);
     groups
-        .map(|group| (group.clone(), count(worksheet.of_group(sum, group))))
+        .map(|group| (group.clone(), to_count(worksheet.of_group(sum, group))))
         .collect()
 }
 
 /// The sheet of Iowa 2020 with these figures.
 impl From<Alignments> for Worksheet {
-    fn from(read: Alignments) -> Self {
-        let attendees = (Cell::total(ColumnId::ATTENDEES), read.attendees.get());
-        let first = read.first.iter();
+    fn from(alignments: Alignments) -> Self {
+        let attendees = (Cell::total(ColumnId::ATTENDEES), alignments.attendees.get());
+        let first = alignments.first.iter();
         let first = first.map(|(group, size)| (Cell::of(ColumnId::FIRST, group), size.get()));
-        let last = read.last.iter();
+        let last = alignments.last.iter();
         let last = last.map(|(group, size)| (Cell::of(ColumnId::FINAL, group), size.get()));
-        let given = read.reported.iter();
-        let given = given.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get()));
+        let delegates = alignments.reported.iter();
+        let delegates =
+            delegates.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get()));
         // In the order of a sheet's cells.
         let cells = [attendees]
             .into_iter()
-            .chain(given)
+            .chain(delegates)
             .chain(last)
             .chain(first);
-        Self::new(cells, read.ties)
+        Self::new(cells, alignments.ties)
     }
 }
 
@@ -114,8 +115,8 @@ macro_rules! columns {
 
             /// The group's count. 0 if the group is not listed.
             pub fn get(&self, group: &GroupId) -> $count {
-                let place = self.0.binary_search_by(|(listed, _)| listed.cmp(group));
-                let cell = place.ok().and_then(|place| self.0.get(place));
+                let index = self.0.binary_search_by(|(listed, _)| listed.cmp(group));
+                let cell = index.ok().and_then(|index| self.0.get(index));
                 cell.map_or_else($count::default, |(_, count)| *count)
             }
 

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 
 use crate::count::Delegates;
-use crate::headline::{Sentence, rounded};
+use crate::headline::{Sentence, format_margin};
 use crate::id::GroupId;
 use crate::phrases::{counted, listed, with_commas};
 use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
@@ -36,7 +36,7 @@ impl OpenReason {
         Self::Contradicted,
     ];
 
-    fn words(self, count: u64) -> String {
+    fn count_phrase(self, count: u64) -> String {
         let count = with_commas(&count);
         match self {
             Self::Missing => counted(count, "missing precinct"),
@@ -53,30 +53,33 @@ impl OpenReason {
 impl Ranking {
     /// The words while the count runs.
     pub fn words_so_far(&self) -> Vec<Sentence> {
-        self.provisional(("passing", "Passing so far"), ("failing", "Failing so far"))
+        self.provisional_sentences(("passing", "Passing so far"), ("failing", "Failing so far"))
     }
 
-    /// The words for figures that differ from the certified ones. `places` are the precincts that have changed.
-    pub fn words_of_correction(&self, places: &[String]) -> Vec<Sentence> {
-        const NAMED: usize = 3;
-        let (cause, named) = match places.len() {
+    /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
+    pub fn words_of_correction(&self, precincts: &[String]) -> Vec<Sentence> {
+        const MAX_NAMED: usize = 3;
+        let (cause, named) = match precincts.len() {
             0 => ("A later change".to_string(), &[][..]),
-            1..=NAMED => (format!("A correction in {}", listed(places, "and")), places),
-            more => (
-                format!("A correction in {} precincts", with_commas(&more)),
+            1..=MAX_NAMED => (
+                format!("A correction in {}", listed(precincts, "and")),
+                precincts,
+            ),
+            count => (
+                format!("A correction in {} precincts", with_commas(&count)),
                 &[][..],
             ),
         };
         let text = format!("{cause} gives another outcome, which is not certified");
         let mut sentences = vec![Sentence {
             further: named.to_vec(),
-            ..Sentence::new("corrected", [], with_commas(&places.len()), text)
+            ..Sentence::new("corrected", [], with_commas(&precincts.len()), text)
         }];
         let (pass, fail) = (
             ("would_pass", "It would pass"),
             ("would_fail", "It would fail"),
         );
-        sentences.extend(self.provisional(pass, fail));
+        sentences.extend(self.provisional_sentences(pass, fail));
         let winners = self.winners();
         if self.elects() && !winners.is_in_doubt {
             let causes = self.obstacles(&winners).into_iter();
@@ -85,11 +88,18 @@ impl Ranking {
         sentences
     }
 
-    fn provisional(&self, pass: (&'static str, &str), fail: (&'static str, &str)) -> Vec<Sentence> {
-        let mut sentences = self.standings(|line| {
+    fn provisional_sentences(
+        &self,
+        pass: (&'static str, &str),
+        fail: (&'static str, &str),
+    ) -> Vec<Sentence> {
+        let mut sentences = self.lead_sentences(|line| {
             let (kind, text) = if line.seat == Seat::In { pass } else { fail };
             let title = self.in_favour().map(|_| Sentence::plain(kind, text));
-            title.into_iter().chain(self.needs(line, false)).collect()
+            title
+                .into_iter()
+                .chain(self.threshold_sentence(line, false))
+                .collect()
         });
         let units = self.being_checked().iter();
         let units: Vec<String> = units.map(|it| it.name.clone()).collect();
@@ -107,8 +117,8 @@ impl Ranking {
             let title = sentences
                 .first_mut()
                 .filter(|it| it.kind == "leading_for_seats");
-            if let Some((title, instead)) = title.zip(self.most_votes_title()) {
-                *title = instead;
+            if let Some((title, replacement)) = title.zip(self.most_votes_title()) {
+                *title = replacement;
             }
             let text = "This count does not decide the contest";
             sentences.push(Sentence::plain("partial", text));
@@ -151,12 +161,15 @@ impl Ranking {
             };
             return [title]
                 .into_iter()
-                .chain(self.needs(answer, true))
+                .chain(self.threshold_sentence(answer, true))
                 .collect();
         }
         if self.division.is_some() {
             let has_votes = !self.first().0.is_empty();
-            let lead = has_votes.then(|| self.margin().unwrap_or_else(|| self.lead()));
+            let lead = has_votes.then(|| {
+                self.margin_sentence()
+                    .unwrap_or_else(|| self.lead_sentence())
+            });
             return self
                 .words_of_delegates(true)
                 .into_iter()
@@ -164,10 +177,10 @@ impl Ranking {
                 .collect();
         }
         if !self.elects() {
-            return self.most_votes();
+            return self.most_votes_sentences();
         }
         let elected = self.among(&winners.elected);
-        let names = self.names(elected.clone(), "and");
+        let names = self.join_names(elected.clone(), "and");
         let (kind, text) = match (winners.elected.len(), self.method().seats()) {
             (0, _) => ("nobody_elected", "Nobody is elected".to_string()),
             (_, 1) => ("winner", format!("{names} wins")),
@@ -175,10 +188,13 @@ impl Ranking {
         };
         let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
-            sentences.extend(self.margin());
-            sentences.extend(self.tested().and_then(|line| self.needs(line, true)));
+            sentences.extend(self.margin_sentence());
+            sentences.extend(
+                self.tested_line()
+                    .and_then(|line| self.threshold_sentence(line, true)),
+            );
         } else {
-            sentences.extend(self.unfilled(&winners));
+            sentences.extend(self.unfilled_sentences(&winners));
         }
         sentences
     }
@@ -190,7 +206,7 @@ impl Ranking {
         for title in &mut sentences {
             title.text = match title.kind {
                 "elected" => {
-                    let names = self.names(self.among(&self.winners().elected), "and");
+                    let names = self.join_names(self.among(&self.winners().elected), "and");
                     format!("Certified: {names} elected")
                 }
                 _ => format!("Certified: {}", title.text),
@@ -199,10 +215,12 @@ impl Ranking {
         sentences
     }
 
-    fn most_votes(&self) -> Vec<Sentence> {
+    fn most_votes_sentences(&self) -> Vec<Sentence> {
         let mut sentences = self.words_so_far();
         if let Some(title) = self.most_votes_title() {
-            let margin = self.margin().filter(|_| self.method().seats() == 1);
+            let margin = self
+                .margin_sentence()
+                .filter(|_| self.method().seats() == 1);
             sentences.splice(..1, [title].into_iter().chain(margin));
         }
         sentences
@@ -218,27 +236,27 @@ impl Ranking {
             (true, _) => ("most_votes_here", "Most votes in this count"),
             (false, _) => ("most_votes", "Most votes"),
         };
-        let text = format!("{title}: {}", self.names(ahead.clone(), "and"));
+        let text = format!("{title}: {}", self.join_names(ahead.clone(), "and"));
         let first = ahead.clone().next();
         first.map(|_| Sentence::new(kind, ahead, String::new(), text))
     }
 
     /// The distance between the last seat and the next candidate.
-    fn margin(&self) -> Option<Sentence> {
+    fn margin_sentence(&self) -> Option<Sentence> {
         let seats = usize::from(self.method().seats());
         let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
         else {
             return (seats == 1)
-                .then(|| self.lead())
+                .then(|| self.lead_sentence())
                 .filter(|_| self.candidates().len() == 1);
         };
         let margin = last
             .total
             .minus(&next.total)
             .filter(|_| last.seat == Seat::In)?;
-        let [last, next] = [last, next].map(|line| self.names([line], ""));
+        let [last, next] = [last, next].map(|line| self.join_names([line], ""));
         let (kind, number, noun) = match self.measure {
-            Measure::Delegates => ("delegates_more", rounded(&margin), "state delegates"),
+            Measure::Delegates => ("delegates_more", format_margin(&margin), "state delegates"),
             Measure::Votes | Measure::Answers => {
                 ("votes_more", with_commas(&margin.floor()), "votes")
             }
@@ -253,16 +271,16 @@ impl Ranking {
     }
 
     /// Why seats are left, and what the party must do about them.
-    fn unfilled(&self, winners: &Winners) -> Vec<Sentence> {
+    fn unfilled_sentences(&self, winners: &Winners) -> Vec<Sentence> {
         let seats = usize::from(self.method().seats());
         let left = seats.saturating_sub(winners.elected.len());
         let mut causes = self.obstacles(winners);
-        let short = self.tested().filter(|it| it.seat == Seat::Short);
+        let short = self.tested_line().filter(|it| it.seat == Seat::Short);
         if short.is_some() || causes.is_empty() {
             let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
             causes.push(
                 short
-                    .and_then(|line| self.needs(line, true))
+                    .and_then(|line| self.threshold_sentence(line, true))
                     .unwrap_or_else(none),
             );
             let text = "The party must settle how to fill the open seats";
@@ -297,7 +315,7 @@ impl Ranking {
         let mut add = |kind, ids: &BTreeSet<GroupId>, number: String, text: String| {
             causes.push(Sentence::new(kind, self.among(ids), number, text));
         };
-        let names = |ids, joint| self.names(self.among(ids), joint);
+        let names = |ids, conjunction| self.join_names(self.among(ids), conjunction);
         if !winners.tied.is_empty() {
             let text = format!(
                 "{} are tied. The party must break the tie",
@@ -327,13 +345,13 @@ impl Ranking {
     }
 
     /// A line's votes beside those that the threshold demands.
-    fn needs(&self, line: &Line, is_final: bool) -> Option<Sentence> {
+    fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
         let (needs, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
-        let (name, share) = (self.names([line], ""), self.share_of_base(line)?);
+        let (name, share) = (self.join_names([line], ""), self.share_of_base(line)?);
         let part = format!("{votes} of {base} {}", self.base_name);
-        let (kind, has) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
+        let (kind, lead_in) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
             (Some(_), true, _) => (
                 "answer_needed",
                 format!("{part} were {name} ({share}%). It needed"),
@@ -355,7 +373,7 @@ impl Ranking {
                 format!("Not enough so far: {name} has {part} ({share}%). A winner needs"),
             ),
         };
-        let text = format!("{has} {needs}, which is {needed}");
+        let text = format!("{lead_in} {needs}, which is {needed}");
         Some(Sentence {
             further: vec![base, share, needed],
             ..Sentence::new(kind, [line], votes, text)
@@ -377,7 +395,10 @@ impl Sentence {
     /// Says which open precincts can change an outcome. Without any, it is an unrecorded game of chance. `further` has the
     /// number of precincts for each [`OpenReason`].
     pub fn can_change(open: &BTreeMap<OpenReason, u64>, is_certified: bool) -> Self {
-        let causes: Vec<String> = open.iter().map(|(it, count)| it.words(*count)).collect();
+        let causes: Vec<String> = open
+            .iter()
+            .map(|(it, count)| it.count_phrase(*count))
+            .collect();
         let causes = match listed(&causes, "and") {
             none if none.is_empty() => "An unrecorded game of chance".to_string(),
             one if open.values().eq([&1]) => one.replacen('1', "The", 1),

@@ -17,19 +17,19 @@ use crate::worksheet::Worksheet;
 /// sheet can be negative.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct BaseTerms {
-    pub(crate) whole: u64,
-    pub(crate) less: u64,
+    pub(crate) gross: u64,
+    pub(crate) deducted: u64,
 }
 
 impl BaseTerms {
     pub(crate) const fn base(self) -> u64 {
-        self.whole.saturating_sub(self.less)
+        self.gross.saturating_sub(self.deducted)
     }
 
     pub(crate) const fn without(self, sheet: Self) -> Self {
         Self {
-            whole: self.whole.saturating_sub(sheet.whole),
-            less: self.less.saturating_sub(sheet.less),
+            gross: self.gross.saturating_sub(sheet.gross),
+            deducted: self.deducted.saturating_sub(sheet.deducted),
         }
     }
 }
@@ -44,7 +44,7 @@ impl Rules {
     pub fn method_in_words(&self) -> Vec<String> {
         let method = self.method();
         let (seats, marks, needs) = (method.seats(), method.marks(), method.needs());
-        let of_seats = match (seats, marks) {
+        let seats_text = match (seats, marks) {
             (1, _) => None,
             (_, 1) => Some(format!("{seats} seats, vote for 1")),
             _ => Some(format!("{seats} seats, vote for up to {marks}")),
@@ -53,27 +53,27 @@ impl Rules {
             Some(answer) => format!("“{}”", answer.name),
             None => "a winner".to_string(),
         };
-        let of_needs = needs.map(|needs| {
+        let needs_text = needs.map(|needs| {
             format!(
                 "{subject} needs {} of {}",
                 needs.in_words(),
                 self.base_name()
             )
         });
-        of_seats.into_iter().chain(of_needs).collect()
+        seats_text.into_iter().chain(needs_text).collect()
     }
 
     /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
     pub fn base_name(&self) -> String {
-        let Some(Base::Room(column, less)) = self.method().needs().map(|it| it.base) else {
+        let Some(Base::Room(column, deducted)) = self.method().needs().map(|it| it.base) else {
             return "votes".to_string();
         };
         let name = |id| self.form().column(id).map(|it| it.name.to_lowercase());
-        match (column.as_str(), less.as_ref().map(ColumnId::as_str)) {
+        match (column.as_str(), deducted.as_ref().map(ColumnId::as_str)) {
             ("ballots", None) => "ballots".to_string(),
             ("ballots", Some("rejected")) => "ballots with a vote".to_string(),
             _ => {
-                let names = [column].into_iter().chain(less).filter_map(name);
+                let names = [column].into_iter().chain(deducted).filter_map(name);
                 names.collect::<Vec<_>>().join(" less ")
             }
         }
@@ -86,19 +86,19 @@ impl Rules {
 
     /// Whether the base of this count's threshold is a number of the room, such as the ballots.
     pub fn has_base_of_room(&self) -> bool {
-        let needs = self.method().applied().needs();
+        let needs = self.method().effective().needs();
         needs.is_some_and(|it| it.base != Base::Votes)
     }
 
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
     pub fn has_base_above_voters(&self, unit: &Unit, sheet: &Worksheet) -> bool {
-        let ballots = self.base_terms_of(sheet).whole;
+        let ballots = self.base_terms_of(sheet).gross;
         self.has_base_of_room() && unit.size().is_some_and(|voters| ballots > voters)
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
         let votes = |group: &_| sheet.of_group(self.form().result(), group);
-        self.base(votes, |column| sheet.number(column, None))
+        self.base_terms(votes, |column| sheet.number(column, None))
     }
 
     /// The base in an area's sums.
@@ -108,16 +108,20 @@ impl Rules {
             let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
             numbers.find_map(|(it, number)| (it.id == column).then_some(*number))
         };
-        self.base(
+        self.base_terms(
             |group| row(Some(group)).map_or(0, |it| it.sde.floor()),
             |column| room(column).unwrap_or(0),
         )
     }
 
-    fn base(&self, votes: impl Fn(&GroupId) -> u64, room: impl Fn(ColumnId) -> u64) -> BaseTerms {
-        let (whole, less) = match self.method().needs().map(|it| it.base) {
+    fn base_terms(
+        &self,
+        votes: impl Fn(&GroupId) -> u64,
+        room: impl Fn(ColumnId) -> u64,
+    ) -> BaseTerms {
+        let (gross, deducted) = match self.method().needs().map(|it| it.base) {
             None => (0, 0),
-            Some(Base::Room(column, less)) => (room(column), less.map_or(0, &room)),
+            Some(Base::Room(column, deducted)) => (room(column), deducted.map_or(0, &room)),
             Some(Base::Votes) => {
                 let groups = self.groups().iter().filter(|it| !it.id.is_abstention());
                 (
@@ -126,17 +130,17 @@ impl Rules {
                 )
             }
         };
-        BaseTerms { whole, less }
+        BaseTerms { gross, deducted }
     }
 
     /// The fewest ballots that can carry a sheet's votes in these columns. No ballot marks a candidate twice.
-    pub(crate) fn least_ballots(&self, sheet: &Worksheet, votes: &Sum) -> u64 {
-        let all = sheet.total(votes);
+    pub(crate) fn min_ballots(&self, sheet: &Worksheet, votes: &Sum) -> u64 {
+        let total = sheet.total(votes);
         if self.method().marks() == 1 {
-            return all;
+            return total;
         }
         let groups = self.groups().iter().filter(|it| !it.id.is_write_ins());
-        let each = groups.map(|group| sheet.of_group(votes, &group.id));
-        each.fold(all.div_ceil(self.method().marks().into()), u64::max)
+        let per_group = groups.map(|group| sheet.of_group(votes, &group.id));
+        per_group.fold(total.div_ceil(self.method().marks().into()), u64::max)
     }
 }

@@ -42,7 +42,7 @@ impl Basis {
         worksheet: &Worksheet,
         standing: Standing,
     ) -> Option<BasisSheet> {
-        let by_rules = match (self, standing) {
+        let rules_award = match (self, standing) {
             (Self::Reported, _) | (Self::Verified, Standing::Verified) => None,
             (Self::Recomputed, _) => {
                 rules.award()?;
@@ -63,15 +63,15 @@ impl Basis {
             .collect();
         let mut terms: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
-            let given = by_rules.as_ref().map(|by| by.get(&group.id));
+            let awarded = rules_award.as_ref().map(|award| award.get(&group.id));
             let written = terms.iter_mut().filter_map(|(_, numbers)| numbers.next());
             let written = written.fold(0, u64::saturating_add);
-            let result = given.map_or(written, Delegates::get);
+            let result = awarded.map_or(written, Delegates::get);
             let numbers = columns.iter_mut().map(|(column, numbers)| {
                 let written = numbers.next().unwrap_or(0);
-                match given {
+                match awarded {
                     // An award's result is one column.
-                    Some(given) if form.result().columns().eq([*column]) => given.get(),
+                    Some(awarded) if form.result().columns().eq([*column]) => awarded.get(),
                     Some(_) | None => written,
                 }
             });

@@ -40,18 +40,18 @@ pub struct Cell {
 
 impl ColumnId {
     /// The people who signed in, in the rules of Iowa 2020.
-    pub const ATTENDEES: Self = Self::named("attendees");
+    pub const ATTENDEES: Self = Self::from_const("attendees");
     /// The first alignment, in the rules of Iowa 2020.
-    pub const FIRST: Self = Self::named("first");
+    pub const FIRST: Self = Self::from_const("first");
     /// The final alignment, in the rules of Iowa 2020.
-    pub const FINAL: Self = Self::named("final");
+    pub const FINAL: Self = Self::from_const("final");
     /// The delegates as reported, in the rules of Iowa 2020.
-    pub const DELEGATES: Self = Self::named("delegates");
+    pub const DELEGATES: Self = Self::from_const("delegates");
     /// The published worth of the delegates. No sheet has this column.
-    pub const SDE: Self = Self::named("sde");
+    pub const SDE: Self = Self::from_const("sde");
 
     /// An id that is a constant of this crate, and short enough.
-    const fn named(text: &str) -> Self {
+    const fn from_const(text: &str) -> Self {
         let mut id = [0; ID_MAX];
         id.split_at_mut(text.len())
             .0
@@ -63,11 +63,11 @@ impl ColumnId {
     pub fn parse(text: &str) -> Option<Self> {
         let mut id = [0; ID_MAX];
         id.get_mut(..text.len())?.copy_from_slice(text.as_bytes());
-        let letter = text.starts_with(|first: char| first.is_ascii_lowercase());
-        let sound = text
+        let has_letter = text.starts_with(|first: char| first.is_ascii_lowercase());
+        let is_allowed = text
             .bytes()
             .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'));
-        (letter && sound).then_some(Self(id))
+        (has_letter && is_allowed).then_some(Self(id))
     }
 
     /// The id as it was read.

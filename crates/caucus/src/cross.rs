@@ -15,25 +15,25 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// With no more people than this, two precincts often have the same two columns by chance.
-const ROW_ABOVE: u64 = 10;
+const ROW_THRESHOLD: u64 = 10;
 
-/// A single column is the same by chance more often, so it must have more people than this, in at least [`HALF_GROUPS`]
+/// A single column is the same by chance more often, so it must have more people than this, in at least [`HALF_MIN_GROUPS`]
 /// groups.
-const HALF_ABOVE: u64 = 20;
-const HALF_GROUPS: usize = 4;
+const HALF_THRESHOLD: u64 = 20;
+const HALF_MIN_GROUPS: usize = 4;
 
 /// Sheets with a few short contests are often the same by chance: 6 of the 1,681 precincts of Iowa's primary of 2018 in
-/// the two offices behind the governor. None are if they have votes in this many cells, or more than [`LARGE_ABOVE`].
-const SHEET_CELLS: usize = 6;
-const LARGE_ABOVE: u64 = 100;
+/// the two offices behind the governor. None are if they have votes in this many cells, or more than [`LARGE_SHEET`].
+const SHEET_MIN_CELLS: usize = 6;
+const LARGE_SHEET: u64 = 100;
 
 /// The initial capacity of a print in bytes, which is enough for most columns.
-const A_PRINT: usize = 192;
+const PRINT_CAPACITY: usize = 192;
 
 /// If three quarters of a county's units have reported, the others are worth a call. In a county of fewer than four
 /// units the share means nothing.
-const SPEAKING: u64 = 3;
-const SPEAKING_OF: u64 = 4;
+const QUORUM_NUMER: u64 = 3;
+const QUORUM_DENOM: u64 = 4;
 
 /// Texts that are equal for two sheets exactly if the sheets have the same counts. There is no text if the same counts
 /// may well be chance.
@@ -52,11 +52,13 @@ impl Prints {
     /// A sheet's prints.
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         // Delegates follow from people, so they add no information.
-        let given = rules
+        let award_column = rules
             .award()
             .and_then(|_| rules.form().result().columns().next());
         let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != given).collect();
+        let columns: Vec<ColumnId> = columns
+            .filter(|column| Some(*column) != award_column)
+            .collect();
         let mut all = String::new();
         let mut prints = Self::default();
         let mut first_people = None;
@@ -65,38 +67,39 @@ impl Prints {
             let people = cells
                 .iter()
                 .fold(0_u64, |sum, (_, size)| sum.saturating_add(*size));
-            let (text, groups) = print(*column, cells);
+            let (text, groups) = column_print(*column, cells);
             all.push_str(&text);
-            if people > HALF_ABOVE && groups >= HALF_GROUPS {
+            if people > HALF_THRESHOLD && groups >= HALF_MIN_GROUPS {
                 prints.columns.push((*column, text));
             }
             first_people.get_or_insert(people);
         }
-        let tells = columns.len() > 1 && first_people.is_some_and(|people| people > ROW_ABOVE);
-        let tells = if rules.has_contests() {
-            is_telling(rules, worksheet)
+        let is_distinct =
+            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_THRESHOLD);
+        let is_distinct = if rules.has_contests() {
+            is_distinctive(rules, worksheet)
         } else {
-            tells
+            is_distinct
         };
-        prints.all = Some(all).filter(|_| tells);
+        prints.all = Some(all).filter(|_| is_distinct);
         prints
     }
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
-fn is_telling(rules: &Rules, worksheet: &Worksheet) -> bool {
+fn is_distinctive(rules: &Rules, worksheet: &Worksheet) -> bool {
     let first = rules.parts().find_map(|part| worksheet.part(part));
     let votes = first.map_or(0, |first| first.total(rules.form().result()));
     let columns = rules.form().columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled = cells.filter(|(_, number)| *number > 0).count();
     let is_several = rules.parts().count() > 1 || rules.form().columns().len() > 1;
-    is_several && votes > ROW_ABOVE && (filled >= SHEET_CELLS || votes > LARGE_ABOVE)
+    is_several && votes > ROW_THRESHOLD && (filled >= SHEET_MIN_CELLS || votes > LARGE_SHEET)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.
-fn print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
-    let mut text = String::with_capacity(A_PRINT);
+fn column_print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
+    let mut text = String::with_capacity(PRINT_CAPACITY);
     text.push_str(column.as_str());
     let mut groups = 0_usize;
     for (cell, size) in cells.iter().filter(|(_, size)| *size > 0) {
@@ -114,9 +117,9 @@ fn print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
 /// The limits, three quarters of at least four units, are our choice: the published analyses give none. The finding
 /// asks for evidence, and does not put the unit under review.
 pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
-    units >= SPEAKING_OF
+    units >= QUORUM_DENOM
         && reported < units
-        && reported.saturating_mul(SPEAKING_OF) >= units.saturating_mul(SPEAKING)
+        && reported.saturating_mul(QUORUM_DENOM) >= units.saturating_mul(QUORUM_NUMER)
 }
 
 /// A cell for which two people state different figures.
@@ -148,17 +151,23 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 impl Finding {
     /// Other precincts have the same counts in every column.
     pub fn duplicate_row(rules: &Rules, partners: &[UnitId]) -> Self {
-        let given = rules
+        let award_column = rules
             .award()
             .and_then(|_| rules.form().result().columns().next());
         let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != given).collect();
+        let columns: Vec<ColumnId> = columns
+            .filter(|column| Some(*column) != award_column)
+            .collect();
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
-        let what = match rules.award() {
+        let suffix = match rules.award() {
             Some(_) => " alignment",
             None => "",
         };
-        let figures = alloc::format!("same {}{what} as {}", names.join(" and "), list(partners));
+        let figures = alloc::format!(
+            "same {}{suffix} as {}",
+            names.join(" and "),
+            join_ids(partners)
+        );
         let cells = columns.into_iter().map(Cell::total);
         Self::new(FindingCode::DuplicateRow, cells.collect(), figures)
     }
@@ -166,11 +175,11 @@ impl Finding {
     /// Other precincts have the same counts in one column.
     pub fn duplicate_half(rules: &Rules, column: ColumnId, partners: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
-        let what = match rules.award() {
+        let suffix = match rules.award() {
             Some(_) => " alignment",
             None => "",
         };
-        let figures = alloc::format!("same {column}{what} as {}", list(partners));
+        let figures = alloc::format!("same {column}{suffix} as {}", join_ids(partners));
         Self::new(FindingCode::DuplicateHalf, cells, figures)
     }
 
@@ -222,14 +231,14 @@ impl Finding {
         Self::differs(FindingCode::AttestDiffers, "the attestation", differences)
     }
 
-    fn differs(code: FindingCode, who: &str, differences: Vec<Difference>) -> Self {
+    fn differs(code: FindingCode, source: &str, differences: Vec<Difference>) -> Self {
         let figures: Vec<String> = differences
             .iter()
             .map(|Difference { cell, head, other }| {
-                alloc::format!("{cell}: the head says {head}, {who} {other}")
+                alloc::format!("{cell}: the head says {head}, {source} {other}")
             })
             .collect();
-        let cells = differences.into_iter().map(|one| one.cell).collect();
+        let cells = differences.into_iter().map(|it| it.cell).collect();
         Self::new(code, cells, figures.join("; "))
     }
 
@@ -262,7 +271,7 @@ impl Finding {
     }
 }
 
-fn list(units: &[UnitId]) -> String {
+fn join_ids(units: &[UnitId]) -> String {
     let names: Vec<&str> = units.iter().map(UnitId::as_str).collect();
     names.join(", ")
 }

@@ -6,27 +6,27 @@ use crate::rounded_sde::RoundedSde;
 /// The worth of one delegate of a unit, as a fraction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct DelegateWorth {
-    above: u128,
-    below: u128,
+    numer: u128,
+    denom: u128,
 }
 
 impl DelegateWorth {
-    /// The product `above` over the product `below`. `None` if the latter is 0.
-    pub fn new(above: [u64; 2], below: [u64; 2]) -> Option<Self> {
+    /// The product `numer` over the product `denom`. `None` if the latter is 0.
+    pub fn new(numer: [u64; 2], denom: [u64; 2]) -> Option<Self> {
         let product = |[one, other]: [u64; 2]| u128::from(one).checked_mul(u128::from(other));
-        let (above, below) = (product(above)?, product(below)?);
-        (below > 0).then_some(Self { above, below })
+        let (numer, denom) = (product(numer)?, product(denom)?);
+        (denom > 0).then_some(Self { numer, denom })
     }
 
     /// The whole number of delegates whose worth is nearest to the published equivalents. 0 if a delegate is worth
     /// nothing.
     pub fn nearest(self, published: RoundedSde) -> Option<Delegates> {
-        let one = self.above.checked_mul(10_000)?;
-        let above = u128::from(published.ten_thousandths())
-            .checked_mul(self.below)?
+        let delegate = self.numer.checked_mul(10_000)?;
+        let scaled = u128::from(published.ten_thousandths())
+            .checked_mul(self.denom)?
             .checked_mul(2)?
-            .checked_add(one)?;
-        let count = above.checked_div(one.checked_mul(2)?).unwrap_or(0);
+            .checked_add(delegate)?;
+        let count = scaled.checked_div(delegate.checked_mul(2)?).unwrap_or(0);
         Delegates::new(u64::try_from(count).ok()?)
     }
 
@@ -34,19 +34,19 @@ impl DelegateWorth {
     /// Halves are rounded up, as everywhere.
     pub fn exactly(self, published: RoundedSde) -> Option<Delegates> {
         let count = self.nearest(published)?;
-        let above = self.above.checked_mul(u128::from(count.get()))?;
-        (RoundedSde::of_fraction(above, self.below) == Some(published)).then_some(count)
+        let scaled = self.numer.checked_mul(u128::from(count.get()))?;
+        (RoundedSde::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
     }
 
     /// As [`DelegateWorth::nearest`], but only if the worth of this number is within a hundredth of a delegate of what
     /// was published.
-    pub(crate) fn nearly(self, published: RoundedSde) -> Option<Delegates> {
+    pub(crate) fn nearest_if_close(self, published: RoundedSde) -> Option<Delegates> {
         let count = self.nearest(published)?;
-        let one = self.above.checked_mul(10_000)?;
-        let worth = u128::from(count.get()).checked_mul(one)?;
-        let meant = u128::from(published.ten_thousandths()).checked_mul(self.below)?;
-        let off = meant.abs_diff(worth).checked_mul(100)?;
-        (off <= one).then_some(count)
+        let delegate = self.numer.checked_mul(10_000)?;
+        let worth = u128::from(count.get()).checked_mul(delegate)?;
+        let target = u128::from(published.ten_thousandths()).checked_mul(self.denom)?;
+        let deviation = target.abs_diff(worth).checked_mul(100)?;
+        (deviation <= delegate).then_some(count)
     }
 }
 
@@ -54,8 +54,8 @@ impl DelegateWorth {
 mod tests {
     use super::*;
 
-    fn nearest(above: u64, below: u64, published: &str) -> (u64, bool) {
-        let worth = DelegateWorth::new([above, 1], [below, 1]).unwrap();
+    fn nearest(numer: u64, denom: u64, published: &str) -> (u64, bool) {
+        let worth = DelegateWorth::new([numer, 1], [denom, 1]).unwrap();
         let published = RoundedSde::parse(published).unwrap();
         let nearest = worth.nearest(published).unwrap().get();
         (nearest, worth.exactly(published).is_some())

@@ -72,18 +72,21 @@ pub fn delegates_to_elect(rules: &Rules, unit: &Unit, attendees: People) -> Dele
 
 /// The award the rules give for this sheet.
 pub fn award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Award {
-    let read = Alignments::of(rules, worksheet);
-    settle(open(rules, unit, &read, Notes::kept()), &read.ties)
+    let counts = Alignments::of(rules, worksheet);
+    apply_ties(
+        compute_award(rules, unit, &counts, StepLog::recording()),
+        &counts.ties,
+    )
 }
 
 /// Settles an award with the games of chance that the sheet records.
-pub(crate) fn settled(award: Award, read: &Alignments) -> Award {
-    settle(award, &read.ties)
+pub(crate) fn settle_ties(award: Award, counts: &Alignments) -> Award {
+    apply_ties(award, &counts.ties)
 }
 
 /// The award before any game of chance is settled, without its steps, which would take longer than the award.
-pub(crate) fn unsettled(rules: &Rules, unit: &Unit, read: &Alignments) -> Award {
-    open(rules, unit, read, Notes::left_out())
+pub(crate) fn award_before_ties(rules: &Rules, unit: &Unit, counts: &Alignments) -> Award {
+    compute_award(rules, unit, counts, StepLog::discarding())
 }
 
 /// Whether the rules permit this award for the sheet's counts, with any result of a game of chance.
@@ -91,7 +94,7 @@ pub(crate) fn unsettled(rules: &Rules, unit: &Unit, read: &Alignments) -> Award 
 /// If the whole room elects (R8), any one group may have the delegate. If no group is viable or nobody came, an award
 /// must not contain any delegates.
 pub fn permitted(rules: &Rules, unit: &Unit, worksheet: &Worksheet, reported: &Reported) -> bool {
-    unsettled(rules, unit, &Alignments::of(rules, worksheet)).permits(reported)
+    award_before_ties(rules, unit, &Alignments::of(rules, worksheet)).permits(reported)
 }
 
 impl Award {
@@ -99,11 +102,13 @@ impl Award {
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         match self {
             Self::Settled { by, .. } => {
-                let given = |group: &GroupId| by.get(group).copied().unwrap_or_default();
+                let awarded = |group: &GroupId| by.get(group).copied().unwrap_or_default();
                 let all = by
                     .iter()
                     .all(|(group, count)| reported.get(group) == *count);
-                all && reported.iter().all(|(group, count)| given(group) == count)
+                all && reported
+                    .iter()
+                    .all(|(group, count)| awarded(group) == count)
             }
             Self::TieToBreak(tie) => tie.permits(reported),
             Self::OneDelegate { .. } => reported.total().get() == 1,
@@ -113,14 +118,14 @@ impl Award {
 }
 
 /// The steps of an award while it is computed. `None` if the caller does not need them.
-struct Notes(Option<Vec<Step>>);
+struct StepLog(Option<Vec<Step>>);
 
-impl Notes {
-    const fn kept() -> Self {
+impl StepLog {
+    const fn recording() -> Self {
         Self(Some(Vec::new()))
     }
 
-    const fn left_out() -> Self {
+    const fn discarding() -> Self {
         Self(None)
     }
 
@@ -137,14 +142,14 @@ impl Notes {
 
 impl TieToBreak {
     /// An award that is left with this tie.
-    fn due(
+    fn open_award(
         kind: TieKind,
         groups: Vec<GroupId>,
         prizes: u64,
         so_far: BTreeMap<GroupId, Delegates>,
-        mut notes: Notes,
+        mut log: StepLog,
     ) -> Award {
-        notes.add(|| Step::Tied {
+        log.add(|| Step::Tied {
             kind,
             groups: groups.clone(),
             prizes,
@@ -154,20 +159,20 @@ impl TieToBreak {
             groups,
             prizes,
             so_far,
-            steps: notes.into_steps(),
+            steps: log.into_steps(),
         })
     }
 
     /// Whether some way of settling the tie leads to this award.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         let so_far = |group: &GroupId| self.so_far.get(group).copied().unwrap_or_default();
-        let moved = |group: &GroupId| {
+        let is_drawn = |group: &GroupId| {
             self.groups.contains(group)
-                && after_chance(so_far(group), self.kind) == Some(reported.get(group))
+                && count_after_tie(so_far(group), self.kind) == Some(reported.get(group))
         };
         let mut groups = self.so_far.keys().chain(reported.groups());
-        let won = self.groups.iter().filter(|group| moved(group)).count();
-        groups.all(|group| reported.get(group) == so_far(group) || moved(group))
+        let won = self.groups.iter().filter(|group| is_drawn(group)).count();
+        groups.all(|group| reported.get(group) == so_far(group) || is_drawn(group))
             && u64::try_from(won) == Ok(self.prizes)
     }
 }
@@ -176,21 +181,21 @@ impl TieToBreak {
 ///
 /// A record fits if it has the tie's kind, is settled for one of the groups still in the tie, and names either those
 /// groups or all groups that were in it at first (straws are drawn once for several prizes).
-fn settle(award: Award, recorded: &[Tie]) -> Award {
+fn apply_ties(award: Award, recorded: &[Tie]) -> Award {
     let Award::TieToBreak(mut tie) = award else {
         return award;
     };
-    let began = tie.groups.clone();
+    let initial_groups = tie.groups.clone();
     for record in recorded {
         let fits = record.kind() == tie.kind
-            && (record.groups() == tie.groups || record.groups() == began)
+            && (record.groups() == tie.groups || record.groups() == initial_groups)
             && tie.groups.contains(record.settled_for());
         if !fits {
             continue;
         }
         let group = record.settled_for().clone();
         let before = tie.so_far.get(&group).copied().unwrap_or_default();
-        let after = after_chance(before, tie.kind).unwrap_or(before);
+        let after = count_after_tie(before, tie.kind).unwrap_or(before);
         tie.so_far.insert(group.clone(), after);
         tie.groups.retain(|tied| *tied != group);
         tie.steps.push(Step::Settled {
@@ -211,7 +216,7 @@ fn settle(award: Award, recorded: &[Tie]) -> Award {
 }
 
 /// A group's delegates after the game of chance was settled for it.
-fn after_chance(before: Delegates, kind: TieKind) -> Option<Delegates> {
+fn count_after_tie(before: Delegates, kind: TieKind) -> Option<Delegates> {
     let one = Delegates::new(1)?;
     match kind {
         TieKind::Award => before.checked_add(one),
@@ -220,8 +225,8 @@ fn after_chance(before: Delegates, kind: TieKind) -> Option<Delegates> {
 }
 
 /// The award before the recorded games of chance are applied.
-fn open(rules: &Rules, unit: &Unit, read: &Alignments, mut notes: Notes) -> Award {
-    let attendees = read.attendees;
+fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepLog) -> Award {
+    let attendees = counts.attendees;
     if attendees == People::ZERO {
         return Award::Nothing;
     }
@@ -229,10 +234,10 @@ fn open(rules: &Rules, unit: &Unit, read: &Alignments, mut notes: Notes) -> Awar
     let threshold = threshold(rules, elect, attendees);
     if threshold == Threshold::WholeRoom {
         return Award::OneDelegate {
-            largest: largest(read),
+            largest: largest(counts),
         };
     }
-    let viable: Vec<(&GroupId, People)> = read
+    let viable: Vec<(&GroupId, People)> = counts
         .last
         .iter()
         .filter(|(_, size)| threshold.viability(*size) == Viability::Viable)
@@ -240,26 +245,27 @@ fn open(rules: &Rules, unit: &Unit, read: &Alignments, mut notes: Notes) -> Awar
     if viable.is_empty() {
         return Award::NobodyViable { threshold };
     }
-    notes.add(|| Step::Needed {
+    log.add(|| Step::Needed {
         threshold,
         rounding: rules.rounding(),
         attendees,
     });
     let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
     if groups > elect.get() && !rules.award().is_some_and(AwardRules::gives_each_one) {
-        notes.add(|| Step::TooManyGroups {
+        log.add(|| Step::TooManyGroups {
             viable: groups,
             elect,
         });
-        return merge(viable, groups.saturating_sub(elect.get()), notes);
+        return merge_smallest(viable, groups.saturating_sub(elect.get()), log);
     }
-    Shares::round(&viable, elect, attendees, rules.half(), notes).put_right()
+    Shares::round(&viable, elect, attendees, rules.half(), log).correct_total()
 }
 
 /// The groups with the largest final count, if it is above zero.
-fn largest(read: &Alignments) -> Vec<GroupId> {
-    let most = read.last.iter().map(|(_, size)| size).max();
-    read.last
+fn largest(counts: &Alignments) -> Vec<GroupId> {
+    let most = counts.last.iter().map(|(_, size)| size).max();
+    counts
+        .last
         .iter()
         .filter(|(_, size)| Some(*size) == most && *size > People::ZERO)
         .map(|(group, _)| group.clone())
@@ -268,7 +274,7 @@ fn largest(read: &Alignments) -> Vec<GroupId> {
 
 /// R4: the `surplus` smallest of the viable groups must realign. Each of the others gets one delegate, because there
 /// are then as many groups as delegates and each is entitled to one.
-fn merge(viable: Vec<(&GroupId, People)>, surplus: u64, mut notes: Notes) -> Award {
+fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLog) -> Award {
     let one = Delegates::new(1).unwrap_or_default();
     let mut left = surplus;
     let mut remaining = viable;
@@ -287,14 +293,14 @@ fn merge(viable: Vec<(&GroupId, People)>, surplus: u64, mut notes: Notes) -> Awa
             return if left == 0 {
                 Award::Settled {
                     by: so_far,
-                    steps: notes.into_steps(),
+                    steps: log.into_steps(),
                 }
             } else {
-                TieToBreak::due(TieKind::Merge, groups, left, so_far, notes)
+                TieToBreak::open_award(TieKind::Merge, groups, left, so_far, log)
             };
         }
         for (group, size) in remaining.iter().filter(is_smallest) {
-            notes.add(|| Step::Merged {
+            log.add(|| Step::Merged {
                 group: (*group).clone(),
                 size: *size,
             });

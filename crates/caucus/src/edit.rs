@@ -77,7 +77,7 @@ impl Edit {
         earlier: &[AppliedEdit],
     ) -> Result<AppliedEdit, String> {
         let text = self.text();
-        if let Some(owner) = self.other_owner(rules, earlier, letters) {
+        if let Some(owner) = self.other_owner(rules, earlier, fold_name) {
             let kind = rules.group(owner).map_or("contest", |_| "candidate");
             return Err(format!("`{text}` is or was the name of {kind} `{owner}`"));
         }
@@ -105,20 +105,20 @@ impl Edit {
         earlier: &'a [AppliedEdit],
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
-        let (own, wanted) = (self.subject.group()?, fold(&self.text));
-        let current = peers(rules, own);
+        let (group, wanted) = (self.subject.group()?, fold(&self.text));
+        let current = peers(rules, group);
         let former = earlier
             .iter()
             .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
         let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
         let mut names = current.iter().copied().chain(former);
-        names.find_map(|(id, name)| (id != own && fold(name) == wanted).then_some(id))
+        names.find_map(|(id, name)| (id != group && fold(name) == wanted).then_some(id))
     }
 }
 
 /// The rows whose names must differ from that of `row`, with their names.
 fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
-    let own = match ContestId::split(row).filter(|_| rules.has_contests()) {
+    let scope = match ContestId::split(row).filter(|_| rules.has_contests()) {
         None => rules,
         Some((_, None)) => return rules.parts().filter_map(Rules::contest_row).collect(),
         Some((contest, Some(_))) => match rules.part(contest) {
@@ -127,7 +127,7 @@ fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> 
         },
     };
     let named = rules.groups().iter().filter_map(|whole| {
-        let group = own.group(&own.part_group(&whole.id)?)?;
+        let group = scope.group(&scope.part_group(&whole.id)?)?;
         Some((&whole.id, &group.name))
     });
     named.collect()
@@ -135,12 +135,15 @@ fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> 
 
 /// A name without spaces, punctuation, joiners and the case of ASCII letters. All nodes must agree on it, so it uses no
 /// table of Unicode.
-fn letters(name: &str) -> String {
-    let is_letter = |sign: &char| {
-        sign.is_ascii_alphanumeric() || !matches!(sign, '\0'..='\u{7f}' | '\u{2000}'..='\u{206f}')
+fn fold_name(name: &str) -> String {
+    let is_letter = |character: &char| {
+        character.is_ascii_alphanumeric()
+            || !matches!(character, '\0'..='\u{7f}' | '\u{2000}'..='\u{206f}')
     };
     let letters = name.chars().filter(is_letter);
-    letters.map(|sign| sign.to_ascii_lowercase()).collect()
+    letters
+        .map(|character| character.to_ascii_lowercase())
+        .collect()
 }
 
 impl EditSubject {

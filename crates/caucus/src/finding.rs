@@ -71,33 +71,33 @@ impl Finding {
 
     /// For the chair: what to look at, in plain words.
     pub fn for_chair(&self) -> String {
-        self.with_groups(self.words())
+        self.with_groups(self.message())
     }
 
     /// As [`Finding::for_chair`], but with the fixed sentence of the code, whatever else the sheet shows. Recorded
     /// findings are shown with this text, so it must stay the same in every version.
     pub fn by_its_code(&self) -> String {
-        self.with_groups(self.code.words())
+        self.with_groups(self.code.message())
     }
 
-    fn with_groups(&self, words: &str) -> String {
+    fn with_groups(&self, message: &str) -> String {
         let groups: Vec<&str> = self.groups().collect();
         if groups.is_empty() {
-            words.to_string()
+            message.to_string()
         } else {
-            alloc::format!("{words} ({})", groups.join(", "))
+            alloc::format!("{message} ({})", groups.join(", "))
         }
     }
 
     /// The code's sentence, or a more exact one if the sheet shows more than the code covers.
-    fn words(&self) -> &'static str {
+    fn message(&self) -> &'static str {
         let both_columns = self.cells.iter().any(|cell| cell.column == ColumnId::FIRST);
         if self.code == FindingCode::GameOfChance && !self.figures.ends_with(NOT_RECORDED) {
             "groups are exactly tied for a delegate, and the sheet says how that was settled"
         } else if self.code == FindingCode::TotalsDiffer && both_columns {
             "the two counts have different totals, and more people at the end"
         } else {
-            self.code.words()
+            self.code.message()
         }
     }
 
@@ -114,12 +114,12 @@ impl Finding {
     /// The groups that it is about, each once, in the order of its cells.
     fn groups(&self) -> impl Iterator<Item = &str> {
         let groups = self.cells.iter().filter_map(|cell| cell.group.as_ref());
-        let mut seen: Vec<&str> = Vec::new();
+        let mut unique: Vec<&str> = Vec::new();
         for group in groups {
-            if !seen.contains(&group.as_str()) {
-                seen.push(group.as_str());
+            if !unique.contains(&group.as_str()) {
+                unique.push(group.as_str());
             }
         }
-        seen.into_iter()
+        unique.into_iter()
     }
 }

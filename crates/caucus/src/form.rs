@@ -117,13 +117,13 @@ impl Form {
 
     /// The form of one contest, whose `each` numbers are in the room. Without one of them, a sum that had it may be too
     /// small.
-    pub(crate) fn of_contest(&self, omitted: Option<ColumnId>) -> Self {
+    pub(crate) fn for_contest(&self, omitted: Option<ColumnId>) -> Self {
         let mut form = self.clone();
         form.room.append(&mut form.each);
         form.room.retain(|it| Some(it.id) != omitted);
         for check in &mut form.checks {
-            if let Some(place) = check.left.0.iter().position(|id| Some(*id) == omitted) {
-                check.left.0.remove(place);
+            if let Some(index) = check.left.0.iter().position(|id| Some(*id) == omitted) {
+                check.left.0.remove(index);
                 check.relation = Relation::AtMost;
             }
         }
@@ -155,8 +155,8 @@ impl Sum {
 
 impl fmt::Display for Sum {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (place, id) in self.0.iter().enumerate() {
-            let plus = if place == 0 { "" } else { " + " };
+        for (index, id) in self.0.iter().enumerate() {
+            let plus = if index == 0 { "" } else { " + " };
             write!(f, "{plus}{id}")?;
         }
         Ok(())

@@ -7,7 +7,7 @@ use crate::rules::Rules;
 use crate::scale::Scaled;
 
 /// How many numbers a row of a sum has.
-pub(crate) const ROW: usize = 3;
+pub(crate) const ROW_WIDTH: usize = 3;
 
 /// Three numbers of an area's sums.
 ///
@@ -15,34 +15,34 @@ pub(crate) const ROW: usize = 3;
 /// the room follow those of the groups. With the three columns of Iowa 2020 each group has one: first alignment, final
 /// alignment, delegates.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct GroupTotal(pub [u64; ROW]);
+pub struct GroupTotal(pub [u64; ROW_WIDTH]);
 
 impl GroupTotal {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
     pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
         let ([first, second, third], [one, two, three]) = (&mut self.0, cells.0);
-        *first = sign.number(*first, one)?;
-        *second = sign.number(*second, two)?;
-        *third = sign.number(*third, three)?;
+        *first = sign.apply(*first, one)?;
+        *second = sign.apply(*second, two)?;
+        *third = sign.apply(*third, three)?;
         Ok(())
     }
 }
 
 impl Rules {
     /// The numbers of one group in the rows of a sum, in the order of the form.
-    pub(crate) fn numbers_of_group(&self, rows: &[GroupTotal], place: usize) -> Vec<u64> {
+    pub(crate) fn numbers_of_group(&self, rows: &[GroupTotal], index: usize) -> Vec<u64> {
         let columns = self.form().columns().len();
-        let before = columns.div_ceil(ROW).saturating_mul(place);
-        let rows = rows.get(before..).unwrap_or_default().iter();
+        let offset = columns.div_ceil(ROW_WIDTH).saturating_mul(index);
+        let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0).chain(core::iter::repeat(0));
         numbers.take(columns).collect()
     }
 
     /// The numbers of the room. Empty with an award, which does not add them up.
     pub(crate) fn numbers_of_room(&self, rows: &[GroupTotal]) -> Vec<u64> {
-        let columns = self.form().columns().len().div_ceil(ROW);
-        let before = columns.saturating_mul(self.groups().len());
-        let rows = rows.get(before..).unwrap_or_default().iter();
+        let columns = self.form().columns().len().div_ceil(ROW_WIDTH);
+        let offset = columns.saturating_mul(self.groups().len());
+        let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0);
         numbers.take(self.form().room().len()).collect()
     }
@@ -67,26 +67,30 @@ pub enum Sign {
 
 impl Sign {
     /// Returns `added` or `removed`, depending on the sign, or the error if there is no such value.
-    fn changed<T>(self, added: Option<T>, removed: Option<T>) -> Result<T, TotalsError> {
+    fn select<T>(self, added: Option<T>, removed: Option<T>) -> Result<T, TotalsError> {
         match self {
             Self::Add => added.ok_or(TotalsError::TooLarge),
             Self::Remove => removed.ok_or(TotalsError::NotCounted),
         }
     }
 
-    pub(crate) fn number(self, sum: u64, number: u64) -> Result<u64, TotalsError> {
-        self.changed(sum.checked_add(number), sum.checked_sub(number))
+    pub(crate) fn apply(self, sum: u64, number: u64) -> Result<u64, TotalsError> {
+        self.select(sum.checked_add(number), sum.checked_sub(number))
     }
 
-    pub(crate) fn people(self, sum: People, count: People) -> Result<People, TotalsError> {
-        self.number(sum.get(), count.get()).map(People::of_sum)
+    pub(crate) fn apply_people(self, sum: People, count: People) -> Result<People, TotalsError> {
+        self.apply(sum.get(), count.get()).map(People::of_sum)
     }
 
-    pub(crate) fn weight(self, sum: u128, weight: u128) -> Result<u128, TotalsError> {
-        self.changed(sum.checked_add(weight), sum.checked_sub(weight))
+    pub(crate) fn apply_weight(self, sum: u128, weight: u128) -> Result<u128, TotalsError> {
+        self.select(sum.checked_add(weight), sum.checked_sub(weight))
     }
 
-    pub(crate) fn scaled(self, total: &mut Scaled, worth: &Scaled) -> Result<(), TotalsError> {
+    pub(crate) fn apply_scaled(
+        self,
+        total: &mut Scaled,
+        worth: &Scaled,
+    ) -> Result<(), TotalsError> {
         match self {
             Self::Add => *total = total.plus(worth),
             Self::Remove => *total = total.minus(worth).ok_or(TotalsError::NotCounted)?,

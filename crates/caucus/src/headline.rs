@@ -8,7 +8,7 @@ use core::slice::from_ref;
 
 use crate::id::GroupId;
 use crate::phrases::{counted, listed, with_commas, with_full_stops};
-use crate::ranking::{Line, Measure, Ranking, Seat, leading};
+use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
 use crate::sde::{Sde, percent};
 
 /// One statement of a headline. It prints in English, without a last full stop.
@@ -30,13 +30,17 @@ impl Ranking {
     /// Who leads and by how much. Further sentences follow about the last seat, the threshold, and write-ins that have
     /// more votes than a candidate with a seat, and about national delegates.
     pub fn headline(&self) -> Vec<Sentence> {
-        let mut sentences = self.standings(|line| Vec::from_iter(self.against_threshold(line)));
+        let mut sentences =
+            self.lead_sentences(|line| Vec::from_iter(self.threshold_verdict(line)));
         sentences.extend(self.words_of_delegates(false));
         sentences
     }
 
     /// The headline, with these sentences about the line that the threshold tests.
-    pub(crate) fn standings(&self, of_threshold: impl Fn(&Line) -> Vec<Sentence>) -> Vec<Sentence> {
+    pub(crate) fn lead_sentences(
+        &self,
+        threshold_text: impl Fn(&Line) -> Vec<Sentence>,
+    ) -> Vec<Sentence> {
         let (first, _) = self.first();
         let write_ins = self.lines().iter().find(|it| it.group.is_write_ins());
         let write_ins = write_ins.map(|it| it.total.clone()).unwrap_or_default();
@@ -62,13 +66,13 @@ impl Ranking {
             return vec![Sentence::new(kind, &[], String::new(), text.into())];
         }
         if let Some(answer) = self.in_favour() {
-            return of_threshold(answer);
+            return threshold_text(answer);
         }
-        let seated = leading(self.candidates(), |it| it.seat != Seat::Out);
-        let ahead = leading(seated, |it| it.total >= write_ins).len();
+        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
+        let ahead = take_prefix(seated, |it| it.total >= write_ins).len();
         let behind = seated.get(ahead..).unwrap_or_default();
         let write_ins = (!behind.is_empty()).then(|| {
-            let names = self.names(behind, "or");
+            let names = self.join_names(behind, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
             let text =
@@ -76,17 +80,17 @@ impl Ranking {
             Sentence::new("write_ins_ahead", behind, String::new(), text)
         });
         let mut sentences = match self.method().seats() {
-            1 => vec![self.lead()],
-            seats => self.of_seats(seats.into(), seated),
+            1 => vec![self.lead_sentence()],
+            seats => self.seat_sentences(seats.into(), seated),
         };
-        sentences.extend(self.tested().into_iter().flat_map(of_threshold));
+        sentences.extend(self.tested_line().into_iter().flat_map(threshold_text));
         sentences.extend(write_ins);
         sentences
     }
 
     /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
-    pub(crate) fn tested(&self) -> Option<&Line> {
-        let seated = leading(self.candidates(), |it| it.seat != Seat::Out);
+    pub(crate) fn tested_line(&self) -> Option<&Line> {
+        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
         let short = seated.iter().find(|it| it.seat == Seat::Short);
         self.threshold()
             .and_then(|_| short.or_else(|| seated.last()))
@@ -109,24 +113,27 @@ impl Ranking {
     }
 
     /// Who has the seats, and how close the last one is.
-    fn of_seats(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
+    fn seat_sentences(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
         let all = self.candidates();
         if all.len() <= seats {
-            let text = format!("{} are the only candidates", self.names(all, "and"));
+            let text = format!("{} are the only candidates", self.join_names(all, "and"));
             let several = || Sentence::new("all_unopposed", all, String::new(), text);
             return vec![if all.len() == 1 {
-                self.lead()
+                self.lead_sentence()
             } else {
                 several()
             }];
         }
         let next = all.get(seats).map(|it| &it.total);
-        let ahead = leading(seated, |it| Some(&it.total) > next);
-        let level = seated.get(ahead.len()..).unwrap_or_default();
-        let tied = leading(level, |it| it.seat == Seat::Tied);
+        let ahead = take_prefix(seated, |it| Some(&it.total) > next);
+        let remaining = seated.get(ahead.len()..).unwrap_or_default();
+        let tied = take_prefix(remaining, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
         if !ahead.is_empty() {
-            let text = format!("Leading for {seats} seats: {}", self.names(ahead, "and"));
+            let text = format!(
+                "Leading for {seats} seats: {}",
+                self.join_names(ahead, "and")
+            );
             sentences.push(Sentence::new(
                 "leading_for_seats",
                 ahead,
@@ -138,7 +145,7 @@ impl Ranking {
         if !tied.is_empty() {
             let left = seats.saturating_sub(ahead.len());
             let open = counted(left, "seat");
-            let text = format!("{} are tied for {open}", self.names(tied, "and"));
+            let text = format!("{} are tied for {open}", self.join_names(tied, "and"));
             sentences.push(Sentence::new(
                 "tied_for_seats",
                 tied,
@@ -148,7 +155,7 @@ impl Ranking {
         } else if let ([last, next], true) = (pair, ahead.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
             let votes = if margin == "1" { "vote" } else { "votes" };
-            let [last, next] = [last, next].map(|it| self.names(from_ref(it), ""));
+            let [last, next] = [last, next].map(|it| self.join_names(from_ref(it), ""));
             let text = format!("Last seat: {last} leads {next} by {margin} {votes}");
             sentences.push(Sentence::new("last_seat", pair, margin, text));
         }
@@ -156,7 +163,7 @@ impl Ranking {
     }
 
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
-    fn against_threshold(&self, line: &Line) -> Option<Sentence> {
+    fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.in_favour().map_or("win", |_| "pass");
         let (needs, needed) = (self.method().needs()?.in_words(), self.threshold()?);
         let votes = line.total.floor();
@@ -168,7 +175,7 @@ impl Ranking {
         };
         let share = self.share_of_base(line)?;
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
-        let (name, noun) = (self.names(from_ref(line), ""), &self.base_name);
+        let (name, noun) = (self.join_names(from_ref(line), ""), &self.base_name);
         let text = format!(
             "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {needs} is {needed}"
         );
@@ -193,21 +200,21 @@ impl Ranking {
     }
 
     /// The sentence about first place, which is not empty.
-    pub(crate) fn lead(&self) -> Sentence {
+    pub(crate) fn lead_sentence(&self) -> Sentence {
         let (first, margin) = self.first();
-        let ahead = self.names(first, "and");
+        let ahead = self.join_names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();
         if pair.is_empty() || first.len() > 1 {
-            let (kind, are) = match self.measure {
+            let (kind, predicate) = match self.measure {
                 _ if pair.is_empty() => ("unopposed", "is the only candidate"),
                 Measure::Answers => ("answers_tied", "are tied"),
                 Measure::Delegates | Measure::Votes => ("tied", "are tied"),
             };
-            return Sentence::new(kind, first, String::new(), format!("{ahead} {are}"));
+            return Sentence::new(kind, first, String::new(), format!("{ahead} {predicate}"));
         }
         let whole = with_commas(&margin.decimal(0));
         let votes = if whole == "1" { "vote" } else { "votes" };
-        let behind = self.names(pair.get(1..).unwrap_or_default(), "and");
+        let behind = self.join_names(pair.get(1..).unwrap_or_default(), "and");
         match self.measure {
             Measure::Answers => {
                 let text = format!("{ahead} leads by {whole} {votes}");
@@ -218,21 +225,25 @@ impl Ranking {
                 Sentence::new("leads_by_votes", pair, whole, text)
             }
             Measure::Delegates => {
-                let number = rounded(&margin);
+                let number = format_margin(&margin);
                 let text = format!("{ahead} leads {behind} by {number} state delegates");
                 Sentence::new("leads_by_delegates", pair, number, text)
             }
         }
     }
 
-    /// `a, b and c`, with `and` as the last joint.
-    pub(crate) fn names<'l>(&self, lines: impl IntoIterator<Item = &'l Line>, and: &str) -> String {
+    /// `a, b and c`, if `conjunction` is `and`.
+    pub(crate) fn join_names<'l>(
+        &self,
+        lines: impl IntoIterator<Item = &'l Line>,
+        conjunction: &str,
+    ) -> String {
         let names = lines.into_iter().map(|line| match self.measure {
             Measure::Answers => format!("“{}”", line.name),
             _ if line.withdrawn => format!("{} (withdrawn)", line.name),
             Measure::Delegates | Measure::Votes => line.name.clone(),
         });
-        listed(&names.collect::<Vec<_>>(), and)
+        listed(&names.collect::<Vec<_>>(), conjunction)
     }
 }
 
@@ -260,7 +271,7 @@ impl fmt::Display for Sentence {
 }
 
 /// A margin with one decimal. A small one gets as many as it needs, so that a lead is never printed as 0.0.
-pub(crate) fn rounded(margin: &Sde) -> String {
+pub(crate) fn format_margin(margin: &Sde) -> String {
     let mut texts = (1..=u8::MAX).map(|places| margin.decimal(places));
     let text = texts.find(|text| text.contains(|digit| !matches!(digit, '0' | '.')));
     with_commas(&text.unwrap_or_default())

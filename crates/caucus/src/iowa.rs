@@ -47,7 +47,7 @@ national share 15/100
 impl Rules {
     /// The Iowa Democratic rules of 2020 with the twelve groups on the chairs' sheets.
     pub fn iowa_2020() -> Self {
-        constant(IOWA_2020)
+        parse_builtin(IOWA_2020)
     }
 
     /// The Iowa Democratic rules of 2020 with the fourteen columns of the party's published tables: also Delaney and Other.
@@ -56,7 +56,7 @@ impl Rules {
             .replace("caucuses 2020\n", "caucuses 2020, as published\n")
             .replace("group gabbard", "group delaney John Delaney\ngroup gabbard")
             .replace("group patrick", "group other Other\ngroup patrick");
-        constant(&published)
+        parse_builtin(&published)
     }
 }
 
@@ -64,7 +64,7 @@ impl Rules {
     clippy::expect_used,
     reason = "the text is the constant above, as it is or with two groups more, and a test parses both"
 )]
-fn constant(text: &str) -> Rules {
+fn parse_builtin(text: &str) -> Rules {
     Rules::parse(text).expect("a rule file of this crate parses")
 }
 

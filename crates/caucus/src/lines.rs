@@ -35,7 +35,7 @@ pub(crate) struct Lines<'a> {
 
 impl<'a> Lines<'a> {
     /// Splits a text; refuses anything but lines of visible characters that each end in LF.
-    pub(crate) fn of(text: &'a str) -> Result<Self, LineError> {
+    pub(crate) fn new(text: &'a str) -> Result<Self, LineError> {
         let mut number = 0_u32;
         for line in text.split_inclusive('\n') {
             number = number.saturating_add(1);
@@ -72,7 +72,7 @@ impl<'a> Lines<'a> {
     }
 
     /// Takes the next line, which must be exactly `expected`.
-    pub(crate) fn exactly(&mut self, expected: &str) -> Result<(), LineError> {
+    pub(crate) fn expect_line(&mut self, expected: &str) -> Result<(), LineError> {
         if self.next == Some(expected) {
             self.advance();
             Ok(())
@@ -82,7 +82,7 @@ impl<'a> Lines<'a> {
     }
 
     /// The rest of the next line after `word `, if the line begins with it. The line is not yet taken.
-    pub(crate) fn after(&self, word: &str) -> Option<&'a str> {
+    pub(crate) fn peek_after(&self, word: &str) -> Option<&'a str> {
         self.next?.strip_prefix(word)?.strip_prefix(' ')
     }
 
@@ -98,12 +98,12 @@ impl<'a> Lines<'a> {
     }
 
     /// Checks that no line follows.
-    pub(crate) fn end(&self, expected: &str) -> Result<(), LineError> {
+    pub(crate) fn expect_end(&self, expected: &str) -> Result<(), LineError> {
         match self.next {
             None => Ok(()),
             Some(line) => {
-                let shown: String = line.chars().take(60).collect();
-                Err(self.error(alloc::format!("expected {expected}, found `{shown}`")))
+                let excerpt: String = line.chars().take(60).collect();
+                Err(self.error(alloc::format!("expected {expected}, found `{excerpt}`")))
             }
         }
     }
@@ -120,8 +120,8 @@ pub(crate) fn field<'a, T, P: IntoIterator<Item = T>>(
         return Err(alloc::format!("{what} is missing"));
     };
     parse(text).into_iter().next().ok_or_else(|| {
-        let shown: String = text.chars().take(60).collect();
-        alloc::format!("`{shown}` is not {what}")
+        let excerpt: String = text.chars().take(60).collect();
+        alloc::format!("`{excerpt}` is not {what}")
     })
 }
 
@@ -179,15 +179,15 @@ mod tests {
             ("a\nb\u{a0}c\n", 2),
             ("\u{feff}a\n", 1),
         ] {
-            assert_eq!(Lines::of(text).err().unwrap().line, line, "{text:?}");
+            assert_eq!(Lines::new(text).err().unwrap().line, line, "{text:?}");
         }
-        let mut lines = Lines::of("a 1\nb\n").unwrap();
-        assert_eq!(lines.after("a"), Some("1"));
+        let mut lines = Lines::new("a 1\nb\n").unwrap();
+        assert_eq!(lines.peek_after("a"), Some("1"));
         lines.advance();
         assert_eq!((lines.peek(), lines.number()), (Some("b"), 2));
         lines.advance();
-        assert!(lines.end("nothing").is_ok());
-        assert_eq!(Lines::of("").unwrap().peek(), None);
+        assert!(lines.expect_end("nothing").is_ok());
+        assert_eq!(Lines::new("").unwrap().peek(), None);
     }
 
     #[test]

@@ -9,17 +9,19 @@ pub struct LocalTime(String);
 impl LocalTime {
     /// Reads a time of this form.
     pub fn parse(text: &str) -> Option<Self> {
-        let form = "dddd-dd-ddTdd:dd*dd:dd".bytes();
-        let fits = text.len() == form.len()
-            && text.bytes().zip(form).all(|(found, form)| match form {
-                b'd' => found.is_ascii_digit(),
-                b'*' => matches!(found, b'+' | b'-'),
-                exact => found == exact,
-            });
+        let pattern = "dddd-dd-ddTdd:dd*dd:dd".bytes();
+        let fits = text.len() == pattern.len()
+            && text
+                .bytes()
+                .zip(pattern)
+                .all(|(byte, pattern)| match pattern {
+                    b'd' => byte.is_ascii_digit(),
+                    b'*' => matches!(byte, b'+' | b'-'),
+                    exact => byte == exact,
+                });
         let number = |from: usize| text.get(from..from.checked_add(2)?)?.parse::<u8>().ok();
-        let is_within = |from, least, most| {
-            number(from).is_some_and(|number: u8| (least..=most).contains(&number))
-        };
+        let is_within =
+            |from, min, max| number(from).is_some_and(|number: u8| (min..=max).contains(&number));
         let days = match number(5) {
             Some(2) => 29,
             Some(4 | 6 | 9 | 11) => 30,

@@ -117,14 +117,14 @@ pub(crate) struct Division {
 
 impl Division {
     pub(crate) fn of(rules: &Rules, results: &Results) -> Option<Self> {
-        let of_award = rules.national().map(|it| Delegation {
+        let from_award = rules.national().map(|it| Delegation {
             districts: it.districts.clone(),
             at_large: it.at_large,
             leaders: it.leaders,
             threshold: Needs::new(true, it.share, Base::Votes),
             ..Delegation::default()
         });
-        let rule = of_award.or_else(|| rules.delegation().cloned())?;
+        let rule = from_award.or_else(|| rules.delegation().cloned())?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
             let total = |id| {
@@ -173,10 +173,10 @@ impl Division {
             None => self.rule.allocate(votes, seats),
         };
         let districts = self.rule.districts.iter();
-        let of_district = |id| self.districts.get(id).unwrap_or(&self.statewide);
+        let votes_in = |id| self.districts.get(id).unwrap_or(&self.statewide);
         NationalDelegates {
             districts: districts
-                .map(|(id, seats)| (id.clone(), divide(of_district(id), *seats)))
+                .map(|(id, seats)| (id.clone(), divide(votes_in(id), *seats)))
                 .collect(),
             at_large: divide(&self.statewide, self.rule.at_large),
             leaders: divide(&self.statewide, self.rule.leaders),
@@ -190,26 +190,29 @@ impl Delegation {
         let (needs, all) = (self.takes_all?, votes.values().cloned().sum());
         votes
             .iter()
-            .find_map(|(group, own)| needs.is_reached(own, &all).then_some(group))
+            .find_map(|(group, count)| needs.is_reached(count, &all).then_some(group))
     }
 
     /// The groups that share a part, the most votes first.
     pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Sde)> {
         let all = votes.values().cloned().sum();
-        let has_enough = |own: &Sde| {
-            *own > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(own, &all))
+        let has_enough = |count: &Sde| {
+            *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &all))
         };
-        let mut qualified: Vec<_> = votes.iter().filter(|(_, own)| has_enough(own)).collect();
+        let mut qualified: Vec<_> = votes
+            .iter()
+            .filter(|(_, count)| has_enough(count))
+            .collect();
         qualified.sort_by(|one, other| other.1.cmp(one.1));
         qualified
     }
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
         let qualified = self.qualified(votes);
-        let all: Sde = qualified.iter().map(|(_, own)| (*own).clone()).sum();
-        let shares = qualified.iter().map(|(group, own)| {
-            let (whole, rest) = own.share_of(&all, seats);
-            (*group, whole, rest)
+        let all: Sde = qualified.iter().map(|(_, tally)| (*tally).clone()).sum();
+        let shares = qualified.iter().map(|(group, tally)| {
+            let (whole, remainder) = tally.share_of(&all, seats);
+            (*group, whole, remainder)
         });
         let mut shares: Vec<(&GroupId, Delegates, Sde)> = shares.collect();
         let open = match self.rounding {
@@ -218,8 +221,8 @@ impl Delegation {
             DelegateRounding::UpFromTop => round_up(&mut shares, seats),
             DelegateRounding::LargestFraction => {
                 shares.sort();
-                let given = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
-                give_remaining(&mut shares, seats.checked_sub(given).unwrap_or_default())
+                let awarded = Delegates::sum(shares.iter().map(|(_, whole, _)| *whole));
+                give_remaining(&mut shares, seats.checked_sub(awarded).unwrap_or_default())
             }
         };
         let by = shares
@@ -237,11 +240,13 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> Open
         let count = u64::try_from(equal.len()).unwrap_or(u64::MAX);
         let mut undivided = left;
         let mut claimed = 0;
-        for (_, own, rest) in equal.iter_mut() {
-            let owed = own.get().saturating_add((*rest > Sde::zero()).into());
+        for (_, whole, remainder) in equal.iter_mut() {
+            let owed = whole
+                .get()
+                .saturating_add((*remainder > Sde::zero()).into());
             claimed = owed.saturating_mul(count);
-            *own = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(left)));
-            undivided = undivided.saturating_sub(own.get());
+            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(left)));
+            undivided = undivided.saturating_sub(whole.get());
         }
         if claimed > left && undivided > 0 {
             let groups = equal.iter().map(|(group, ..)| (*group).clone()).collect();
@@ -270,17 +275,17 @@ impl Roster {
 
     /// Checks that a contest's delegates have the districts of its precincts, or none.
     pub fn check_delegation(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
-        let ruled = part.delegation().into_iter().flat_map(|it| &it.districts);
-        let ruled: BTreeSet<&DistrictId> = ruled
+        let in_rules = part.delegation().into_iter().flat_map(|it| &it.districts);
+        let in_rules: BTreeSet<&DistrictId> = in_rules
             .map(|(id, _)| id)
             .filter(|id| !id.is_state())
             .collect();
-        if ruled.is_empty() {
+        if in_rules.is_empty() {
             return Ok(());
         }
-        let own = self.districts_of(rules, part);
-        let different: Vec<String> = own
-            .symmetric_difference(&ruled)
+        let actual = self.districts_of(rules, part);
+        let different: Vec<String> = actual
+            .symmetric_difference(&in_rules)
             .map(ToString::to_string)
             .collect();
         if different.is_empty() {
@@ -301,13 +306,13 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], left: Delegates) ->
         return OpenSeats::None;
     };
     let mut left = left;
-    let mut below: Option<Sde> = None;
+    let mut ceiling: Option<Sde> = None;
     while left > Delegates::ZERO {
-        let behind = |rest: &Sde| below.as_ref().is_none_or(|below| rest < below);
+        let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
         let largest = shares
             .iter()
             .map(|(_, _, rest)| rest)
-            .filter(|rest| behind(rest))
+            .filter(|rest| is_lower(rest))
             .max();
         let Some(largest) = largest.cloned() else {
             break;
@@ -325,7 +330,7 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], left: Delegates) ->
             *seats = seats.checked_add(one).unwrap_or(*seats);
         }
         left = Delegates::of_sum(rest);
-        below = Some(largest);
+        ceiling = Some(largest);
     }
     OpenSeats::None
 }

@@ -27,7 +27,7 @@ impl Ranking {
         let Some(division) = self
             .division
             .as_ref()
-            .filter(|it| it.statewide.values().any(|own| *own > Sde::zero()))
+            .filter(|it| it.statewide.values().any(|count| *count > Sde::zero()))
         else {
             return Vec::new();
         };
@@ -45,8 +45,9 @@ impl Ranking {
             .filter(|it| delegates.of(&it.group) > Delegates::ZERO)
             .collect();
         holders.sort_by_key(|it| core::cmp::Reverse(delegates.of(&it.group)));
-        let mut sentences = Vec::from_iter(self.holders(division, &delegates, &holders, is_final));
-        sentences.extend(self.open_seats(division, &delegates));
+        let mut sentences =
+            Vec::from_iter(self.holders_sentence(division, &delegates, &holders, is_final));
+        sentences.extend(self.open_sentences(division, &delegates));
         sentences.extend(holders.into_iter().filter(|it| it.group.has_several_people()).map(|line| {
             let text = format!(
                 "“{}” has the votes of several people. They are not counted by name; the party must decide",
@@ -57,7 +58,7 @@ impl Ranking {
         sentences
     }
 
-    fn holders(
+    fn holders_sentence(
         &self,
         division: &Division,
         delegates: &NationalDelegates,
@@ -80,7 +81,7 @@ impl Ranking {
                 .percent(first.total.floor(), votes.floor())?;
             let text = format!(
                 "{} takes all {}, with {share}% of the votes",
-                self.names([first], ""),
+                self.join_names([first], ""),
                 rule.total()
             );
             (all, vec![share], text)
@@ -92,7 +93,7 @@ impl Ranking {
             let each = lines
                 .iter()
                 .zip(&numbers)
-                .map(|(line, number)| format!("{} {number}", self.names([*line], "")));
+                .map(|(line, number)| format!("{} {number}", self.join_names([*line], "")));
             let text = each.collect::<Vec<_>>().join(", ");
             (shared, numbers, text)
         };
@@ -107,7 +108,7 @@ impl Ranking {
         })
     }
 
-    fn open_seats(&self, division: &Division, delegates: &NationalDelegates) -> Vec<Sentence> {
+    fn open_sentences(&self, division: &Division, delegates: &NationalDelegates) -> Vec<Sentence> {
         let share = division
             .rule
             .threshold
@@ -124,7 +125,7 @@ impl Ranking {
                             .filter(|it| groups.contains(&it.group))
                             .collect();
                         let (names, them) = (
-                            self.names(tied.iter().copied(), "and"),
+                            self.join_names(tied.iter().copied(), "and"),
                             if seats == 1 { "for it" } else { "for them" },
                         );
                         (
@@ -147,11 +148,11 @@ impl Ranking {
                         "no votes are in the sums".into(),
                     ),
                 };
-                let place = district
+                let location = district
                     .map(|id| format!(" in district {id}"))
                     .unwrap_or_default();
                 let text = format!(
-                    "{} open{place}: {text}",
+                    "{} open{location}: {text}",
                     counted_as(seats, "delegate is", "delegates are")
                 );
                 Sentence {
@@ -176,7 +177,7 @@ fn open_by_cause<'d>(
     for (district, allocation) in parts {
         let (id, has_votes) = (
             district.map(|(id, _)| id),
-            district.is_none_or(|(_, it)| it.values().any(|own| *own > Sde::zero())),
+            district.is_none_or(|(_, it)| it.values().any(|count| *count > Sde::zero())),
         );
         let cause = match &allocation.open {
             OpenSeats::None => continue,

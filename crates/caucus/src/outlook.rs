@@ -40,7 +40,7 @@ use crate::sde::Sde;
 use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
-use open::{OpenPool, OpenUnit, most_of};
+use open::{OpenPool, OpenUnit, max_pool_worth};
 pub use outcome::{Prospect, can_change, delegates_can_change};
 
 /// A unit of the roster and its current state.
@@ -194,14 +194,14 @@ pub fn prospects<'a>(
     let scale = Scale::of(roster.counties());
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     let results = totals.results(Basis::Reported, roster.counties(), rules, &scale)?;
-    let night = OutlookInput::new(rules, roster, &scale, &totals, &results, &units);
-    let districts = night.districts();
-    let mut contests = alloc::vec![OutlookArea::Statewide];
-    contests.extend(districts.into_iter().cloned().map(OutlookArea::District));
-    Ok(contests
+    let input = OutlookInput::new(rules, roster, &scale, &totals, &results, &units);
+    let districts = input.districts();
+    let mut areas = alloc::vec![OutlookArea::Statewide];
+    areas.extend(districts.into_iter().cloned().map(OutlookArea::District));
+    Ok(areas
         .into_iter()
-        .filter_map(|contest| night.outlook(contest))
-        .map(|outlook| night.prospect(outlook))
+        .filter_map(|area| input.outlook(area))
+        .map(|outlook| input.prospect(outlook))
         .collect())
 }
 
@@ -252,7 +252,7 @@ impl<'a> OutlookInput<'a> {
             .map(|pool| OpenPool {
                 pool,
                 rows: results.pools.get(&pool.id).map(Vec::as_slice),
-                most: Sde::whole(pool.worth),
+                max: Sde::whole(pool.worth),
                 units: Vec::new(),
             })
             .collect();
@@ -269,7 +269,10 @@ impl<'a> OutlookInput<'a> {
                     let Some(pool) = pools.iter_mut().find(|pool| pool.pool.id == *id) else {
                         continue;
                     };
-                    pool.most = pool.most.clone().max(most_of(rules, pool.pool, state));
+                    pool.max = pool
+                        .max
+                        .clone()
+                        .max(max_pool_worth(rules, pool.pool, state));
                     pool.units.extend(OpenUnit::of(rules, state));
                 }
             }
@@ -294,17 +297,17 @@ impl<'a> OutlookInput<'a> {
             .collect()
     }
 
-    fn outlook(&self, contest: OutlookArea) -> Option<Outlook> {
-        let rows = match &contest {
+    fn outlook(&self, area: OutlookArea) -> Option<Outlook> {
+        let rows = match &area {
             OutlookArea::Statewide => Some(&self.results.statewide),
             OutlookArea::District(id) => self.results.districts.get(id),
         };
         let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[])?;
         let (first, others) = ranking.candidates().split_first()?;
-        let (leader, unbounded) = (first.place, self.unbounded(&contest));
+        let (leader, unbounded) = (first.place, self.unbounded(&area));
         let rivals = others.iter().map(|line| {
             let margin = first.total.minus(&line.total).unwrap_or_default();
-            let open = self.sizes(&contest, leader, line.place);
+            let open = self.open_sizes(&area, leader, line.place);
             let decision = if unbounded == 0 && margin > open.total() {
                 Decision::Decided
             } else {
@@ -320,12 +323,12 @@ impl<'a> OutlookInput<'a> {
             (line.place, rival)
         });
         let rivals: Vec<(usize, Rival)> = rivals.collect();
-        let nearest = rivals.iter().min_by(|(place, one), (next, other)| {
-            let after = |one: &Rival, other: &Rival| one.margin.plus(&other.open.total());
-            let by_distance = after(one, other).cmp(&after(other, one));
-            by_distance.then(place.cmp(next))
+        let nearest = rivals.iter().min_by(|(index, one), (next, other)| {
+            let adjusted = |one: &Rival, other: &Rival| one.margin.plus(&other.open.total());
+            let by_distance = adjusted(one, other).cmp(&adjusted(other, one));
+            by_distance.then(index.cmp(next))
         });
-        let questions = nearest.map(|(place, _)| self.questions(&contest, leader, *place));
+        let questions = nearest.map(|(index, _)| self.questions(&area, leader, *index));
         let open = |(_, rival): &(usize, Rival)| rival.decision == Decision::NotDecidableYet;
         Some(Outlook {
             leader: first.group.clone(),
@@ -337,25 +340,25 @@ impl<'a> OutlookInput<'a> {
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
             unbounded,
-            contest,
+            contest: area,
         })
     }
 
     /// How many precincts have an open question without a bound.
-    fn unbounded(&self, contest: &OutlookArea) -> u64 {
+    fn unbounded(&self, area: &OutlookArea) -> u64 {
         let counties = self.counties.values();
-        let counties = counties.filter(|(county, ..)| contest.has(county.district.as_ref()));
+        let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);
         let units = units.filter(|unit| unit.is_unbounded()).count();
         u64::try_from(units).unwrap_or(u64::MAX)
     }
 
     /// How much the open questions of a contest can take from the margin between two groups.
-    fn sizes(&self, contest: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
+    fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
         let mut precincts: BTreeMap<OpenKind, Scaled> = BTreeMap::new();
         for (county, ratio, units) in self.counties.values() {
             let ratio = ratio.as_ref();
-            let Some(ratio) = ratio.filter(|_| contest.has(county.district.as_ref())) else {
+            let Some(ratio) = ratio.filter(|_| area.includes(county.district.as_ref())) else {
                 continue;
             };
             let mut delegates: BTreeMap<OpenKind, u64> = BTreeMap::new();
@@ -372,8 +375,8 @@ impl<'a> OutlookInput<'a> {
         for (kind, sum) in precincts {
             sizes.add(kind, &self.scale.sde(&sum));
         }
-        for pool in self.pools_of(contest) {
-            match pool.moves_whole() {
+        for pool in self.pools_of(area) {
+            match pool.whole_pool_kind() {
                 Some(kind) => sizes.add(kind, &pool.swing(leader, rival)),
                 None => {
                     for unit in &pool.units {
@@ -385,15 +388,15 @@ impl<'a> OutlookInput<'a> {
         sizes
     }
 
-    fn pools_of(&self, contest: &OutlookArea) -> impl Iterator<Item = &OpenPool<'a>> {
+    fn pools_of(&self, area: &OutlookArea) -> impl Iterator<Item = &OpenPool<'a>> {
         let pools = self.pools.iter();
-        pools.filter(|pool| contest.has(pool.pool.district.as_ref()))
+        pools.filter(|pool| area.includes(pool.pool.district.as_ref()))
     }
 
     /// The open questions of a contest with their sizes, the largest first.
-    fn questions(&self, contest: &OutlookArea, leader: usize, rival: usize) -> Vec<OpenQuestion> {
+    fn questions(&self, area: &OutlookArea, leader: usize, rival: usize) -> Vec<OpenQuestion> {
         let mut questions = Vec::new();
-        let mut ask = |unit: &OpenUnit<'_>, effect: Sde, pool: Option<&PoolId>| {
+        let mut add_question = |unit: &OpenUnit<'_>, effect: Sde, pool: Option<&PoolId>| {
             if effect > Sde::zero() || unit.is_unbounded() {
                 questions.push(OpenQuestion {
                     unit: unit.unit.id.clone(),
@@ -404,23 +407,23 @@ impl<'a> OutlookInput<'a> {
             }
         };
         for (county, _, units) in self.counties.values() {
-            if contest.has(county.district.as_ref()) {
+            if area.includes(county.district.as_ref()) {
                 for unit in units {
                     let delegates = Delegates::of_sum(unit.swing(leader, rival));
                     let effect = county.worth_of(delegates);
-                    ask(unit, effect, None);
+                    add_question(unit, effect, None);
                 }
             }
         }
-        for pool in self.pools_of(contest) {
-            let whole = pool.moves_whole().map(|_| pool.swing(leader, rival));
+        for pool in self.pools_of(area) {
+            let whole = pool.whole_pool_kind().map(|_| pool.swing(leader, rival));
             for unit in &pool.units {
                 match &whole {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the
                     // pool.
                     Some(_) if unit.kind == OpenKind::Chance => {}
-                    Some(whole) => ask(unit, whole.clone(), Some(&pool.pool.id)),
-                    None => ask(unit, self.site_swing(pool, unit, leader, rival), None),
+                    Some(whole) => add_question(unit, whole.clone(), Some(&pool.pool.id)),
+                    None => add_question(unit, self.site_swing(pool, unit, leader, rival), None),
                 }
             }
         }
@@ -455,7 +458,7 @@ impl<'a> OutlookInput<'a> {
 }
 
 impl OutlookArea {
-    fn has(&self, district: Option<&DistrictId>) -> bool {
+    fn includes(&self, district: Option<&DistrictId>) -> bool {
         match self {
             Self::Statewide => true,
             Self::District(id) => district == Some(id),

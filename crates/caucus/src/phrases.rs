@@ -8,10 +8,10 @@ use core::fmt::Display;
 /// A number for a sentence: `1,774` or `1,060.2500`.
 pub fn with_commas(number: &impl ToString) -> String {
     let mut text = number.to_string();
-    let mut place = text.find('.').unwrap_or(text.len());
-    while place > 3 {
-        place = place.saturating_sub(3);
-        text.insert(place, ',');
+    let mut index = text.find('.').unwrap_or(text.len());
+    while index > 3 {
+        index = index.saturating_sub(3);
+        text.insert(index, ',');
     }
     text
 }
@@ -24,17 +24,17 @@ pub fn counted(number: impl Display, noun: &str) -> String {
 /// A number with the singular or the plural: `1 person`, `16 people`.
 pub fn counted_as(number: impl Display, one: &str, many: &str) -> String {
     let number = number.to_string();
-    let words = if number == "1" { one } else { many };
-    format!("{number} {words}")
+    let noun = if number == "1" { one } else { many };
+    format!("{number} {noun}")
 }
 
-/// Words for a sentence: `a, b and c` if `joint` is `and`.
-pub fn listed(words: &[String], joint: &str) -> String {
-    match words.split_last() {
+/// Words for a sentence: `a, b and c` if `conjunction` is `and`.
+pub fn listed(items: &[String], conjunction: &str) -> String {
+    match items.split_last() {
         Some((last, others)) if !others.is_empty() => {
-            format!("{} {joint} {last}", others.join(", "))
+            format!("{} {conjunction} {last}", others.join(", "))
         }
-        Some(_) | None => words.concat(),
+        Some(_) | None => items.concat(),
     }
 }
 

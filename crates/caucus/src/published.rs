@@ -72,8 +72,8 @@ pub enum PublishedSite {
 /// A finding if a unit is published as reported but all its figures are 0. In a release this can mean that nobody came
 /// or that nothing arrived.
 pub fn published_empty(row: &PublishedRow) -> Option<Finding> {
-    let nothing = |figure: &PublishedFigure| *figure == PublishedFigure::default();
-    row.values().all(nothing).then(|| {
+    let is_zero = |figure: &PublishedFigure| *figure == PublishedFigure::default();
+    row.values().all(is_zero).then(|| {
         let cells = alloc::vec![Cell::total(ColumnId::ATTENDEES)];
         let figures = String::from("published as reported, and every figure is 0");
         Finding::new(FindingCode::EmptyRow, cells, figures)
@@ -85,7 +85,7 @@ pub fn published_empty(row: &PublishedRow) -> Option<Finding> {
 pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reported, Finding> {
     let (state, convention) = county.ratio();
     let worth = DelegateWorth::new([state, 1], [convention, 1]);
-    let mut given = BTreeMap::new();
+    let mut delegates = BTreeMap::new();
     let mut cells = Vec::new();
     let mut figures = Vec::new();
     for (group, figure) in row {
@@ -93,17 +93,17 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
         let count = if unrewarded {
             Some(Delegates::ZERO)
         } else {
-            worth.and_then(|worth| worth.nearly(figure.sde))
+            worth.and_then(|worth| worth.nearest_if_close(figure.sde))
         };
         if let Some(count) = count {
-            given.insert(group.clone(), count);
+            delegates.insert(group.clone(), count);
         } else {
             cells.push(Cell::of(ColumnId::SDE, group));
             figures.push(alloc::format!("{group} {}", figure.sde));
         }
     }
     if cells.is_empty() {
-        return Ok(Reported::new(given));
+        return Ok(Reported::new(delegates));
     }
     let figures = alloc::format!(
         "{}; one delegate is worth {state}/{convention}",
@@ -124,16 +124,16 @@ pub fn published_site(
     earlier: &[People],
     row: &PublishedRow,
 ) -> PublishedSite {
-    let behind = |attendees, all| given_by(rules, pool, attendees, all, row);
+    let explain = |attendees, pool_size| infer_delegates(rules, pool, attendees, pool_size, row);
     let counted = People::sum(row.values().map(|figure| figure.first));
-    if let Some(given) = behind(counted, pool_attendees) {
+    if let Some(given) = explain(counted, pool_attendees) {
         return PublishedSite::AsCounted { given };
     }
-    for all in earlier {
-        if let Some(given) = behind(counted, *all) {
+    for pool_size in earlier {
+        if let Some(given) = explain(counted, *pool_size) {
             return PublishedSite::Stale {
                 given,
-                pool_attendees: *all,
+                pool_attendees: *pool_size,
                 now: pool_attendees,
             };
         }
@@ -142,16 +142,16 @@ pub fn published_site(
     nearest.sort_by_key(|attendees| attendees.get().abs_diff(counted.get()));
     let mut other = None;
     for attendees in nearest {
-        let Some(given) = behind(attendees, pool_attendees) else {
+        let Some(given) = explain(attendees, pool_attendees) else {
             continue;
         };
-        let right = given.total() == rules.satellite_delegates(attendees);
+        let is_right_sum = given.total() == rules.satellite_delegates(attendees);
         let site = PublishedSite::OtherAttendance {
             given,
             attendees,
             counted,
         };
-        if right {
+        if is_right_sum {
             return site;
         }
         other.get_or_insert(site);
@@ -159,18 +159,21 @@ pub fn published_site(
     other.unwrap_or(PublishedSite::NotMultiple)
 }
 
-/// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `all` (R9). `None`
+/// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `pool_size` (R9). `None`
 /// if there are none for some cell.
-fn given_by(
+fn infer_delegates(
     rules: &Rules,
     pool: &Pool,
     attendees: People,
-    all: People,
+    pool_size: People,
     row: &PublishedRow,
 ) -> Option<Reported> {
     let elect = rules.satellite_delegates(attendees).get();
-    let worth = DelegateWorth::new([pool.worth.get(), attendees.get()], [all.get(), elect]);
-    let mut given = BTreeMap::new();
+    let worth = DelegateWorth::new(
+        [pool.worth.get(), attendees.get()],
+        [pool_size.get(), elect],
+    );
+    let mut delegates = BTreeMap::new();
     for (group, figure) in row {
         let count = if figure.sde == RoundedSde::default() {
             Delegates::ZERO
@@ -180,9 +183,9 @@ fn given_by(
         if count.get() > MAX_DELEGATES {
             return None;
         }
-        given.insert(group.clone(), count);
+        delegates.insert(group.clone(), count);
     }
-    Some(Reported::new(given))
+    Some(Reported::new(delegates))
 }
 
 impl PublishedSite {
@@ -244,9 +247,9 @@ pub fn published_county<'a>(
     }
     let rows = sums.into_iter().map(|(group, sum)| {
         let row = county.get(group).copied().unwrap_or_default();
-        (group, row, sum.figure, !sum.is_worth(row.sde))
+        (group, row, sum.figure, !sum.matches_rounded(row.sde))
     });
-    differing(FindingCode::CountyRowDiffers, rows, |published, sum| {
+    diff_finding(FindingCode::CountyRowDiffers, rows, |published, sum| {
         alloc::format!("published {published}, precincts {sum}")
     })
 }
@@ -262,7 +265,7 @@ pub fn published_pool<'a>(
         sum.add(figure);
     }
     let worth = RoundedSde::of_fraction(u128::from(pool.worth.get()), 1)?;
-    if sum.rounded == 0 || sum.is_worth(worth) {
+    if sum.rounded == 0 || sum.matches_rounded(worth) {
         return None;
     }
     let figures = alloc::format!(
@@ -296,13 +299,13 @@ impl RowSum {
 
     /// Whether rounding can explain the difference: half a ten-thousandth for every cell, and for the
     /// row itself.
-    fn is_worth(&self, published: RoundedSde) -> bool {
-        let off = self
+    fn matches_rounded(&self, published: RoundedSde) -> bool {
+        let deviation = self
             .figure
             .sde
             .ten_thousandths
             .abs_diff(published.ten_thousandths);
-        off.saturating_mul(2) <= self.rounded.saturating_add(1)
+        deviation.saturating_mul(2) <= self.rounded.saturating_add(1)
     }
 }
 
@@ -316,7 +319,7 @@ pub fn changed_after_publication(earlier: &PublishedRow, later: &PublishedRow) -
             [earlier, later].map(|row| row.get(group).copied().unwrap_or_default());
         (group, before, after, before.sde != after.sde)
     });
-    differing(
+    diff_finding(
         FindingCode::ChangedAfterPublication,
         rows,
         |before, after| alloc::format!("{before}, now {after}"),
@@ -325,10 +328,10 @@ pub fn changed_after_publication(earlier: &PublishedRow, later: &PublishedRow) -
 
 /// A finding that names every cell in which two rows differ. The last value of each row states whether the equivalents
 /// differ.
-fn differing<'a>(
+fn diff_finding<'a>(
     code: FindingCode,
     rows: impl Iterator<Item = (&'a GroupId, PublishedFigure, PublishedFigure, bool)>,
-    told: impl Fn(&dyn fmt::Display, &dyn fmt::Display) -> String,
+    describe: impl Fn(&dyn fmt::Display, &dyn fmt::Display) -> String,
 ) -> Option<Finding> {
     let (mut cells, mut figures) = (Vec::new(), Vec::new());
     for (group, one, other, sde_differs) in rows {
@@ -349,7 +352,7 @@ fn differing<'a>(
         ];
         for (column, _, one, other) in columns.into_iter().filter(|(_, differs, ..)| *differs) {
             let cell = Cell::of(column, group);
-            figures.push(alloc::format!("{cell}: {}", told(one, other)));
+            figures.push(alloc::format!("{cell}: {}", describe(one, other)));
             cells.push(cell);
         }
     }

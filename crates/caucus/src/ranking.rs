@@ -124,7 +124,7 @@ impl Ranking {
     /// contests, whose rows must not be compared.
     pub fn of(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
         let mut ranking = Self::of_area(part, rows, withdrawn)?;
-        let method = part.method().applied();
+        let method = part.method().effective();
         if method != Method::default() {
             let answer = method.needs().and_then(|_| part.answer_in_favour());
             let answer = answer.map(|it| &it.id);
@@ -132,7 +132,7 @@ impl Ranking {
             ranking.in_favour = answer.map(|line| line.place);
             (ranking.method, ranking.base) = (method, part.base_in(rows));
             ranking.base_name = part.base_name();
-            ranking.seat();
+            ranking.assign_seats();
         }
         Some(ranking)
     }
@@ -148,12 +148,12 @@ impl Ranking {
         let mut ranking =
             Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
         if let Some(division) = part.delegation().and_then(|_| Division::of(part, results)) {
-            let mut rest = division.clone();
+            let mut reduced = division.clone();
             for (unit, votes, _) in doubted.clone() {
-                rest.remove(roster.district_of(part, unit), votes);
+                reduced.remove(roster.district_of(part, unit), votes);
             }
-            if rest != division
-                && rest.delegates().seats_by_part() != division.delegates().seats_by_part()
+            if reduced != division
+                && reduced.delegates().seats_by_part() != division.delegates().seats_by_part()
             {
                 ranking.delegates_being_checked = doubted.count();
             }
@@ -173,7 +173,7 @@ impl Ranking {
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
     pub fn of_area(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
-        Self::by(part, rows, withdrawn, |row| row.sde.clone())
+        Self::rank_by(part, rows, withdrawn, |row| row.sde.clone())
     }
 
     /// As [`Self::of_area`], by another number of the rows, such as the people of the first alignment.
@@ -182,10 +182,10 @@ impl Ranking {
         rows: &[ResultRow],
         number: impl Fn(&ResultRow) -> u64,
     ) -> Option<Self> {
-        Self::by(part, rows, &[], |row| Sde::of_number(number(row)))
+        Self::rank_by(part, rows, &[], |row| Sde::of_number(number(row)))
     }
 
-    fn by(
+    fn rank_by(
         part: &Rules,
         rows: &[ResultRow],
         withdrawn: &[GroupId],
@@ -222,7 +222,7 @@ impl Ranking {
             division: None,
             delegates_being_checked: 0,
         };
-        ranking.seat();
+        ranking.assign_seats();
         Some(ranking)
     }
 
@@ -234,8 +234,8 @@ impl Ranking {
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
     ) -> Self {
         let sheets = sheets.into_iter();
-        self.compared_without(
-            sheets.map(|(unit, worth, whole)| (unit, worth, BaseTerms { whole, less: 0 })),
+        self.compare_without(
+            sheets.map(|(unit, worth, gross)| (unit, worth, BaseTerms { gross, deducted: 0 })),
         )
     }
 
@@ -248,26 +248,26 @@ impl Ranking {
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
     ) -> Self {
         let sheets = sheets.into_iter();
-        self.compared_without(
+        self.compare_without(
             sheets.map(|(unit, worth, sheet)| (unit, worth, part.base_terms_of(sheet))),
         )
     }
 
-    fn compared_without<'s>(
+    fn compare_without<'s>(
         mut self,
         sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
     ) -> Self {
-        let (mut rest, mut units) = (self.clone(), Vec::new());
+        let (mut reduced, mut units) = (self.clone(), Vec::new());
         for (unit, worth, base) in sheets {
             units.push(unit.clone());
-            rest.base = rest.base.without(base);
-            for line in &mut rest.lines {
+            reduced.base = reduced.base.without(base);
+            for line in &mut reduced.lines {
                 if let Some(part) = worth.get(&line.group) {
                     line.total = line.total.minus(part).unwrap_or_default();
                 }
             }
         }
-        rest.seat();
+        reduced.assign_seats();
         let seats = |it: &Self| {
             it.seated()
                 .iter()
@@ -276,9 +276,9 @@ impl Ranking {
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
-        let (with, without) = (self.winners(), rest.winners());
+        let (with, without) = (self.winners(), reduced.winners());
         let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
-        if is_contested && seats(&rest) != seats(&self) || have_write_ins && with != without {
+        if is_contested && seats(&reduced) != seats(&self) || have_write_ins && with != without {
             self.being_checked = units;
         }
         self
@@ -298,7 +298,7 @@ impl Ranking {
 
     /// The lines that can lead.
     pub fn candidates(&self) -> &[Line] {
-        leading(&self.lines, |line| line.seat != Seat::Never)
+        take_prefix(&self.lines, |line| line.seat != Seat::Never)
     }
 
     /// First place, and the distance between the two best candidates. It has several lines in a tie, and none without a
@@ -311,7 +311,7 @@ impl Ranking {
         };
         let most = self.candidates().first().map(|it| &it.total);
         let is_first = |line: &Line| Some(&line.total) == most && line.total > Sde::zero();
-        (leading(self.candidates(), is_first), margin)
+        (take_prefix(self.candidates(), is_first), margin)
     }
 
     /// The lines that are `In`, `Tied` or `Short`, in the order of the paper.
@@ -366,12 +366,14 @@ impl Ranking {
             && last.is_none_or(|it| Sde::of_number(write_ins) >= it.total);
         for line in self.candidates() {
             // She is among those with at least her votes, and so is each person whom the write-ins could bring there.
-            let level = leading(self.candidates(), |it| it.total >= line.total).len();
-            let written_in = write_ins.checked_div(line.total.floor()).unwrap_or(0);
-            let written_in = usize::try_from(written_in).unwrap_or(usize::MAX);
+            let contenders = take_prefix(self.candidates(), |it| it.total >= line.total).len();
+            let write_in_rivals = write_ins.checked_div(line.total.floor()).unwrap_or(0);
+            let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
             let list = match line.seat {
                 Seat::Tied => &mut winners.tied,
-                Seat::In if level.saturating_add(written_in) > seats => &mut winners.challenged,
+                Seat::In if contenders.saturating_add(write_in_rivals) > seats => {
+                    &mut winners.challenged
+                }
                 Seat::In if line.withdrawn && self.division.is_none() => &mut winners.withdrawn,
                 Seat::In => &mut winners.elected,
                 Seat::Short | Seat::Out | Seat::Never => continue,
@@ -387,15 +389,15 @@ impl Ranking {
     }
 
     /// Sorts the lines, and gives them their seats.
-    fn seat(&mut self) {
+    fn assign_seats(&mut self) {
         self.lines.sort_by(|one, other| {
             let by_role = other.group.can_lead().cmp(&one.group.can_lead());
             let by_total = by_role.then_with(|| other.total.cmp(&one.total));
             by_total.then(one.place.cmp(&other.place))
         });
         let seats = usize::from(self.method.seats());
-        let total = |at: usize| {
-            let line = self.lines.get(at).filter(|it| it.group.can_lead());
+        let total = |index: usize| {
+            let line = self.lines.get(index).filter(|it| it.group.can_lead());
             line.map(|it| it.total.clone()).unwrap_or_default()
         };
         let (last, next) = (total(seats.saturating_sub(1)), total(seats));
@@ -420,7 +422,7 @@ impl Ranking {
     }
 }
 
-pub(crate) fn leading(lines: &[Line], is_wanted: impl Fn(&Line) -> bool) -> &[Line] {
+pub(crate) fn take_prefix(lines: &[Line], is_wanted: impl Fn(&Line) -> bool) -> &[Line] {
     let count = lines.iter().take_while(|line| is_wanted(line)).count();
     lines.get(..count).unwrap_or_default()
 }

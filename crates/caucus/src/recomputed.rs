@@ -8,7 +8,7 @@ use alloc::collections::BTreeMap;
 
 use crate::alignment::{Alignments, RecomputedAward, Reported};
 use crate::count::Delegates;
-use crate::delegates::{Award, TieToBreak, delegates_to_elect, settled, unsettled};
+use crate::delegates::{Award, TieToBreak, award_before_ties, delegates_to_elect, settle_ties};
 use crate::id::GroupId;
 use crate::roster::Unit;
 use crate::rules::Rules;
@@ -31,26 +31,26 @@ pub struct Recomputed {
 /// If chance had to decide and the sheet does not record the result, the chair's award counts if chance could have led
 /// to it. If the whole room elects (R8), the chair's award counts if it is one delegate.
 pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomputed {
-    let read = &Alignments::of(rules, worksheet);
+    let counts = &Alignments::of(rules, worksheet);
     let undecided = |undecided| Recomputed {
         by: RecomputedAward::default(),
         undecided,
     };
-    match settled(unsettled(rules, unit, read), read) {
-        Award::Settled { by, .. } => decided(by),
-        Award::TieToBreak(tie) if tie.permits(&read.reported) => as_reported(&read.reported),
-        Award::TieToBreak(tie) => certain(tie),
-        Award::OneDelegate { .. } if read.reported.total().get() == 1 => {
-            as_reported(&read.reported)
+    match settle_ties(award_before_ties(rules, unit, counts), counts) {
+        Award::Settled { by, .. } => fully_decided(by),
+        Award::TieToBreak(tie) if tie.permits(&counts.reported) => as_reported(&counts.reported),
+        Award::TieToBreak(tie) => certain_part(tie),
+        Award::OneDelegate { .. } if counts.reported.total().get() == 1 => {
+            as_reported(&counts.reported)
         }
         Award::OneDelegate { .. } | Award::NobodyViable { .. } => {
-            undecided(delegates_to_elect(rules, unit, read.attendees))
+            undecided(delegates_to_elect(rules, unit, counts.attendees))
         }
         Award::Nothing => undecided(Delegates::ZERO),
     }
 }
 
-fn decided(by: BTreeMap<GroupId, Delegates>) -> Recomputed {
+fn fully_decided(by: BTreeMap<GroupId, Delegates>) -> Recomputed {
     Recomputed {
         by: RecomputedAward::new(by),
         undecided: Delegates::ZERO,
@@ -58,15 +58,19 @@ fn decided(by: BTreeMap<GroupId, Delegates>) -> Recomputed {
 }
 
 fn as_reported(reported: &Reported) -> Recomputed {
-    let given = reported
+    let awarded = reported
         .iter()
         .filter(|(_, count)| *count > Delegates::ZERO);
-    decided(given.map(|(group, count)| (group.clone(), count)).collect())
+    fully_decided(
+        awarded
+            .map(|(group, count)| (group.clone(), count))
+            .collect(),
+    )
 }
 
 /// The delegates that groups keep whatever the result of the open game of chance, and the number of delegates that it
 /// decides. Of `groups` tied to give one up or to realign, all but `prizes` keep theirs.
-fn certain(tie: TieToBreak) -> Recomputed {
+fn certain_part(tie: TieToBreak) -> Recomputed {
     let TieToBreak {
         kind,
         groups,
@@ -105,12 +109,12 @@ mod tests {
         let line = alloc::format!("unit P-1 precinct C {elect} One");
         let group = |id: &str| GroupId::parse(id).unwrap();
         let size = |(id, size, _): &(&str, u64, u64)| (group(id), People::new(*size).unwrap());
-        let given = |(id, _, n): &(&str, u64, u64)| (group(id), Delegates::new(*n).unwrap());
+        let awarded = |(id, _, n): &(&str, u64, u64)| (group(id), Delegates::new(*n).unwrap());
         let worksheet = Alignments {
             attendees: People::new(room).unwrap(),
             first: rows.iter().map(size).collect(),
             last: rows.iter().map(size).collect(),
-            reported: rows.iter().map(given).collect(),
+            reported: rows.iter().map(awarded).collect(),
             ties: Vec::new(),
         };
         (Unit::parse_line(&line).unwrap(), worksheet.into())
@@ -119,11 +123,11 @@ mod tests {
     fn shown((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
         let Recomputed { by, undecided } = recomputed(&Rules::iowa_2020(), unit, worksheet);
         let names = ["biden", "sanders", "warren"];
-        let given = by.iter().map(|(group, count)| {
+        let awarded = by.iter().map(|(group, count)| {
             let name = names.iter().find(|name| **name == group.as_str());
             (*name.unwrap(), count.get())
         });
-        (given.collect(), undecided.get())
+        (awarded.collect(), undecided.get())
     }
 
     /// 10*4/30 = 1.33 each: three are given, and the fourth is a matter of chance.
@@ -131,9 +135,9 @@ mod tests {
 
     #[test]
     fn recomputed_award_ignores_reported_delegates_if_the_rules_settle_it() {
-        let settled = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
+        let settle_ties = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
         assert_eq!(
-            shown(&settled),
+            shown(&settle_ties),
             (alloc::vec![("biden", 2), ("sanders", 1)], 0)
         );
     }

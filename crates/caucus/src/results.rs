@@ -7,7 +7,7 @@ use crate::basis::Basis;
 use crate::count::{Delegates, People};
 use crate::delegates::delegates_to_elect;
 use crate::form::Sum;
-use crate::group_total::{GroupTotal, ROW, Sign, TotalsError};
+use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, GroupId, PoolId};
 use crate::roster::{County, Kind, Roster, Unit};
 use crate::rules::{Pool, Rules};
@@ -182,9 +182,9 @@ impl PrecinctsTotal {
     /// The rows of these precincts.
     pub fn rows(&self, rules: &Rules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
-        let each = rules.form().columns().len().div_ceil(ROW);
-        rows(rules, &sums, |place, _| {
-            let worth = self.groups.get(place.saturating_mul(each));
+        let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
+        rows(rules, &sums, |index, _| {
+            let worth = self.groups.get(index.saturating_mul(rows_each));
             worth.map_or_else(Sde::zero, |(_, worth)| scale.sde(worth))
         })
     }
@@ -194,10 +194,10 @@ impl PoolTotal {
     /// The pool's rows (R9); worth nothing if the pool is not known or nobody came.
     pub fn rows(&self, pool: Option<&Pool>, rules: &Rules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
-        let each = rules.form().columns().len().div_ceil(ROW);
-        rows(rules, &self.groups, |place, _| {
+        let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
+        rows(rules, &self.groups, |index, _| {
             let weights = self.weights.iter().map(|(elect, weight)| {
-                let weight = weight.groups.get(place.saturating_mul(each));
+                let weight = weight.groups.get(index.saturating_mul(rows_each));
                 Sde::pool(worth, weight.copied().unwrap_or(0), self.attendees, *elect)
             });
             weights.sum()
@@ -212,11 +212,11 @@ fn rows(
     sums: &[GroupTotal],
     worth: impl Fn(usize, Delegates) -> Sde,
 ) -> Vec<ResultRow> {
-    let groups = rules.groups().iter().enumerate().map(|(place, group)| {
-        let numbers = rules.numbers_of_group(sums, place);
+    let groups = rules.groups().iter().enumerate().map(|(index, group)| {
+        let numbers = rules.numbers_of_group(sums, index);
         ResultRow {
             group: Some(group.id.clone()),
-            sde: worth(place, rules.result_of(&numbers)),
+            sde: worth(index, rules.result_of(&numbers)),
             numbers,
         }
     });
@@ -235,7 +235,7 @@ fn rows(
 fn add_rows(sums: &mut [ResultRow], rows: &[ResultRow]) -> Result<(), TotalsError> {
     for (sum, row) in sums.iter_mut().zip(rows) {
         for (sum, number) in sum.numbers.iter_mut().zip(&row.numbers) {
-            *sum = Sign::Add.number(*sum, *number)?;
+            *sum = Sign::Add.apply(*sum, *number)?;
         }
         sum.sde = sum.sde.plus(&row.sde);
     }

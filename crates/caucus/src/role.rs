@@ -70,8 +70,8 @@ pub fn is_answer(name: &str) -> bool {
 }
 
 fn begins_with(name: &str, answers: &[&str]) -> bool {
-    let plain: String = name.to_lowercase().replace('í', "i").replace('ó', "o");
-    let words = plain.split(|letter: char| !letter.is_alphanumeric());
+    let folded: String = name.to_lowercase().replace('í', "i").replace('ó', "o");
+    let words = folded.split(|letter: char| !letter.is_alphanumeric());
     let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
     let mut answers = answers.iter();
     answers.any(|answer| words.starts_with(&answer.split(' ').collect::<Vec<_>>()))

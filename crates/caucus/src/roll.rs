@@ -69,7 +69,7 @@ pub enum RollKind {
 impl Roll {
     /// Reads a roll file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
-        let mut lines = Lines::of(text)?;
+        let mut lines = Lines::new(text)?;
         let mut roll = Self::default();
         let mut last: Option<&str> = None;
         while let Some(line) = lines.peek() {
@@ -87,17 +87,17 @@ impl Roll {
     /// Adds an entry. A second key for one slot, or a voucher that the roll already has, is an error.
     pub fn insert(&mut self, entry: RollEntry) -> Result<(), String> {
         let RollEntry { unit, kind } = entry;
-        let fresh = match kind {
+        let is_new = match kind {
             RollKind::Key { slot, vkey } => match self.keys.entry((unit, slot)) {
-                alloc::collections::btree_map::Entry::Vacant(place) => {
-                    place.insert(vkey);
+                alloc::collections::btree_map::Entry::Vacant(vacant) => {
+                    vacant.insert(vkey);
                     true
                 }
                 alloc::collections::btree_map::Entry::Occupied(_) => false,
             },
             RollKind::Voucher { hash } => self.vouchers.insert((unit, hash)),
         };
-        if fresh {
+        if is_new {
             Ok(())
         } else {
             Err("a unit has one key for each slot, and each voucher only once".to_string())

@@ -127,25 +127,25 @@ impl Kind {
 impl Roster {
     /// Reads a roster file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
-        let mut lines = Lines::of(text)?;
-        lines.exactly(HEADING)?;
+        let mut lines = Lines::new(text)?;
+        lines.expect_line(HEADING)?;
         let mut roster = Self {
             counties: BTreeMap::new(),
             units: BTreeMap::new(),
         };
         while let Some(line) = lines.peek() {
-            let place = |what: String| lines.error(what);
+            let at_line = |what: String| lines.error(what);
             if line.starts_with("county ") {
                 if !roster.units.is_empty() {
                     return Err(lines.error("county lines must come before unit lines"));
                 }
                 roster
-                    .add_county(County::parse_line(line).map_err(place)?)
-                    .map_err(place)?;
+                    .add_county(County::parse_line(line).map_err(at_line)?)
+                    .map_err(at_line)?;
             } else {
                 roster
-                    .add_unit(Unit::parse_line(line).map_err(place)?)
-                    .map_err(place)?;
+                    .add_unit(Unit::parse_line(line).map_err(at_line)?)
+                    .map_err(at_line)?;
             }
             lines.advance();
         }
@@ -383,8 +383,8 @@ impl County {
 
     /// The worth of this many delegates or votes (R10).
     pub(crate) fn worth_of(&self, result: Delegates) -> Sde {
-        let (above, below) = self.ratio();
-        Sde::precinct(result, Delegates::of_sum(above), Delegates::of_sum(below))
+        let (numer, denom) = self.ratio();
+        Sde::precinct(result, Delegates::of_sum(numer), Delegates::of_sum(denom))
     }
 }
 
@@ -396,15 +396,15 @@ impl Unit {
             (word == "unit").then_some(())
         })?;
         let id = field(words.next(), "a unit's id", UnitId::parse)?;
-        let sort = field(words.next(), "`precinct` or `satellite`", |word| {
+        let keyword = field(words.next(), "`precinct` or `satellite`", |word| {
             matches!(word, "precinct" | "satellite").then_some(word)
         })?;
         let rest = words.next().unwrap_or_default();
-        let (kind, name) = if sort == "precinct" {
+        let (kind, name) = if keyword == "precinct" {
             let mut words = rest.splitn(3, ' ');
-            let mut place = words.next().unwrap_or_default().splitn(2, '/');
-            let county = field(place.next(), "a county's id", CountyId::parse)?;
-            let sheet = place
+            let mut area = words.next().unwrap_or_default().splitn(2, '/');
+            let county = field(area.next(), "a county's id", CountyId::parse)?;
+            let sheet = area
                 .next()
                 .map(|id| field(Some(id), "a sheet's id", SheetId::parse));
             let sheet = sheet.transpose()?;

@@ -35,11 +35,11 @@ impl RoundedSde {
     }
 
     /// `above / below` rounded to four decimals, with halves rounded up. `None` if the numbers are too large.
-    pub(crate) fn of_fraction(above: u128, below: u128) -> Option<Self> {
-        let doubled = above.checked_mul(WHOLE)?.checked_mul(2)?;
+    pub(crate) fn of_fraction(numer: u128, denom: u128) -> Option<Self> {
+        let doubled = numer.checked_mul(WHOLE)?.checked_mul(2)?;
         let rounded = doubled
-            .checked_add(below)?
-            .checked_div(below.checked_mul(2)?)?;
+            .checked_add(denom)?
+            .checked_div(denom.checked_mul(2)?)?;
         let ten_thousandths = u64::try_from(rounded).ok()?;
         Some(Self { ten_thousandths })
     }

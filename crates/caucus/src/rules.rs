@@ -248,9 +248,9 @@ impl Rules {
     /// The same rules, in which each count divides these delegates. The error says why one of them cannot.
     pub fn with_delegations(
         self,
-        of: impl Fn(&Self) -> Option<Delegation>,
+        delegation_of: impl Fn(&Self) -> Option<Delegation>,
     ) -> Result<Self, String> {
-        let rules = self.with_terms(|part, terms| terms.delegation = of(part));
+        let rules = self.with_terms(|part, terms| terms.delegation = delegation_of(part));
         Self::parse(&rules.to_string()).map_err(|error| error.what)
     }
 
@@ -283,8 +283,8 @@ impl Rules {
 
     /// One group.
     pub fn group(&self, id: &GroupId) -> Option<&Group> {
-        let place = self.groups.binary_search_by(|group| group.id.cmp(id));
-        self.groups.get(place.ok()?)
+        let index = self.groups.binary_search_by(|group| group.id.cmp(id));
+        self.groups.get(index.ok()?)
     }
 
     /// The form of its sheets.

@@ -46,19 +46,19 @@ impl Scale {
     pub fn of<'c>(counties: impl IntoIterator<Item = &'c County>) -> Self {
         let mut denominator = BigUint::one();
         for county in counties {
-            let (_, below) = lowest(county);
-            denominator = least_common(&denominator, &BigUint::from(below));
+            let (_, denom) = reduced_ratio(county);
+            denominator = lcm(&denominator, &BigUint::from(denom));
         }
         Self { denominator }
     }
 
     /// The worth of one of the county's delegates. `None` if the scale was made without the county.
     pub fn ratio(&self, county: &County) -> Option<Ratio> {
-        let (above, below) = lowest(county);
-        let below = BigUint::from(below);
-        let times = self.denominator.checked_div(&below)?;
-        (times.checked_mul(&below)? == self.denominator)
-            .then(|| times.checked_mul(&BigUint::from(above)))?
+        let (numer, denom) = reduced_ratio(county);
+        let denom = BigUint::from(denom);
+        let factor = self.denominator.checked_div(&denom)?;
+        (factor.checked_mul(&denom)? == self.denominator)
+            .then(|| factor.checked_mul(&BigUint::from(numer)))?
             .map(|worth| Ratio(worth.into()))
     }
 
@@ -78,8 +78,8 @@ impl Scale {
     /// Reads [`Scale::to_bytes`]; none for zero or for leading zeros.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         let denominator = BigUint::from_bytes_be(bytes);
-        let one_form = bytes.first().is_some_and(|first| *first != 0);
-        one_form.then_some(Self { denominator })
+        let is_canonical = bytes.first().is_some_and(|first| *first != 0);
+        is_canonical.then_some(Self { denominator })
     }
 }
 
@@ -88,7 +88,9 @@ impl Ratio {
     pub fn times(&self, delegates: Delegates) -> Scaled {
         let times = Natural::Small(delegates.get().into());
         // There is no upper limit, so the product always exists.
-        let worth = self.0.with(&times, u128::checked_mul, BigUint::checked_mul);
+        let worth = self
+            .0
+            .checked_op(&times, u128::checked_mul, BigUint::checked_mul);
         Scaled(worth.unwrap_or_default())
     }
 }
@@ -104,7 +106,7 @@ impl Scaled {
     pub fn plus(&self, other: &Self) -> Self {
         let sum = self
             .0
-            .with(&other.0, u128::checked_add, BigUint::checked_add);
+            .checked_op(&other.0, u128::checked_add, BigUint::checked_add);
         Self(sum.unwrap_or_default())
     }
 
@@ -112,7 +114,7 @@ impl Scaled {
     pub fn minus(&self, other: &Self) -> Option<Self> {
         let rest = self
             .0
-            .with(&other.0, u128::checked_sub, BigUint::checked_sub);
+            .checked_op(&other.0, u128::checked_sub, BigUint::checked_sub);
         rest.map(Self)
     }
 
@@ -160,7 +162,7 @@ impl Scaled {
 
 impl Natural {
     /// Calculates in place, or with big integers where the result does not fit.
-    fn with(
+    fn checked_op(
         &self,
         other: &Self,
         small: fn(u128, u128) -> Option<u128>,
@@ -196,16 +198,16 @@ impl From<BigUint> for Natural {
 
 /// A county's ratio in lowest terms. A county without convention delegates is worth nothing; a roster file cannot
 /// contain one.
-fn lowest(county: &County) -> (u64, u64) {
+fn reduced_ratio(county: &County) -> (u64, u64) {
     let (state, convention) = county.ratio();
-    let common = greatest_common(state, convention).max(1);
+    let common = gcd(state, convention).max(1);
     match (state.checked_div(common), convention.checked_div(common)) {
-        (Some(above), Some(below)) if below > 0 => (above, below),
+        (Some(numer), Some(denom)) if denom > 0 => (numer, denom),
         _ => (0, 1),
     }
 }
 
-fn greatest_common(one: u64, other: u64) -> u64 {
+fn gcd(one: u64, other: u64) -> u64 {
     let (mut one, mut other) = (one, other);
     while let Some(rest) = one.checked_rem(other) {
         (one, other) = (other, rest);
@@ -213,11 +215,11 @@ fn greatest_common(one: u64, other: u64) -> u64 {
     one
 }
 
-fn least_common(one: &BigUint, other: &BigUint) -> BigUint {
+fn lcm(one: &BigUint, other: &BigUint) -> BigUint {
     // In lowest terms, one/other has the denominator `other / gcd`.
     let ratio = BigRational::new(BigInt::from(one.clone()), BigInt::from(other.clone()));
-    let times = ratio.denom().magnitude();
-    one.checked_mul(times).unwrap_or_else(BigUint::one)
+    let factor = ratio.denom().magnitude();
+    one.checked_mul(factor).unwrap_or_else(BigUint::one)
 }
 
 #[cfg(test)]

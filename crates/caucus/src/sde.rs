@@ -84,9 +84,9 @@ impl Sde {
     /// This value's share of `seats`, in proportion to `all`: the whole seats and the remainder. No seats if `all` is
     /// zero.
     pub(crate) fn share_of(&self, all: &Self, seats: Delegates) -> (Delegates, Self) {
-        let of_all = self.0.checked_div(&all.0).unwrap_or_else(BigRational::zero);
+        let fraction = self.0.checked_div(&all.0).unwrap_or_else(BigRational::zero);
         let seats = BigRational::from_integer(BigInt::from(seats.get()));
-        let exact = product(&of_all, &seats);
+        let exact = product(&fraction, &seats);
         let whole = u64::try_from(exact.to_integer()).unwrap_or(0);
         (Delegates::of_sum(whole), Self(exact.fract()))
     }
@@ -105,9 +105,9 @@ impl Sde {
         Some(Self(product(&part, &hundred)).decimal(places))
     }
 
-    fn fraction(above: [u64; 2], below: [u64; 2]) -> Self {
-        let [first, second] = above.map(BigInt::from);
-        let [third, fourth] = below.map(BigInt::from);
+    fn fraction(numer: [u64; 2], denom: [u64; 2]) -> Self {
+        let [first, second] = numer.map(BigInt::from);
+        let [third, fourth] = denom.map(BigInt::from);
         let numerator = first.checked_mul(&second).unwrap_or_default();
         let denominator = third.checked_mul(&fourth).unwrap_or_default();
         if denominator.is_zero() {
@@ -116,8 +116,8 @@ impl Sde {
         Self(BigRational::new(numerator, denominator))
     }
 
-    fn times(&self, above: u64, below: u64) -> Self {
-        let factor = Self::fraction([above, 1], [below, 1]);
+    fn times(&self, numer: u64, denom: u64) -> Self {
+        let factor = Self::fraction([numer, 1], [denom, 1]);
         Self(product(&self.0, &factor.0))
     }
 
@@ -160,11 +160,11 @@ pub(crate) fn product(left: &BigRational, right: &BigRational) -> BigRational {
     left.checked_mul(right).unwrap_or_else(BigRational::zero)
 }
 
-/// `part` as a percentage of `of`, with this many decimal places and halves rounded up: `96.2` with one. `None` if `of`
+/// `part` as a percentage of `total`, with this many decimal places and halves rounded up: `96.2` with one. `None` if `total`
 /// is 0.
-pub fn percent(part: u64, of: u64, places: u8) -> Option<String> {
-    let [part, of] = [part, of].map(|count| Sde::fraction([count, 1], [1, 1]));
-    part.percent_of(&of, places)
+pub fn percent(part: u64, total: u64, places: u8) -> Option<String> {
+    let [part, total] = [part, total].map(|count| Sde::fraction([count, 1], [1, 1]));
+    part.percent_of(&total, places)
 }
 
 impl Default for Sde {
@@ -226,8 +226,8 @@ mod tests {
 
     #[test]
     fn decimals_are_rounded_once_and_a_half_goes_up() {
-        let value = |above, below| Sde::precinct(delegates(1), delegates(above), delegates(below));
-        for (above, below, places, text) in [
+        let value = |numer, denom| Sde::precinct(delegates(1), delegates(numer), delegates(denom));
+        for (numer, denom, places, text) in [
             (0, 1, 4, "0.0000"),
             (1, 8, 2, "0.13"),
             (1, 3, 4, "0.3333"),
@@ -239,7 +239,7 @@ mod tests {
             (1, 100_000, 4, "0.0000"),
             (5, 100_000, 4, "0.0001"),
         ] {
-            assert_eq!(value(above, below).decimal(places), text, "{above}/{below}");
+            assert_eq!(value(numer, denom).decimal(places), text, "{numer}/{denom}");
         }
     }
 

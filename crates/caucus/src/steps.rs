@@ -120,7 +120,7 @@ impl MixedFraction {
         self.above.checked_div(self.below).unwrap_or_default()
     }
 
-    fn rest(&self) -> u128 {
+    fn remainder(&self) -> u128 {
         self.above.checked_rem(self.below).unwrap_or_default()
     }
 }
@@ -128,10 +128,10 @@ impl MixedFraction {
 impl fmt::Display for MixedFraction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}/{}", self.above, self.below)?;
-        match (self.whole(), self.rest()) {
+        match (self.whole(), self.remainder()) {
             (whole, 0) => write!(f, ", which is {whole}"),
             (0, _) => f.write_str(", which is less than 1"),
-            (whole, rest) => write!(f, ", which is {whole} and {rest}/{}", self.below),
+            (whole, remainder) => write!(f, ", which is {whole} and {remainder}/{}", self.below),
         }
     }
 }
@@ -143,7 +143,7 @@ impl fmt::Display for Step {
                 threshold,
                 rounding,
                 attendees,
-            } => needed(f, *threshold, *rounding, *attendees),
+            } => write_needed(f, *threshold, *rounding, *attendees),
             Self::TooManyGroups { viable, elect } => write!(
                 f,
                 "{viable} groups are viable and there are {elect} delegates: the smallest must realign, and the others get one each"
@@ -152,7 +152,7 @@ impl fmt::Display for Step {
                 write!(
                     f,
                     "{group} with {} is the smallest and must realign",
-                    heads(*size)
+                    format_people(*size)
                 )
             }
             Self::Rounded {
@@ -162,15 +162,15 @@ impl fmt::Display for Step {
                 below,
                 half,
                 to,
-            } => rounded(f, group, [size.get(), elect.get(), below.get()], *half, *to),
-            Self::Given { given, elect } => sums(f, *given, *elect),
-            Self::Reduced { group, over, to } => reduced(f, group, *over, *to),
-            Self::Raised { group, under, to } => raised(f, group, *under, *to),
+            } => write_rounded(f, group, [size.get(), elect.get(), below.get()], *half, *to),
+            Self::Given { given, elect } => write_sums(f, *given, *elect),
+            Self::Reduced { group, over, to } => write_reduced(f, group, *over, *to),
+            Self::Raised { group, under, to } => write_raised(f, group, *under, *to),
             Self::Tied {
                 kind,
                 groups,
                 prizes,
-            } => tied(f, *kind, groups, *prizes),
+            } => write_tied(f, *kind, groups, *prizes),
             Self::Settled { kind, group, by } => {
                 f.write_str(match by {
                     Chance::Coin => "a coin was tossed",
@@ -187,13 +187,13 @@ impl fmt::Display for Step {
     }
 }
 
-fn sums(f: &mut fmt::Formatter<'_>, given: Delegates, elect: Delegates) -> fmt::Result {
+fn write_sums(f: &mut fmt::Formatter<'_>, given: Delegates, elect: Delegates) -> fmt::Result {
     write!(
         f,
         "together that is {given}, and there are {elect} to give: "
     )?;
     match given.checked_sub(elect) {
-        Some(many) => write!(f, "{many} too many"),
+        Some(excess) => write!(f, "{excess} too many"),
         None => write!(
             f,
             "{} too few",
@@ -202,33 +202,48 @@ fn sums(f: &mut fmt::Formatter<'_>, given: Delegates, elect: Delegates) -> fmt::
     }
 }
 
-fn reduced(f: &mut fmt::Formatter<'_>, group: &GroupId, over: Part, to: Delegates) -> fmt::Result {
-    let most = if over.above < 0 { "less" } else { "more" };
-    let share = Against(over);
+fn write_reduced(
+    f: &mut fmt::Formatter<'_>,
+    group: &GroupId,
+    over: Part,
+    to: Delegates,
+) -> fmt::Result {
+    let comparison = if over.above < 0 { "less" } else { "more" };
+    let share = ShareDeviation(over);
     write!(
         f,
-        "{group} has {share}, and no group that may give one up has {most}: it gives one up and has {to}"
+        "{group} has {share}, and no group that may give one up has {comparison}: it gives one up and has {to}"
     )
 }
 
-fn raised(f: &mut fmt::Formatter<'_>, group: &GroupId, under: Part, to: Delegates) -> fmt::Result {
-    let share = Against(Part {
+fn write_raised(
+    f: &mut fmt::Formatter<'_>,
+    group: &GroupId,
+    under: Part,
+    to: Delegates,
+) -> fmt::Result {
+    let share = ShareDeviation(Part {
         above: under.above.saturating_neg(),
         below: under.below,
     });
-    let least = if under.above > 0 {
+    let comparison = if under.above > 0 {
         "lacks more"
     } else {
         "has less"
     };
     write!(
         f,
-        "{group} has {share}, and no group {least}: it is given one more and has {to}"
+        "{group} has {share}, and no group {comparison}: it is given one more and has {to}"
     )
 }
 
-fn tied(f: &mut fmt::Formatter<'_>, kind: TieKind, groups: &[GroupId], prizes: u64) -> fmt::Result {
-    let all = spoken(groups);
+fn write_tied(
+    f: &mut fmt::Formatter<'_>,
+    kind: TieKind,
+    groups: &[GroupId],
+    prizes: u64,
+) -> fmt::Result {
+    let all = join_groups(groups);
     write!(f, "{all} are exactly equal here: chance decides which ")?;
     match (kind, prizes) {
         (TieKind::Award, 1) => f.write_str("one of them is given one more"),
@@ -240,7 +255,7 @@ fn tied(f: &mut fmt::Formatter<'_>, kind: TieKind, groups: &[GroupId], prizes: u
     }
 }
 
-fn needed(
+fn write_needed(
     f: &mut fmt::Formatter<'_>,
     threshold: Threshold,
     rounding: Rounding,
@@ -253,18 +268,22 @@ fn needed(
         above: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
         below: u128::from(share.denominator()),
     };
-    write!(f, "a group needs {share} of {}: {exact}", heads(attendees))?;
+    write!(
+        f,
+        "a group needs {share} of {}: {exact}",
+        format_people(attendees)
+    )?;
     let whole = exact.whole() == u128::from(people.get());
     match rounding {
-        Rounding::Up if exact.rest() > 0 => write!(f, ", rounded up to {people}"),
-        Rounding::Down if exact.rest() > 0 && whole => write!(f, ", rounded down to {people}"),
+        Rounding::Up if exact.remainder() > 0 => write!(f, ", rounded up to {people}"),
+        Rounding::Down if exact.remainder() > 0 && whole => write!(f, ", rounded down to {people}"),
         Rounding::Up | Rounding::Down if whole => Ok(()),
         Rounding::Up | Rounding::Down => write!(f, ", but at least {people}"),
     }
 }
 
 /// Explains how a group's share was rounded.
-fn rounded(
+fn write_rounded(
     f: &mut fmt::Formatter<'_>,
     group: &GroupId,
     [size, elect, below]: [u64; 3],
@@ -278,15 +297,15 @@ fn rounded(
     write!(
         f,
         "{group} has {}: {size} x {elect} / {below} = {share}",
-        heads(People::of_sum(size))
+        format_people(People::of_sum(size))
     )?;
-    if share.rest() == 0 && share.whole() == u128::from(to.get()) {
+    if share.remainder() == 0 && share.whole() == u128::from(to.get()) {
         return Ok(());
     }
     if share.whole() > u128::from(to.get()) {
         return write!(f, "; more than all there are, so it counts as {to}");
     }
-    let against_half = share.rest().saturating_mul(2).cmp(&share.below);
+    let against_half = share.remainder().saturating_mul(2).cmp(&share.below);
     let (why, up) = match (against_half, half) {
         (core::cmp::Ordering::Greater, _) => ("more than a half is rounded up", true),
         (core::cmp::Ordering::Less, _) => ("less than a half is rounded down", false),
@@ -301,9 +320,9 @@ fn rounded(
 }
 
 /// How much a group has more or less than its share: `51/106 less than its share`.
-struct Against(Part);
+struct ShareDeviation(Part);
 
-impl fmt::Display for Against {
+impl fmt::Display for ShareDeviation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Part { above, below } = self.0;
         let part = above.unsigned_abs();
@@ -316,12 +335,12 @@ impl fmt::Display for Against {
 }
 
 /// `1 person`, `16 people`.
-pub(crate) fn heads(people: People) -> String {
+pub(crate) fn format_people(people: People) -> String {
     crate::counted_as(people.get(), "person", "people")
 }
 
 /// `biden`, `biden and sanders`, `biden, sanders and warren`.
-pub(crate) fn spoken(groups: &[GroupId]) -> String {
+pub(crate) fn join_groups(groups: &[GroupId]) -> String {
     let names: Vec<String> = groups.iter().map(|id| id.as_str().into()).collect();
     crate::phrases::listed(&names, "and")
 }

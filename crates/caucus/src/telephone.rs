@@ -8,14 +8,14 @@ pub struct Telephone(String);
 
 impl Telephone {
     /// The longest number in bytes, including the characters between its digits.
-    const LONGEST: usize = 32;
+    const MAX_BYTES: usize = 32;
 
     /// Reads a number.
     pub fn parse(text: &str) -> Option<Self> {
         let digits = text.bytes().filter(u8::is_ascii_digit).count();
         let is_allowed = |byte: u8| byte.is_ascii_digit() || b" +()-./".contains(&byte);
         let fits = (3..=15).contains(&digits)
-            && text.len() <= Self::LONGEST
+            && text.len() <= Self::MAX_BYTES
             && text.bytes().all(is_allowed)
             && !text.starts_with(' ')
             && text.ends_with(|last: char| last.is_ascii_digit());

@@ -13,7 +13,7 @@ use alloc::vec::Vec;
 
 use crate::basis::{Basis, BasisSheet};
 use crate::count::{Delegates, People};
-use crate::group_total::{GroupTotal, ROW, Sign, TotalsError};
+use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, PoolId};
 use crate::roster::{Kind, Roster, Unit};
 use crate::rules::Rules;
@@ -78,7 +78,7 @@ pub struct Totals {
 impl CountyTotal {
     /// Adds or subtracts a precinct's sheet. After an error the total must not be used.
     pub fn change(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
-        self.units = sign.number(self.units, 1)?;
+        self.units = sign.apply(self.units, 1)?;
         let rows = sheet.rows().len();
         self.groups.resize(rows, GroupTotal::default());
         for (total, (cells, _)) in self.groups.iter_mut().zip(sheet.rows()) {
@@ -97,13 +97,13 @@ impl PrecinctsTotal {
         ratio: &Ratio,
         sign: Sign,
     ) -> Result<(), TotalsError> {
-        self.units = sign.number(self.units, 1)?;
+        self.units = sign.apply(self.units, 1)?;
         let rows = sheet.rows().len();
         self.groups.resize_with(rows, Default::default);
         for ((total, worth), (cells, result)) in self.groups.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
             if result > Delegates::ZERO {
-                sign.scaled(worth, &ratio.times(result))?;
+                sign.apply_scaled(worth, &ratio.times(result))?;
             }
         }
         // Without a precinct the total is empty, and has no rows of zeros.
@@ -127,13 +127,13 @@ impl PrecinctsTotal {
                 .resize_with(county.groups.len(), Default::default);
         }
         let results = results_of(rules, &county.groups);
-        for ((total, worth), (of_county, result)) in self
+        for ((total, worth), (county_row, result)) in self
             .groups
             .iter_mut()
             .zip(county.groups.iter().zip(results))
         {
-            total.change(of_county, Sign::Add)?;
-            Sign::Add.scaled(worth, &ratio.times(result))?;
+            total.change(county_row, Sign::Add)?;
+            Sign::Add.apply_scaled(worth, &ratio.times(result))?;
         }
         Ok(())
     }
@@ -141,12 +141,12 @@ impl PrecinctsTotal {
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
 fn results_of(rules: &Rules, rows: &[GroupTotal]) -> Vec<Delegates> {
-    let each = rules.form().columns().len().div_ceil(ROW);
+    let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
     let mut results = Vec::with_capacity(rows.len());
-    for place in 0..rules.groups().len() {
-        results.push(rules.result_of(&rules.numbers_of_group(rows, place)));
+    for index in 0..rules.groups().len() {
+        results.push(rules.result_of(&rules.numbers_of_group(rows, index)));
         results.resize(
-            each.saturating_mul(place.saturating_add(1)),
+            rows_each.saturating_mul(index.saturating_add(1)),
             Delegates::ZERO,
         );
     }
@@ -163,19 +163,19 @@ impl PoolTotal {
         sign: Sign,
     ) -> Result<(), TotalsError> {
         let groups = sheet.rows().len();
-        self.units = sign.number(self.units, 1)?;
-        self.attendees = sign.people(self.attendees, sheet.attendees())?;
+        self.units = sign.apply(self.units, 1)?;
+        self.attendees = sign.apply_people(self.attendees, sheet.attendees())?;
         self.groups.resize(groups, GroupTotal::default());
         let elect = rules.satellite_delegates(sheet.attendees());
         let weight = self.weights.entry(elect).or_default();
-        weight.units = sign.number(weight.units, 1)?;
+        weight.units = sign.apply(weight.units, 1)?;
         weight.groups.resize(groups, 0);
         let totals = self.groups.iter_mut().zip(&mut weight.groups);
-        for ((total, weight), (cells, given)) in totals.zip(sheet.rows()) {
+        for ((total, weight), (cells, delegates)) in totals.zip(sheet.rows()) {
             total.change(cells, sign)?;
-            let attended = u128::from(sheet.attendees().get());
-            let product = attended.checked_mul(u128::from(given.get()));
-            *weight = sign.weight(*weight, product.ok_or(TotalsError::TooLarge)?)?;
+            let attendees = u128::from(sheet.attendees().get());
+            let product = attendees.checked_mul(u128::from(delegates.get()));
+            *weight = sign.apply_weight(*weight, product.ok_or(TotalsError::TooLarge)?)?;
         }
         if weight.units == 0 {
             self.weights.remove(&elect);
@@ -207,7 +207,7 @@ impl Totals {
                 }
                 Kind::Satellite { pool } => {
                     let sum = attendance.entry(pool).or_default();
-                    *sum = Sign::Add.people(*sum, rules.attendees(worksheet))?;
+                    *sum = Sign::Add.apply_people(*sum, rules.attendees(worksheet))?;
                     if let Some(sheet) = counted {
                         let total: &mut PoolTotal = pools.entry(pool.clone()).or_default();
                         total.change(&sheet, rules, Sign::Add)?;

@@ -3,10 +3,10 @@
 #[doc(hidden)]
 #[macro_export]
 macro_rules! words {
-    ($($(#[$doc:meta])* $vis:vis $name:ident { $($(#[$of:meta])* $word:ident $text:literal,)* })*) => {$(
+    ($($(#[$doc:meta])* $vis:vis $name:ident { $($(#[$variant_doc:meta])* $word:ident $text:literal,)* })*) => {$(
         $(#[$doc])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        $vis enum $name { $($(#[$of])* $word,)* }
+        $vis enum $name { $($(#[$variant_doc])* $word,)* }
 
         impl $name {
             /// All of them, in order.

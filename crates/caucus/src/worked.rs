@@ -9,7 +9,7 @@ use crate::delegates::{Award, award, delegates_to_elect};
 use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
 use crate::rules::Rules;
-use crate::steps::{Step, heads, spoken};
+use crate::steps::{Step, format_people, join_groups};
 use crate::viability::{Viability, threshold};
 use crate::worksheet::Worksheet;
 
@@ -19,24 +19,24 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     if rules.award().is_none() {
         return Vec::new();
     }
-    let read = &Alignments::of(rules, worksheet);
-    let attendees = read.attendees;
+    let counts = &Alignments::of(rules, worksheet);
+    let attendees = counts.attendees;
     let elect = delegates_to_elect(rules, unit, attendees);
-    let mut lines = alloc::vec![opening(unit, attendees, elect)];
+    let mut lines = alloc::vec![opening_line(unit, attendees, elect)];
     match award(rules, unit, worksheet) {
         Award::Settled { by, steps } => {
-            tell(&mut lines, &steps, rules, elect, read);
-            let given: Vec<String> = by
+            push_steps(&mut lines, &steps, rules, elect, counts);
+            let awards: Vec<String> = by
                 .iter()
                 .map(|(group, count)| alloc::format!("{group} {count}"))
                 .collect();
-            lines.push(alloc::format!("the award: {}", given.join(", ")));
+            lines.push(alloc::format!("the award: {}", awards.join(", ")));
         }
         Award::TieToBreak(tie) => {
-            tell(&mut lines, &tie.steps, rules, elect, read);
+            push_steps(&mut lines, &tie.steps, rules, elect, counts);
             lines.push(alloc::format!(
                 "still to be played by {} for {}: write down who won",
-                spoken(&tie.groups),
+                join_groups(&tie.groups),
                 tie.prizes
             ));
         }
@@ -48,8 +48,8 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
                 None => String::from("no counts are written"),
                 Some(group) => alloc::format!(
                     "most people stand for {} ({}); the room decides, not the count",
-                    spoken(&largest),
-                    read.last.get(group)
+                    join_groups(&largest),
+                    counts.last.get(group)
                 ),
             });
         }
@@ -59,7 +59,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
                 rounding: rules.rounding(),
                 attendees,
             };
-            tell(&mut lines, &[step], rules, elect, read);
+            push_steps(&mut lines, &[step], rules, elect, counts);
             lines.push(String::from(
                 "no group is viable: groups must join until one is",
             ));
@@ -69,27 +69,30 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     lines
 }
 
-fn opening(unit: &Unit, attendees: People, elect: Delegates) -> String {
-    let elected = |what: &str| {
+fn opening_line(unit: &Unit, attendees: People, elect: Delegates) -> String {
+    let sentence = |subject: &str| {
         let delegates = counted(elect.get(), "delegate");
-        alloc::format!("{} signed in, and {what}{delegates}", heads(attendees))
+        alloc::format!(
+            "{} signed in, and {subject}{delegates}",
+            format_people(attendees)
+        )
     };
     match &unit.kind {
-        Kind::Precinct { .. } => elected("the precinct elects "),
-        Kind::Satellite { .. } => elected("a satellite of that size elects "),
+        Kind::Precinct { .. } => sentence("the precinct elects "),
+        Kind::Satellite { .. } => sentence("a satellite of that size elects "),
     }
 }
 
 /// Appends the steps in their order. After the threshold it lists the groups that miss it. If more groups are viable
 /// than there are delegates, it also lists the viable ones with their sizes.
-fn tell(
+fn push_steps(
     lines: &mut Vec<String>,
     steps: &[Step],
     rules: &Rules,
     elect: Delegates,
-    read: &Alignments,
+    counts: &Alignments,
 ) {
-    let needed = threshold(rules, elect, read.attendees);
+    let needed = threshold(rules, elect, counts.attendees);
     let too_many = steps
         .iter()
         .any(|step| matches!(step, Step::TooManyGroups { .. }));
@@ -98,13 +101,19 @@ fn tell(
         if !matches!(step, Step::Needed { .. }) {
             continue;
         }
-        for (group, size) in read.last.iter().filter(|(_, size)| *size > People::ZERO) {
+        for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
             match needed.viability(size) {
                 Viability::NotViable => {
-                    lines.push(alloc::format!("{group} has {}: not enough", heads(size)));
+                    lines.push(alloc::format!(
+                        "{group} has {}: not enough",
+                        format_people(size)
+                    ));
                 }
                 Viability::Viable if too_many => {
-                    lines.push(alloc::format!("{group} has {}: enough", heads(size)));
+                    lines.push(alloc::format!(
+                        "{group} has {}: enough",
+                        format_people(size)
+                    ));
                 }
                 Viability::Viable => {}
             }

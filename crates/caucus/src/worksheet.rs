@@ -93,19 +93,19 @@ impl<N> Worksheet<N> {
 
     /// The content of a cell.
     pub fn get(&self, cell: &Cell) -> Option<&N> {
-        let place = self.cells.binary_search_by(|(listed, _)| listed.cmp(cell));
-        place
+        let index = self.cells.binary_search_by(|(listed, _)| listed.cmp(cell));
+        index
             .ok()
-            .and_then(|place| self.cells.get(place))
+            .and_then(|index| self.cells.get(index))
             .map(|(_, number)| number)
     }
 
     /// The cells of one column, ascending by group.
     pub fn column(&self, column: ColumnId) -> &[(Cell, N)] {
         let from = self.cells.partition_point(|(cell, _)| cell.column < column);
-        let of_column = self.cells.get(from..).unwrap_or_default();
-        let to = of_column.partition_point(|(cell, _)| cell.column == column);
-        of_column.get(..to).unwrap_or_default()
+        let tail = self.cells.get(from..).unwrap_or_default();
+        let to = tail.partition_point(|(cell, _)| cell.column == column);
+        tail.get(..to).unwrap_or_default()
     }
 
     /// The sheet of one contest, with the cells that `part` has. `None` if this sheet has no group of that contest.
@@ -188,8 +188,8 @@ impl Worksheet {
     /// A cell's number. 0 if the sheet does not list the cell.
     pub fn number(&self, column: ColumnId, group: Option<&GroupId>) -> u64 {
         let in_column = self.column(column);
-        let place = in_column.binary_search_by(|(cell, _)| cell.group.as_ref().cmp(&group));
-        let cell = place.ok().and_then(|place| in_column.get(place));
+        let index = in_column.binary_search_by(|(cell, _)| cell.group.as_ref().cmp(&group));
+        let cell = index.ok().and_then(|index| in_column.get(index));
         cell.map_or(0, |(_, number)| *number)
     }
 
@@ -251,7 +251,7 @@ impl RawWorksheet {
             let number = number(&cell, typed, &mut problems);
             cells.push((cell, number));
         }
-        strangers(&self.room, rules.form().room(), "", &mut problems);
+        check_unknown(&self.room, rules.form().room(), "", &mut problems);
         for row in self.groups.keys() {
             let id = GroupId::parse(row).ok();
             let is_in = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
@@ -273,7 +273,7 @@ impl RawWorksheet {
                 let number = number(&cell, row.get(column.id.as_str()), &mut problems);
                 cells.push((cell, number));
             }
-            strangers(row, columns, id.as_str(), &mut problems);
+            check_unknown(row, columns, id.as_str(), &mut problems);
         }
         let ties = self.check_ties(rules, &mut problems);
         if problems.is_empty() {
@@ -300,7 +300,7 @@ impl RawWorksheet {
 
 impl RawTie {
     fn check(&self, rules: &Rules) -> Result<Tie, String> {
-        let known = |text: &String| {
+        let parse_group = |text: &String| {
             let group = rules
                 .groups()
                 .iter()
@@ -309,15 +309,23 @@ impl RawTie {
                 .map(|group| group.id.clone())
                 .ok_or_else(|| alloc::format!("there is no group `{text}`"))
         };
-        let groups: BTreeSet<GroupId> = self.groups.iter().map(known).collect::<Result<_, _>>()?;
-        let settled_for = known(&self.settled_for)?;
+        let groups: BTreeSet<GroupId> = self
+            .groups
+            .iter()
+            .map(parse_group)
+            .collect::<Result<_, _>>()?;
+        let settled_for = parse_group(&self.settled_for)?;
         let chances = rules.award().map_or(&[][..], AwardRules::chances);
         if !chances.contains(&self.by) {
             let chances: Vec<&str> = chances.iter().map(|chance| chance.as_str()).collect();
             return Err(match chances.as_slice() {
                 [] => "a count has no ties to settle".to_string(),
-                some => {
-                    alloc::format!("it is settled by {}, not by {}", some.join(" or "), self.by)
+                allowed => {
+                    alloc::format!(
+                        "it is settled by {}, not by {}",
+                        allowed.join(" or "),
+                        self.by
+                    )
                 }
             });
         }
@@ -327,7 +335,7 @@ impl RawTie {
             settled_for,
             self.by,
         )
-        .map_err(|bad| bad.to_string())
+        .map_err(|error| error.to_string())
     }
 }
 
@@ -339,7 +347,7 @@ fn problem(field: &str, what: impl Into<String>) -> Problem {
 }
 
 /// Adds a problem for each number that was typed for an unknown column.
-fn strangers(row: &RawRow, columns: &[Column], group: &str, problems: &mut Vec<Problem>) {
+fn check_unknown(row: &RawRow, columns: &[Column], group: &str, problems: &mut Vec<Problem>) {
     for name in row.keys() {
         if columns.iter().all(|column| column.id.as_str() != name) {
             let field = alloc::format!("{group} {name}");

@@ -29,7 +29,7 @@ pub use self::serving::{platform_config, platform_config_with};
 /// A node certificate is valid for this many days: two years and a quarter, so that one made when
 /// planning begins is still valid on the night. Apple devices reject certificates that are valid for
 /// longer.
-const DAYS: i64 = 825;
+const NODE_DAYS: i64 = 825;
 /// The authority is valid for this many days, so that it outlasts the certificates that it signs.
 const AUTHORITY_DAYS: i64 = 3_650;
 
@@ -114,7 +114,7 @@ impl Authority {
         hosts: &[String],
         now: UnixSeconds,
     ) -> Result<Pair, Error> {
-        let mut params = params(&format!("{} api", node.id), now, DAYS);
+        let mut params = params(&format!("{} api", node.id), now, NODE_DAYS);
         let mut names = Vec::from(["localhost", "127.0.0.1", "::1"].map(str::to_owned));
         for host in hosts {
             if !names.contains(host) {
@@ -128,7 +128,7 @@ impl Authority {
 
     /// The certificate that a node presents to its peers, as server and as client.
     pub fn peer(&self, node: &NodeName<'_>, now: UnixSeconds) -> Result<Pair, Error> {
-        let mut params = params(&format!("{} peer", node.id), now, DAYS);
+        let mut params = params(&format!("{} peer", node.id), now, NODE_DAYS);
         params.subject_alt_names = vec![
             SanType::DnsName(peer_host(node.id).try_into()?),
             SanType::URI(peer_uri(node).try_into()?),

@@ -48,8 +48,8 @@ pub enum Unfit {
 impl Chain {
     /// Reads a PEM file.
     pub fn parse(pem: &[u8]) -> Result<Self, Unfit> {
-        let read: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
-        match read {
+        let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
+        match parsed {
             Ok(certificates) if !certificates.is_empty() => Ok(Self(certificates)),
             Ok(_) | Err(_) => Err(Unfit::NotPem),
         }
@@ -106,10 +106,10 @@ impl Chain {
         name: &str,
         now: UnixSeconds,
     ) -> Result<(), Unfit> {
-        let (own, between) = self.0.split_first().ok_or(Unfit::NotPem)?;
+        let (leaf, intermediates) = self.0.split_first().ok_or(Unfit::NotPem)?;
         let server = ServerName::try_from(name).map_err(|_| Unfit::OtherName(name.to_owned()))?;
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now.get()));
-        let verified = verifier.verify_server_cert(own, between, &server, &[], now);
+        let verified = verifier.verify_server_cert(leaf, intermediates, &server, &[], now);
         verified.map(|_| ()).map_err(|error| Unfit::of(error, name))
     }
 }

@@ -21,7 +21,7 @@ use note::SignedNote;
 use receipt::Receipt;
 
 use crate::error::Error;
-use crate::notes::{LastReport, deliver, ids, leaf_of, next_seq};
+use crate::notes::{LastReport, deliver, id_source, leaf_of, next_seq};
 use crate::photograph::{Album, JPEG};
 
 /// The chairs and secretaries of many units.
@@ -135,7 +135,7 @@ impl Chairs<'_> {
         let sent = self.clock.monotonic();
         let answer = match note {
             Some((name, note)) => self.send(&name, &note).await?,
-            None => self.ask(step).await?,
+            None => self.send_request(step).await?,
         };
         Ok(Some(PlayedStep {
             step,
@@ -151,8 +151,8 @@ impl Chairs<'_> {
         step: Step<'_>,
         last: LastReport,
     ) -> Result<Option<(EntryName, SignedNote)>, Error> {
-        let mut ids = ids(self.seed, step);
-        let header = chair::header(self.client.election(), &mut ids, self.clock.unix());
+        let mut id_source = id_source(self.seed, step);
+        let header = chair::header(self.client.election(), &mut id_source, self.clock.unix());
         let name = EntryName::new(step.unit.as_str(), &header.id);
         if let Some(saved) = self.outbox.note(&name)? {
             return Ok(Some((name, SignedNote::parse(&saved)?)));
@@ -187,7 +187,7 @@ impl Chairs<'_> {
     }
 
     /// Sends a request to headquarters. The nodes recognise one that is sent again.
-    async fn ask(&self, step: Step<'_>) -> Result<Answer, Error> {
+    async fn send_request(&self, step: Step<'_>) -> Result<Answer, Error> {
         let pictures = self.album.read(step.unit)?;
         let wish = match step.action {
             Action::Photograph => Wish::Photo {
@@ -204,7 +204,7 @@ impl Chairs<'_> {
                 return Ok(Answer::Done);
             }
         };
-        let asked = request(
+        let signed = request(
             self.client.election(),
             step.unit,
             wish,
@@ -212,7 +212,7 @@ impl Chairs<'_> {
             &self.keys_of(step.unit)?.a,
         )?;
         let attempt = async || {
-            self.desks.ask(None, &asked).await?;
+            self.desks.ask(None, &signed).await?;
             for picture in &pictures {
                 self.desks.send_image(picture).await?;
             }

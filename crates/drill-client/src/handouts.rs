@@ -10,7 +10,7 @@ use pdf::statement::{Block, Column, Statement};
 use crate::error::{FolderError, unwritable};
 use crate::saved::{CHAIRS_LIST, Drill};
 use crate::units::TelephoneCodes;
-use crate::words::{self, clock, place};
+use crate::words::{self, clock, unit_label};
 
 /// The file with the timetable and the answers.
 pub const LEADER: &str = "leader.pdf";
@@ -66,7 +66,7 @@ impl Handouts<'_> {
             .plan
             .units
             .iter()
-            .filter_map(|part| Some((part.player.as_ref()?, part)))
+            .filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)))
             .collect();
         if calls.is_empty() {
             return Ok(());
@@ -74,13 +74,13 @@ impl Handouts<'_> {
         calls.sort_by_key(|(player, _)| *player);
         let pages = calls
             .iter()
-            .flat_map(|(player, part)| self.callers_page(player, part));
+            .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
         drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
     }
 
-    fn publishing(&self) -> &'static str {
+    fn publish_hint(&self) -> &'static str {
         match self.rules.embargo() {
             Some(_) => {
                 "The figures are under embargo: add --read-key FILE to the commands below, and let two publishers choose Show results before the last score."
@@ -91,13 +91,13 @@ impl Handouts<'_> {
 
     fn timetable(&self) -> Vec<Block> {
         let (drill, plan) = (self.drill, &self.drill.saved.plan);
-        let row = |when: &str, what: &str| [when.to_owned(), what.to_owned()];
-        let publishing = self.publishing();
+        let row = |when: &str, action: &str| [when.to_owned(), action.to_owned()];
+        let publish_hint = self.publish_hint();
         let mut rows = vec![
             row(
                 "Before",
                 &format!(
-                    "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publishing}"
+                    "Give each player her pages of callers.pdf. Let the volunteers sign in at /desk. {publish_hint}"
                 ),
             ),
             row(
@@ -117,11 +117,11 @@ impl Handouts<'_> {
             row(&clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
             row(&clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
         ]);
-        let work = Mistake::ALL.into_iter().filter_map(|kind| {
+        let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let planted = plan
                 .units
                 .iter()
-                .filter(|part| part.mistake == Some(kind))
+                .filter(|unit_plan| unit_plan.mistake == Some(kind))
                 .count();
             (planted > 0).then(|| {
                 [
@@ -146,18 +146,18 @@ impl Handouts<'_> {
                     ("Number", 1),
                     ("What headquarters should do", 6),
                 ],
-                work,
+                mistake_rows,
             ),
         ]
     }
 
     fn answers(&self) -> Vec<Block> {
-        let rows = self.drill.saved.plan.units.iter().filter_map(|part| {
-            let mistake = words::task(Task::Planted(part.mistake?)).to_owned();
+        let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
+            let mistake = words::task(Task::Planted(unit_plan.mistake?)).to_owned();
             Some([
-                clock(Duration::from_millis(part.at_ms)),
-                place(self.roster, &part.unit),
-                part.unit.id.to_string(),
+                clock(Duration::from_millis(unit_plan.at_ms)),
+                unit_label(self.roster, &unit_plan.unit),
+                unit_plan.unit.id.to_string(),
                 mistake,
             ])
         });
@@ -174,9 +174,9 @@ impl Handouts<'_> {
         ]
     }
 
-    fn callers_page(&self, player: &Player, part: &UnitPlan) -> Vec<Block> {
-        let at = clock(Duration::from_millis(part.at_ms));
-        let story = match part.channel {
+    fn callers_page(&self, player: &Player, unit_plan: &UnitPlan) -> Vec<Block> {
+        let at = clock(Duration::from_millis(unit_plan.at_ms));
+        let story = match unit_plan.channel {
             Channel::Call => {
                 format!("At {at} from the start, the drill asks headquarters to call you.")
             }
@@ -190,10 +190,10 @@ impl Handouts<'_> {
                 "At {at} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
             ),
         };
-        let codes = self.codes.get(&part.unit.id).into_iter().flatten();
+        let codes = self.codes.get(&unit_plan.unit.id).into_iter().flatten();
         let mut blocks = vec![
-            Block::Title(place(self.roster, &part.unit)),
-            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, part.unit.id)),
+            Block::Title(unit_label(self.roster, &unit_plan.unit)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, unit_plan.unit.id)),
             Block::Paragraph(
                 "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
                  unused telephone code and the figures. If a second operator calls, read her the same."
@@ -206,7 +206,10 @@ impl Handouts<'_> {
                 pdf::in_threes(&code.to_string())
             ))
         }));
-        blocks.extend(figures(self.rules.of_unit(&part.unit), &part.paper));
+        blocks.extend(figures(
+            self.rules.of_unit(&unit_plan.unit),
+            &unit_plan.paper,
+        ));
         blocks
     }
 }
@@ -258,9 +261,9 @@ fn candidates(part: &Rules, paper: &Worksheet) -> Block {
 fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::new());
     table.write_record(["id", "chair", "phone"])?;
-    for (player, part) in calls {
+    for (player, unit_plan) in calls {
         table.write_record([
-            part.unit.id.as_str(),
+            unit_plan.unit.id.as_str(),
             &format!("Drill: {}", player.name),
             &player.phone,
         ])?;

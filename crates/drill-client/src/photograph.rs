@@ -20,11 +20,11 @@ pub(crate) const JPEG: &str = "image/jpeg";
 const PAGE: (i16, i16) = (850, 1100);
 
 /// The sides of a photograph in pixels. A sheet fits if it is tilted up to 15°.
-const SHORT: f32 = 1120.0;
-const LONG: f32 = 1300.0;
+const SHORT_SIDE: f32 = 1120.0;
+const LONG_SIDE: f32 = 1300.0;
 
 /// The darkest and the lightest red, green and blue under a lamp.
-const LIGHT: [f32; 6] = [0.08, 0.95, 0.08, 0.93, 0.08, 0.87];
+const LAMP_RANGES: [f32; 6] = [0.08, 0.95, 0.08, 0.93, 0.08, 0.87];
 
 /// Whether this machine has the programs of Poppler.
 pub fn can_photograph() -> bool {
@@ -49,14 +49,14 @@ impl Album {
 
     /// The lines by which a report names them, so that reviewers see them at once.
     pub(crate) fn evidence(&self, unit: &UnitId) -> io::Result<Vec<Evidence>> {
-        let named = self.read(unit)?.into_iter().filter_map(|picture| {
+        let files = self.read(unit)?.into_iter().filter_map(|picture| {
             Some(Evidence {
                 hash: sha256(&picture),
                 media_type: MediaType::parse(JPEG)?,
                 bytes: picture.len().try_into().ok()?,
             })
         });
-        let mut evidence: Vec<Evidence> = named.collect();
+        let mut evidence: Vec<Evidence> = files.collect();
         evidence.sort_by_key(|it| note::b64::encode_hash(&it.hash));
         Ok(evidence)
     }
@@ -95,7 +95,7 @@ pub fn photograph(
         poppler(
             "pdftocairo",
             &["-jpeg", "-r", "72", "-", "-"],
-            &on_table(pixels, degrees),
+            &table_scene(pixels, degrees),
         )
     });
     pages.collect()
@@ -105,37 +105,44 @@ pub fn photograph(
 fn poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> io::Result<Vec<u8>> {
     let file = tempfile::NamedTempFile::new()?;
     std::fs::write(&file, pdf)?;
-    let drawn = Command::new(program)
+    let output = Command::new(program)
         .arg("-singlefile")
         .args(arguments)
         .stdin(file.reopen()?)
         .output()?;
-    if !drawn.status.success() {
-        let said = String::from_utf8_lossy(&drawn.stderr);
+    if !output.status.success() {
+        let stderr = String::from_utf8_lossy(&output.stderr);
         return Err(io::Error::other(format!(
             "`{program}` has failed: {}",
-            said.trim()
+            stderr.trim()
         )));
     }
-    Ok(drawn.stdout)
+    Ok(output.stdout)
 }
 
 /// A PDF of a brown table with the turned sheet in its middle. One point is one pixel.
-fn on_table(pixels: &[u8], degrees: i16) -> Vec<u8> {
+fn table_scene(pixels: &[u8], degrees: i16) -> Vec<u8> {
     let (sin, cos) = f32::from(degrees).to_radians().sin_cos();
     let (width, height) = if sin.abs() > cos.abs() {
-        (LONG, SHORT)
+        (LONG_SIDE, SHORT_SIDE)
     } else {
-        (SHORT, LONG)
+        (SHORT_SIDE, LONG_SIDE)
     };
-    let (across, down, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
+    let (sheet_width, sheet_height, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
     let mut scene = Content::new();
     scene
         .set_fill_rgb(0.41, 0.32, 0.24)
         .rect(0.0, 0.0, width, height)
         .fill_nonzero()
         .transform([cos, -sin, sin, cos, width / 2.0, height / 2.0])
-        .transform([across, 0.0, 0.0, down, -across / 2.0, -down / 2.0])
+        .transform([
+            sheet_width,
+            0.0,
+            0.0,
+            sheet_height,
+            -sheet_width / 2.0,
+            -sheet_height / 2.0,
+        ])
         .x_object(name);
     let [catalog, pages, page, content, sheet] = [1, 2, 3, 4, 5].map(Ref::new);
     let mut pdf = Pdf::new();
@@ -153,7 +160,7 @@ fn on_table(pixels: &[u8], degrees: i16) -> Vec<u8> {
         .width(PAGE.0.into())
         .height(PAGE.1.into())
         .bits_per_component(8)
-        .decode(LIGHT)
+        .decode(LAMP_RANGES)
         .interpolate(true)
         .color_space()
         .device_rgb();

@@ -13,7 +13,7 @@ use merkle::LeafIndex;
 use note::{SignedNote, UnixSeconds};
 use receipt::{Election, Leaf};
 
-use crate::notes::ids;
+use crate::notes::id_source;
 
 /// The history of every unit since it last had no report. `None` before the first manifest.
 pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fault> {
@@ -61,9 +61,9 @@ pub(crate) fn reported_by_others(
     seed: u64,
     steps: &[Step<'_>],
 ) -> Result<BTreeSet<UnitId>, Fault> {
-    let own: BTreeSet<_> = steps
+    let own_ids: BTreeSet<_> = steps
         .iter()
-        .map(|step| SubmissionId::from_bytes(ids(seed, *step).id()))
+        .map(|step| SubmissionId::from_bytes(id_source(seed, *step).id()))
         .collect();
     let mut units = BTreeSet::new();
     for index in from..view.tree_size()?.get() {
@@ -71,7 +71,7 @@ pub(crate) fn reported_by_others(
         // Reports of operators name a channel.
         if let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry)
             && report.channel.is_none()
-            && !own.contains(&report.header.id)
+            && !own_ids.contains(&report.header.id)
         {
             units.insert(report.unit);
         }

@@ -29,7 +29,7 @@ pub const CHAIRS_LIST: &str = "chairs.csv";
 const JOURNAL: &str = "journal.jsonl";
 
 /// Headquarters lists a chair as late this long after the end of her caucus.
-const LATE: Duration = Duration::from_mins(45);
+const LATE_AFTER: Duration = Duration::from_mins(45);
 
 /// The content of `plan.json`.
 #[derive(Debug, Serialize, Deserialize)]
@@ -100,21 +100,21 @@ impl Drill {
         election: &Election,
         progress: impl Fn(usize),
     ) -> Result<(), FolderError> {
-        for part in &self.saved.plan.units {
-            let Some(Photograph { degrees, .. }) = part.photograph else {
+        for unit_plan in &self.saved.plan.units {
+            let Some(Photograph { degrees, .. }) = unit_plan.photograph else {
                 continue;
             };
             let pages = photograph(
                 election,
-                Some(&part.unit),
-                &part.paper,
-                part.blot(),
+                Some(&unit_plan.unit),
+                &unit_plan.paper,
+                unit_plan.blot(),
                 degrees,
             );
             for (number, page) in (1..).zip(pages.map_err(FolderError::Photograph)?) {
-                let name = format!("photographs/{}.{number}.jpg", part.unit.id);
+                let name = format!("photographs/{}.{number}.jpg", unit_plan.unit.id);
                 self.write(&name, &page)?;
-                let names = self.saved.photographs.entry(part.unit.id.to_string());
+                let names = self.saved.photographs.entry(unit_plan.unit.id.to_string());
                 names.or_default().push(name);
             }
             progress(self.saved.photographs.len());
@@ -184,7 +184,7 @@ impl Drill {
             file: file.map_err(unwritable(&path))?,
             path,
             clock,
-            before: self.journal()?.elapsed(),
+            earlier_runs: self.journal()?.elapsed(),
         })
     }
 
@@ -210,8 +210,8 @@ impl Drill {
             .plan
             .last_arrival()
             .saturating_sub(self.journal()?.elapsed());
-        let end =
-            (SystemClock::start().unix().get() + left.as_secs()).saturating_sub(LATE.as_secs());
+        let end = (SystemClock::start().unix().get() + left.as_secs())
+            .saturating_sub(LATE_AFTER.as_secs());
         Ok(timestamp(UnixSeconds::new(end))
             .strftime("%Y-%m-%dT%H:%M:%S")
             .to_string())
@@ -224,13 +224,13 @@ pub struct JournalWriter {
     file: File,
     path: PathBuf,
     clock: SystemClock,
-    before: Duration,
+    earlier_runs: Duration,
 }
 
 impl JournalWriter {
     /// The drill's clock.
     pub fn now(&self) -> Duration {
-        self.before + self.clock.monotonic()
+        self.earlier_runs + self.clock.monotonic()
     }
 
     /// Appends a step with its answer.

@@ -14,7 +14,7 @@ use pdf::statement::{Block, Column, Statement};
 use crate::error::FolderError;
 use crate::handouts::{document, text_table};
 use crate::saved::Drill;
-use crate::words::{self, clock, first_few, place};
+use crate::words::{self, clock, first_few, unit_label};
 
 const SCORE: &str = "score.pdf";
 
@@ -51,8 +51,11 @@ impl ScorePage<'_> {
         table: impl FnOnce([&'static str; 5], Vec<Vec<String>>) -> String,
     ) -> String {
         let misses = self.score.misses.iter().map(|miss| {
-            let [place, kind, state] = self.miss(miss);
-            format!("{place}: {kind}. {state}\n    tally trace {}\n", miss.unit)
+            let [unit_label, kind, state] = self.miss(miss);
+            format!(
+                "{unit_label}: {kind}. {state}\n    tally trace {}\n",
+                miss.unit
+            )
         });
         let mut lines = Vec::new();
         if !self.score.misses.is_empty() {
@@ -61,7 +64,7 @@ impl ScorePage<'_> {
                 misses.collect::<Vec<_>>().concat()
             ));
         }
-        lines.extend([self.title(), self.extent()]);
+        lines.extend([self.title(), self.scope_text()]);
         for (heading, sentences) in [self.system(), self.headquarters()] {
             lines.push(format!("\n{heading}\n  {}", sentences.join("\n  ")));
         }
@@ -76,18 +79,18 @@ impl ScorePage<'_> {
     pub fn print(&self) -> Result<(), FolderError> {
         let mut drafts = (1..=PRINTED_MISSES)
             .rev()
-            .map(|misses| self.with_misses(misses));
+            .map(|misses| self.build_page(misses));
         let page = drafts
             .find(|draft| draft.pages(self.drill.saved.paper) == 1)
-            .unwrap_or_else(|| self.with_misses(0));
+            .unwrap_or_else(|| self.build_page(0));
         self.drill.print(SCORE, &page)
     }
 
-    fn with_misses(&self, most: usize) -> Statement {
-        let about = "A program played the chairs and planted mistakes. Volunteers at headquarters had to find and correct them.";
+    fn build_page(&self, limit: usize) -> Statement {
+        let intro = "A program played the chairs and planted mistakes. Volunteers at headquarters had to find and correct them.";
         let mut blocks = vec![
             Block::Title(self.title()),
-            Block::Paragraph(format!("{} {about}", self.extent())),
+            Block::Paragraph(format!("{} {intro}", self.scope_text())),
         ];
         for (heading, sentences) in [self.system(), self.headquarters()] {
             blocks.extend([
@@ -112,13 +115,13 @@ impl ScorePage<'_> {
             .score
             .misses
             .iter()
-            .take(most)
+            .take(limit)
             .map(|miss| self.miss(miss));
         blocks.push(text_table(
             [("Wrong or missing", 3), ("What happened", 3), ("State", 6)],
             misses,
         ));
-        if self.score.misses.len() > most {
+        if self.score.misses.len() > limit {
             blocks.push(Block::Paragraph(format!(
                 "The drill's leader has the list of all {}.",
                 self.score.misses.len()
@@ -131,7 +134,7 @@ impl ScorePage<'_> {
     }
 
     fn title(&self) -> String {
-        let whole = if self.score.system == Verdict::Failed {
+        let overall = if self.score.system == Verdict::Failed {
             Verdict::Failed
         } else {
             self.score.headquarters
@@ -142,17 +145,17 @@ impl ScorePage<'_> {
                 self.drill.saved.plan.units.len() - self.score.left_out,
                 "precinct"
             ),
-            verdict(whole)
+            verdict(overall)
         )
     }
 
-    fn extent(&self) -> String {
-        let began = UnixSeconds::new(self.journal.0.first().map_or(0, |entry| entry.time));
+    fn scope_text(&self) -> String {
+        let started_at = UnixSeconds::new(self.journal.0.first().map_or(0, |entry| entry.time));
         let mut sentences = vec![format!(
             "{}. Planned for {}, begun on {}.",
             self.records.rules.title(),
             counted(self.drill.saved.plan.minutes, "minute"),
-            in_words(began, &TimeZone::system())
+            in_words(started_at, &TimeZone::system())
         )];
         if self.score.steps_to_come > 0 {
             sentences.push(format!(
@@ -179,11 +182,10 @@ impl ScorePage<'_> {
             "Receipts of reports and second entries: {} of {all} are valid and in the log.",
             receipts.verified
         )];
-        if let Some((most, longest)) = self.score.receipt_p99_ms.zip(self.score.receipt_longest_ms)
-        {
+        if let Some((p99, longest)) = self.score.receipt_p99_ms.zip(self.score.receipt_longest_ms) {
             sentences.push(format!(
                 "99 % came within {}, and the slowest took {}.",
-                seconds(most),
+                seconds(p99),
                 seconds(longest)
             ));
         }
@@ -301,7 +303,7 @@ impl ScorePage<'_> {
             remarks
                 .iter()
                 .filter(|(_, count)| *count > 0)
-                .map(|(what, count)| format!("{what}: {count}.")),
+                .map(|(label, count)| format!("{label}: {count}.")),
         );
         (
             format!("Headquarters: {}", verdict(self.score.headquarters)),
@@ -320,7 +322,7 @@ impl ScorePage<'_> {
         if contests.is_empty() {
             return format!(
                 "In these precincts {}.",
-                compared(current_leaders, true_leaders)
+                compare_leaders(current_leaders, true_leaders)
             );
         }
         let wrong = contests
@@ -330,7 +332,7 @@ impl ScorePage<'_> {
             format!(
                 "{}: {}",
                 it.contest_name,
-                compared(&it.current_leaders, &it.true_leaders)
+                compare_leaders(&it.current_leaders, &it.true_leaders)
             )
         });
         let wrong: Vec<String> = wrong.collect();
@@ -376,19 +378,19 @@ impl ScorePage<'_> {
         let example = miss
             .cells
             .split_first()
-            .map(|((cell, now, paper), others)| {
+            .map(|((cell, actual, paper), others)| {
                 let more = if others.is_empty() {
                     String::new()
                 } else {
                     format!("; {}", counted(others.len(), "more wrong figure"))
                 };
                 format!(
-                    " ({}: {now} instead of {paper}{more})",
+                    " ({}: {actual} instead of {paper}{more})",
                     cell_name(rules, cell)
                 )
             });
         [
-            unit.map_or_else(|| miss.name.clone(), |unit| place(roster, unit)),
+            unit.map_or_else(|| miss.name.clone(), |unit| unit_label(roster, unit)),
             miss.kind
                 .map_or("The chair's report was right", words::task)
                 .to_owned(),
@@ -405,19 +407,19 @@ const fn verdict(verdict: Verdict) -> &'static str {
     }
 }
 
-fn compared(current: &[String], on_paper: &[String]) -> String {
+fn compare_leaders(current: &[String], on_paper: &[String]) -> String {
     if current == on_paper {
-        format!("{}, as on the true sheets", lead(current))
+        format!("{}, as on the true sheets", lead_text(current))
     } else {
         format!(
             "{}, but on the true sheets {}",
-            lead(current),
-            lead(on_paper)
+            lead_text(current),
+            lead_text(on_paper)
         )
     }
 }
 
-fn lead(names: &[String]) -> String {
+fn lead_text(names: &[String]) -> String {
     match names {
         [] => "no candidate leads".to_owned(),
         [name] => format!("{name} leads"),

@@ -14,7 +14,7 @@ use spreadsheet::{Row, Table};
 pub const PLAYER_COLUMNS: &[ColumnKind] = &[Chair, Surname, Name, Phone];
 
 /// A name must fit on one line of a desk.
-const LONGEST_NAME: usize = 40;
+const MAX_NAME_LEN: usize = 40;
 
 /// The true sheets of units.
 pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
@@ -23,23 +23,24 @@ pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
 pub fn players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> {
     let player = |row: Row<'_>| {
         let phone = columns.text(row, Phone);
-        let named = [Chair, Name]
+        let name_column = [Chair, Name]
             .into_iter()
             .find_map(|kind| columns.place(kind));
-        let place = named.or_else(|| (0..table.header().len()).find(|place| !columns.uses(*place)));
+        let column =
+            name_column.or_else(|| (0..table.header().len()).find(|column| !columns.uses(*column)));
         let name = format!(
             "{} {}",
-            place.map_or("", |place| row.cell(place)),
+            column.map_or("", |column| row.cell(column)),
             columns.text(row, Surname)
         );
         let name = name.split_whitespace().collect::<Vec<_>>().join(" ");
         if name.is_empty()
             || phone.is_empty()
-            || name.chars().count() > LONGEST_NAME
+            || name.chars().count() > MAX_NAME_LEN
             || name.contains(char::is_control)
         {
             return Err(format!(
-                "a player needs a telephone number and a name of at most {LONGEST_NAME} letters"
+                "a player needs a telephone number and a name of at most {MAX_NAME_LEN} letters"
             ));
         }
         Ok(Player {
@@ -111,8 +112,8 @@ pub fn true_sheets(
         ))
     });
     let problems = columns.chain(lines).collect();
-    let sheets = counts.units.into_iter().filter_map(|(id, given)| {
-        let sheet = complete(rules.of_unit(roster.unit(&id)?), &given);
+    let sheets = counts.units.into_iter().filter_map(|(id, cells)| {
+        let sheet = complete(rules.of_unit(roster.unit(&id)?), &cells);
         Some((id, sheet))
     });
     Ok((sheets.collect(), problems))

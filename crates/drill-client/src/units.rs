@@ -64,11 +64,13 @@ impl RunUnits {
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
-        let (mut units, taken, earlier) =
+        let (mut units, already_played, earlier) =
             (Self::default(), played::read(chairs), journal.left_out());
         for (id, keys) in planned {
             let is_played = if journal.0.is_empty() {
-                view.head(&id)?.is_none() && are_in_force(view, &keys)? && !taken.contains(&id)
+                view.head(&id)?.is_none()
+                    && are_in_force(view, &keys)?
+                    && !already_played.contains(&id)
             } else {
                 !earlier.contains(id.as_str())
             };

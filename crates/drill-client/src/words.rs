@@ -13,7 +13,7 @@ pub fn clock(time: Duration) -> String {
 }
 
 /// A unit's name with that of its county, because many precincts share a name.
-pub(crate) fn place(roster: &Roster, unit: &Unit) -> String {
+pub(crate) fn unit_label(roster: &Roster, unit: &Unit) -> String {
     let county = roster
         .counties()
         .find(|county| county.id.as_str() == unit.kind.area());

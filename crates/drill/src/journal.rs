@@ -6,7 +6,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 /// On a laptop, Ctrl-C stops the nodes a moment before the drill. That is no outage.
-const SHORTEST_OUTAGE_MS: u64 = 5_000;
+const MIN_OUTAGE_MS: u64 = 5_000;
 
 /// The entries of all runs of one plan, in order.
 #[derive(Debug, Clone, Default)]
@@ -135,8 +135,7 @@ impl Journal {
         }
         let end = self.0.last().map_or(0, |entry| entry.at_ms);
         outages.retain(|it| {
-            it.receipts > 0
-                || it.to_ms.unwrap_or(end).saturating_sub(it.from_ms) >= SHORTEST_OUTAGE_MS
+            it.receipts > 0 || it.to_ms.unwrap_or(end).saturating_sub(it.from_ms) >= MIN_OUTAGE_MS
         });
         outages
     }

@@ -6,12 +6,14 @@ pub(crate) mod unit {
     use serde::de::Error as _;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
-    pub(crate) fn serialize<S: Serializer>(unit: &Unit, to: S) -> Result<S::Ok, S::Error> {
-        to.serialize_str(&unit.to_line())
+    pub(crate) fn serialize<S: Serializer>(unit: &Unit, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(&unit.to_line())
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Unit, D::Error> {
-        Unit::parse_line(&String::deserialize(from)?).map_err(D::Error::custom)
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Unit, D::Error> {
+        Unit::parse_line(&String::deserialize(deserializer)?).map_err(D::Error::custom)
     }
 }
 
@@ -23,8 +25,11 @@ pub(crate) mod sheet {
     use serde::de::Error as _;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
-    pub(crate) fn serialize<S: Serializer>(sheet: &Worksheet, to: S) -> Result<S::Ok, S::Error> {
-        to.collect_map(
+    pub(crate) fn serialize<S: Serializer>(
+        sheet: &Worksheet,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_map(
             sheet
                 .cells()
                 .iter()
@@ -32,9 +37,11 @@ pub(crate) mod sheet {
         )
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<Worksheet, D::Error> {
-        let named = BTreeMap::<String, u64>::deserialize(from)?;
-        let cells: Option<Vec<_>> = named
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<Worksheet, D::Error> {
+        let by_name = BTreeMap::<String, u64>::deserialize(deserializer)?;
+        let cells: Option<Vec<_>> = by_name
             .iter()
             .map(|(name, number)| Some((cell(name)?, *number)))
             .collect();

@@ -37,8 +37,8 @@ impl Amounts {
         calls: Option<usize>,
         photographs: Option<usize>,
     ) -> Self {
-        let given = [mistakes, calls, photographs].into_iter().flatten();
-        let mut left = given.fold(units, usize::saturating_sub);
+        let explicit = [mistakes, calls, photographs].into_iter().flatten();
+        let mut left = explicit.fold(units, usize::saturating_sub);
         let mut take = |wanted: usize| {
             let taken = wanted.min(left);
             left -= taken;
@@ -200,9 +200,9 @@ impl<'a> DraftPlan<'a> {
             }
             let fitting = (0..self.free.len())
                 .rev()
-                .find_map(|place| Some((place, self.channel(mistake, place)?)));
-            if let Some((place, channel)) = fitting {
-                let (_, sheet) = self.free.remove(place);
+                .find_map(|slot| Some((slot, self.channel(mistake, slot)?)));
+            if let Some((slot, channel)) = fitting {
+                let (_, sheet) = self.free.remove(slot);
                 return self.add(sheet, channel, Some(mistake));
             }
             self.impossible.push(mistake);
@@ -210,8 +210,8 @@ impl<'a> DraftPlan<'a> {
     }
 
     /// What a free unit sends with this mistake; `None` if its sheet does not allow it.
-    fn channel(&mut self, mistake: Mistake, place: usize) -> Option<Channel> {
-        let (index, (unit, paper)) = *self.free.get(place)?;
+    fn channel(&mut self, mistake: Mistake, slot: usize) -> Option<Channel> {
+        let (index, (unit, paper)) = *self.free.get(slot)?;
         let can_photograph = self.planner.can_photograph;
         let typed = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),
@@ -259,13 +259,13 @@ impl<'a> DraftPlan<'a> {
         } else {
             slip(&mut self.random, rules, unit, &mut slipped);
         }
-        let longer = |(cell, number): &(Cell, u64)| {
+        let enlarge = |(cell, number): &(Cell, u64)| {
             paper
                 .clone()
                 .with([(cell.clone(), number.saturating_mul(100))])
         };
-        let mut tries = std::iter::once(slipped).chain(cells.iter().map(longer));
-        tries.find(|sheet| {
+        let mut candidates = std::iter::once(slipped).chain(cells.iter().map(enlarge));
+        candidates.find(|sheet| {
             first_error(unit, rules, sheet).is_some()
                 && sheet
                     .cells()

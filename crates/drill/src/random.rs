@@ -54,11 +54,11 @@ impl Random {
 
     /// The index of a weight, chosen with a probability in proportion to it. `None` if all weights are 0.
     pub fn weighted(&mut self, weights: &[u64]) -> Option<usize> {
-        let mut at = self.below(weights.iter().sum());
+        let mut offset = self.below(weights.iter().sum());
         weights.iter().position(|weight| {
-            let here = at < *weight;
-            at = at.saturating_sub(*weight);
-            here
+            let is_hit = offset < *weight;
+            offset = offset.saturating_sub(*weight);
+            is_hit
         })
     }
 

@@ -51,10 +51,10 @@ impl Plan {
     /// All steps, in the order of their times.
     pub fn steps(&self) -> Vec<Step<'_>> {
         let mut steps = Vec::new();
-        for part in &self.units {
-            let (unit, first) = (&part.unit.id, Duration::from_millis(part.at_ms));
+        for unit_plan in &self.units {
+            let (unit, first) = (&unit_plan.unit.id, Duration::from_millis(unit_plan.at_ms));
             steps.extend(
-                self.actions(part)
+                self.actions(unit_plan)
                     .into_iter()
                     .map(|(delay, action)| (first + delay, unit, action)),
             );
@@ -73,20 +73,22 @@ impl Plan {
     }
 
     /// A unit's actions, each with its delay. In an hour's drill, a secretary takes 2 minutes and a correction 15.
-    fn actions<'p>(&self, part: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
+    fn actions<'p>(&self, unit_plan: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
         let mut actions = Vec::new();
-        match &part.channel {
+        match &unit_plan.channel {
             Channel::Page {
                 typed,
                 second_entry,
             } => {
                 actions.push((Duration::ZERO, Action::Report(typed)));
                 actions.extend(
-                    second_entry.then(|| (self.length() / 30, Action::SecondEntry(&part.paper))),
+                    second_entry
+                        .then(|| (self.length() / 30, Action::SecondEntry(&unit_plan.paper))),
                 );
             }
             Channel::Call => actions.extend(
-                part.player
+                unit_plan
+                    .player
                     .as_ref()
                     .map(|player| (Duration::ZERO, Action::Call(player))),
             ),
@@ -94,11 +96,12 @@ impl Plan {
             Channel::Photograph => {}
         }
         actions.extend(
-            part.photograph
+            unit_plan
+                .photograph
                 .map(|_| (Duration::ZERO, Action::Photograph)),
         );
-        if part.mistake == Some(Mistake::Correction) {
-            actions.push((self.length() / 4, Action::Report(&part.paper)));
+        if unit_plan.mistake == Some(Mistake::Correction) {
+            actions.push((self.length() / 4, Action::Report(&unit_plan.paper)));
         }
         actions
     }

@@ -26,10 +26,10 @@
 use note::crockford;
 
 /// The number of symbols in a group, including its check symbol.
-const GROUP: usize = 5;
+const GROUP_LEN: usize = 5;
 
 /// The constant bytes after the secret bytes of a seed.
-const MARK: &[u8; 16] = b"tally card key/1";
+const SEED_SUFFIX: &[u8; 16] = b"tally card key/1";
 
 /// How a key is written on its card.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,7 +55,7 @@ pub struct TypedCard {
 pub enum BadCard {
     /// Too few or too many symbols.
     #[error(
-        "this card has {groups} groups of {GROUP} letters and digits; {found} letters and digits were typed"
+        "this card has {groups} groups of {GROUP_LEN} letters and digits; {found} letters and digits were typed"
     )]
     Length {
         /// How many were typed.
@@ -72,14 +72,14 @@ pub enum BadCard {
         character: char,
     },
     /// A group whose check symbol does not match.
-    #[error("group {} was misread: its last letter does not fit; type it again", spelled(.groups))]
+    #[error("group {} was misread: its last letter does not fit; type it again", join_groups(.groups))]
     Misread {
         /// The groups, from 1.
         groups: Vec<usize>,
     },
 }
 
-fn spelled(groups: &[usize]) -> String {
+fn join_groups(groups: &[usize]) -> String {
     let groups: Vec<String> = groups.iter().map(ToString::to_string).collect();
     groups.join(" and group ")
 }
@@ -106,7 +106,7 @@ impl CardForm {
             group: number,
             character,
         })?;
-        if symbols.len() == GROUP && self.fits(number, &symbols) {
+        if symbols.len() == GROUP_LEN && self.is_valid_group(number, &symbols) {
             Ok(())
         } else {
             Err(BadCard::Misread {
@@ -116,12 +116,12 @@ impl CardForm {
     }
 
     /// Whether the check symbol of a group matches.
-    fn fits(self, number: usize, group: &[u8]) -> bool {
+    fn is_valid_group(self, number: usize, group: &[u8]) -> bool {
         let split = group.split_last();
-        split.is_some_and(|(last, data)| *last == self.check(number, data))
+        split.is_some_and(|(last, data)| *last == self.check_symbol(number, data))
     }
 
-    fn check(self, number: usize, data: &[u8]) -> u8 {
+    fn check_symbol(self, number: usize, data: &[u8]) -> u8 {
         let first: u8 = match self {
             Self::Short => 16,
             Self::Long => 0,
@@ -129,15 +129,15 @@ impl CardForm {
         let number = u8::try_from(number).unwrap_or(0).wrapping_add(first) & 31;
         let mut factor = 1;
         data.iter().fold(number, |sum, symbol| {
-            factor = times(factor, 2);
-            sum ^ times(factor, *symbol)
+            factor = gf_mul(factor, 2);
+            sum ^ gf_mul(factor, *symbol)
         })
     }
 
     /// The numbers of the groups whose check symbol does not match.
-    fn misread(self, symbols: &[u8]) -> Vec<usize> {
-        let groups = (1..).zip(symbols.chunks_exact(GROUP));
-        let misread = groups.filter(|(number, group)| !self.fits(*number, group));
+    fn misread_groups(self, symbols: &[u8]) -> Vec<usize> {
+        let groups = (1..).zip(symbols.chunks_exact(GROUP_LEN));
+        let misread = groups.filter(|(number, group)| !self.is_valid_group(*number, group));
         misread.map(|(number, _)| number).collect()
     }
 }
@@ -147,15 +147,15 @@ impl TypedCard {
     /// cards of 13 groups, because they do not contain the fingerprint.
     pub fn may_be_of(&self, genesis: &[u8; 32]) -> bool {
         self.election
-            .is_none_or(|election| election == beginning(genesis))
+            .is_none_or(|election| election == fingerprint_prefix(genesis))
     }
 }
 
 /// The seed of a key whose card has 7 groups.
 pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
     let mut seed = [0; 32];
-    for (byte, of_seed) in secret.iter().chain(MARK).zip(&mut seed) {
-        *of_seed = *byte;
+    for (byte, slot) in secret.iter().chain(SEED_SUFFIX).zip(&mut seed) {
+        *slot = *byte;
     }
     seed
 }
@@ -163,9 +163,9 @@ pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
 /// The groups of a key's card, in order. They are secret. `genesis` is the hash of the election's first
 /// manifest.
 pub fn typed(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
-    let (form, data) = match seed.strip_suffix(MARK) {
+    let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
         Some(secret) => {
-            let election = beginning(genesis).into_iter();
+            let election = fingerprint_prefix(genesis).into_iter();
             (
                 CardForm::Short,
                 election.chain(to_symbols(secret)).collect(),
@@ -174,11 +174,14 @@ pub fn typed(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
         None => (CardForm::Long, to_symbols(seed)),
     };
     let group = |(number, data): (usize, &[u8])| {
-        let last = form.check(number, data);
+        let last = form.check_symbol(number, data);
         let symbols = data.iter().chain([&last]);
         symbols.map(|symbol| crockford::symbol(*symbol)).collect()
     };
-    (1..).zip(data.chunks_exact(GROUP - 1)).map(group).collect()
+    (1..)
+        .zip(data.chunks_exact(GROUP_LEN - 1))
+        .map(group)
+        .collect()
 }
 
 /// Reads the groups as people type them: lower case is accepted, `O` is read as 0, `I` and `L` as 1, and
@@ -186,19 +189,19 @@ pub fn typed(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
 pub fn read_typed(text: &str) -> Result<TypedCard, BadCard> {
     let symbols = symbols_in(text).map_err(|character| {
         let before = text.split(character).next().unwrap_or_default();
-        let place = symbols_in(before).map_or(0, |symbols| symbols.len());
+        let index = symbols_in(before).map_or(0, |symbols| symbols.len());
         BadCard::Symbol {
-            group: (place / GROUP).saturating_add(1),
+            group: (index / GROUP_LEN).saturating_add(1),
             character,
         }
     })?;
-    let [short, long] = [CardForm::Short, CardForm::Long].map(|form| form.misread(&symbols));
+    let [short, long] = [CardForm::Short, CardForm::Long].map(|form| form.misread_groups(&symbols));
     let (form, mut groups) = if long.len() < short.len() {
         (CardForm::Long, long)
     } else {
         (CardForm::Short, short)
     };
-    let is_whole = symbols.len() == GROUP * form.groups();
+    let is_whole = symbols.len() == GROUP_LEN * form.groups();
     if !groups.is_empty() {
         // If a letter is missing, all groups after it are wrong too. Only the first one is reported.
         groups.truncate(if is_whole { groups.len() } else { 1 });
@@ -210,9 +213,9 @@ pub fn read_typed(text: &str) -> Result<TypedCard, BadCard> {
             groups: form.groups(),
         });
     }
-    let groups = symbols.chunks_exact(GROUP);
+    let groups = symbols.chunks_exact(GROUP_LEN);
     let data: Vec<u8> = groups
-        .flat_map(|group| group.iter().take(GROUP - 1))
+        .flat_map(|group| group.iter().take(GROUP_LEN - 1))
         .copied()
         .collect();
     let card = match (form, data.as_slice()) {
@@ -235,34 +238,34 @@ pub fn read_typed(text: &str) -> Result<TypedCard, BadCard> {
 
 /// The values of the symbols, or the first character that is not a symbol.
 fn symbols_in(text: &str) -> Result<Vec<u8>, char> {
-    let typed = text
+    let symbol = text
         .chars()
-        .filter(|typed| !typed.is_whitespace() && *typed != '-');
-    typed
-        .map(|typed| crockford::value(typed).ok_or(typed))
+        .filter(|symbol| !symbol.is_whitespace() && *symbol != '-');
+    symbol
+        .map(|symbol| crockford::value(symbol).ok_or(symbol))
         .collect()
 }
 
 /// The first ten bits, with which the election's fingerprint begins.
-fn beginning(genesis: &[u8; 32]) -> [u8; 2] {
+fn fingerprint_prefix(genesis: &[u8; 32]) -> [u8; 2] {
     let [first, second, ..] = *genesis;
     [first >> 3, ((first << 2) | (second >> 6)) & 31]
 }
 
 /// Splits bytes into symbols of five bits. The last one is padded with zero bits.
 fn to_symbols(bytes: &[u8]) -> Vec<u8> {
-    let (mut symbols, mut bits, mut held) = (Vec::new(), 0_u32, 0_u32);
+    let (mut symbols, mut bits, mut bit_count) = (Vec::new(), 0_u32, 0_u32);
     for byte in bytes {
         bits = (bits << 8) | u32::from(*byte);
-        held = held.saturating_add(8);
-        while held >= 5 {
-            held = held.saturating_sub(5);
-            symbols.push(u8::try_from((bits >> held) & 31).unwrap_or(0));
+        bit_count = bit_count.saturating_add(8);
+        while bit_count >= 5 {
+            bit_count = bit_count.saturating_sub(5);
+            symbols.push(u8::try_from((bits >> bit_count) & 31).unwrap_or(0));
         }
-        bits &= (1 << held) - 1;
+        bits &= (1 << bit_count) - 1;
     }
-    if held > 0 {
-        let last = bits << 5_u32.saturating_sub(held);
+    if bit_count > 0 {
+        let last = bits << 5_u32.saturating_sub(bit_count);
         symbols.push(u8::try_from(last).unwrap_or(0));
     }
     symbols
@@ -270,21 +273,21 @@ fn to_symbols(bytes: &[u8]) -> Vec<u8> {
 
 /// The reverse of [`to_symbols`]. `None` if the bits after the last byte are not zero.
 fn to_bytes<const BYTES: usize>(symbols: &[u8]) -> Option<[u8; BYTES]> {
-    let (mut bytes, mut bits, mut held) = (Vec::with_capacity(BYTES), 0_u32, 0_u32);
+    let (mut bytes, mut bits, mut bit_count) = (Vec::with_capacity(BYTES), 0_u32, 0_u32);
     for symbol in symbols {
         bits = (bits << 5) | u32::from(*symbol);
-        held = held.saturating_add(5);
-        if held >= 8 {
-            held = held.saturating_sub(8);
-            bytes.push(u8::try_from((bits >> held) & 255).unwrap_or(0));
-            bits &= (1 << held) - 1;
+        bit_count = bit_count.saturating_add(5);
+        if bit_count >= 8 {
+            bit_count = bit_count.saturating_sub(8);
+            bytes.push(u8::try_from((bits >> bit_count) & 255).unwrap_or(0));
+            bits &= (1 << bit_count) - 1;
         }
     }
     bytes.try_into().ok().filter(|_| bits == 0)
 }
 
 /// The product in GF(32).
-fn times(mut a: u8, b: u8) -> u8 {
+fn gf_mul(mut a: u8, b: u8) -> u8 {
     let mut product = 0;
     for bit in 0..5 {
         if (b >> bit) & 1 == 1 {
@@ -305,9 +308,9 @@ mod tests {
     const GENESIS: [u8; 32] = [0x9E; 32];
 
     fn bytes<const BYTES: usize>(first: u8) -> [u8; BYTES] {
-        std::array::from_fn(|place| {
-            let place = u8::try_from(place).unwrap();
-            first.wrapping_add(place.wrapping_mul(73))
+        std::array::from_fn(|index| {
+            let index = u8::try_from(index).unwrap();
+            first.wrapping_add(index.wrapping_mul(73))
         })
     }
 
@@ -332,11 +335,11 @@ mod tests {
                 let form = CardForm::of_first(&groups[0]).unwrap();
                 assert_eq!(groups.concat().len(), symbols);
                 assert_eq!(groups.len(), form.groups());
-                let fits = |first: usize| {
+                let is_valid_group = |first: usize| {
                     let mut groups = (first..).zip(&groups);
                     groups.all(|(number, group)| form.check_group(number, group).is_ok())
                 };
-                assert!(fits(1) && !fits(2));
+                assert!(is_valid_group(1) && !is_valid_group(2));
                 let text = groups.join(" ");
                 assert_eq!(seed_of(&text), Ok(seed));
                 let careless = text.to_lowercase().replace('0', "o").replace('1', "l");
@@ -348,10 +351,10 @@ mod tests {
     /// The chair's page reads cards too. Its tests have the same cards.
     #[test]
     fn a_key_has_one_card_in_every_language() {
-        let seed: [u8; 32] = std::array::from_fn(|place| u8::try_from(place).unwrap());
+        let seed: [u8; 32] = std::array::from_fn(|index| u8::try_from(index).unwrap());
         let older = "000GC 40R4Y 0M301 E209M 185G2 R38EE 1W810 24GKG 2GAH0 C5RR1 34D1A P70XT 3RFGY";
         assert_eq!(card(&seed).join(" "), older);
-        let secret = std::array::from_fn(|place| u8::try_from(place).unwrap());
+        let secret = std::array::from_fn(|index| u8::try_from(index).unwrap());
         assert_eq!(
             card(&card_seed(secret)).join(" "),
             "KT00N 0G40X R40MH 30E28 09188 5GR3X 8E1W1"
@@ -369,15 +372,15 @@ mod tests {
     #[test]
     fn one_wrong_symbol_is_found_and_its_group_named() {
         for text in seeds(9).map(|seed| card(&seed).concat()) {
-            for place in 0..text.len() {
+            for index in 0..text.len() {
                 for other in 0..32 {
                     let other = u8::try_from(crockford::symbol(other)).unwrap();
                     let mut wrong = text.clone().into_bytes();
-                    if wrong[place] == other {
+                    if wrong[index] == other {
                         continue;
                     }
-                    wrong[place] = other;
-                    let groups = vec![place / GROUP + 1];
+                    wrong[index] = other;
+                    let groups = vec![index / GROUP_LEN + 1];
                     let wrong = String::from_utf8(wrong).unwrap();
                     assert_eq!(read_typed(&wrong), Err(BadCard::Misread { groups }));
                 }
@@ -389,11 +392,11 @@ mod tests {
     fn exchanged_neighbours_and_exchanged_groups_are_found() {
         for seed in seeds(9) {
             let text = card(&seed).concat();
-            for place in 0..text.len() - 1 {
+            for index in 0..text.len() - 1 {
                 let mut wrong = text.clone().into_bytes();
-                wrong.swap(place, place + 1);
+                wrong.swap(index, index + 1);
                 let wrong = String::from_utf8(wrong).unwrap();
-                assert_eq!(wrong == text, read_typed(&wrong).is_ok(), "{place}");
+                assert_eq!(wrong == text, read_typed(&wrong).is_ok(), "{index}");
             }
             let mut groups = card(&seed);
             groups.swap(2, 5);

@@ -9,12 +9,12 @@ use crate::{Error, KeyFile, SecretFile};
 
 /// Reads a key file of either form.
 pub fn read(path: &Path) -> Result<KeyFile, Error> {
-    let unread = |source| Error::Read {
+    let read_error = |source| Error::Read {
         path: path.to_owned(),
         source,
     };
-    let file = SecretFile::read(path).map_err(unread)?;
-    let key = KeyFile::parse(file.text().map_err(unread)?)?;
+    let file = SecretFile::read(path).map_err(read_error)?;
+    let key = KeyFile::parse(file.text().map_err(read_error)?)?;
     Ok(KeyFile {
         exposed: file.exposed().cloned(),
         ..key

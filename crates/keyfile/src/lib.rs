@@ -176,7 +176,7 @@ impl KeyFile {
 
 impl SecretKey {
     /// The secret key with this public half's name and kind, and with this seed.
-    pub(crate) fn of(verifier: &VerifierKey, seed: [u8; 32]) -> Self {
+    pub(crate) fn from_seed(verifier: &VerifierKey, seed: [u8; 32]) -> Self {
         let name = verifier.name().clone();
         match verifier.algorithm() {
             Algorithm::Ed25519 => Self::Signer(SignerKey::from_seed(name, seed)),

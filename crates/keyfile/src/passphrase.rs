@@ -31,9 +31,9 @@ impl Passphrase {
     pub fn parse(text: &str) -> Result<Self, Error> {
         let line = text.strip_suffix('\n').unwrap_or(text);
         let line = line.strip_suffix('\r').unwrap_or(line);
-        let fits = (Self::SHORTEST..=Self::LONGEST).contains(&line.len())
+        let is_valid = (Self::SHORTEST..=Self::LONGEST).contains(&line.len())
             && !line.contains(['\n', '\r', '\0']);
-        if fits {
+        if is_valid {
             Ok(Self {
                 line: Zeroizing::new(line.to_owned()),
                 exposed: None,
@@ -45,12 +45,12 @@ impl Passphrase {
 
     /// Reads a passphrase from a file.
     pub fn read(path: &Path) -> Result<Self, Error> {
-        let unread = |source| Error::Read {
+        let read_error = |source| Error::Read {
             path: path.to_owned(),
             source,
         };
-        let file = SecretFile::read(path).map_err(unread)?;
-        let passphrase = Self::parse(file.text().map_err(unread)?)?;
+        let file = SecretFile::read(path).map_err(read_error)?;
+        let passphrase = Self::parse(file.text().map_err(read_error)?)?;
         Ok(Self {
             exposed: file.exposed().cloned(),
             ..passphrase

@@ -17,7 +17,7 @@ const ED25519: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.101.112");
 const LABEL: &str = "ENCRYPTED PRIVATE KEY";
 
 /// An OCTET STRING of 32 bytes inside the OCTET STRING of the key (RFC 8410, section 7).
-const SEED_HEAD: [u8; 2] = [0x04, 0x20];
+const SEED_PREFIX: [u8; 2] = [0x04, 0x20];
 
 /// The cost of a guess: 2^15 blocks of 1 KiB. OpenSSL and other readers of PKCS#8 accept this cost with their
 /// default limits.
@@ -37,14 +37,14 @@ pub(crate) fn seal(
     passphrase: &Passphrase,
     salting: &Salting,
 ) -> Result<String, Error> {
-    let unfit = |_| Error::Damaged("it cannot be encoded");
-    let mut seed = Zeroizing::new(SEED_HEAD.to_vec());
+    let encode_error = |_| Error::Damaged("it cannot be encoded");
+    let mut seed = Zeroizing::new(SEED_PREFIX.to_vec());
     seed.extend_from_slice(&key.seed());
     let algorithm = AlgorithmIdentifierRef {
         oid: ED25519,
         parameters: None,
     };
-    let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(unfit)?;
+    let seed = pkcs8::der::asn1::OctetStringRef::new(&seed).map_err(encode_error)?;
     let pem = encrypt(
         &PrivateKeyInfoRef::new(algorithm, seed),
         passphrase,
@@ -129,10 +129,10 @@ pub(crate) fn open(
     let seed = inner
         .private_key
         .as_bytes()
-        .strip_prefix(&SEED_HEAD)
+        .strip_prefix(&SEED_PREFIX)
         .and_then(|seed| <[u8; 32]>::try_from(seed).ok())
         .ok_or(Error::Damaged("its seed does not have 32 bytes"))?;
-    let key = SecretKey::of(verifier, seed);
+    let key = SecretKey::from_seed(verifier, seed);
     if key.verifier().public_bytes() == verifier.public_bytes() {
         Ok(key)
     } else {

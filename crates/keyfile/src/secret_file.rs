@@ -15,10 +15,10 @@ use rustix::fs::{StatVfsMountFlags, fstatvfs};
 use rustix::process::geteuid;
 
 /// The permissions that other users must not have on a secret file: reading and writing.
-const EVERYBODY: u32 = 0o006;
+const OTHERS_RW: u32 = 0o006;
 
 /// Maximum size of a secret file. A key with its chain of certificates has about ten thousand bytes.
-const LONGEST: u64 = 1024 * 1024;
+const MAX_BYTES: u64 = 1024 * 1024;
 
 /// The content of a secret file; wiped from memory when dropped.
 #[derive(derive_more::Debug)]
@@ -41,14 +41,14 @@ impl SecretFile {
     pub fn read(path: &Path) -> io::Result<Self> {
         let file = File::open(path)?;
         let metadata = file.metadata()?;
-        let exposed = ExposedSecret::of(path, &file, &metadata);
+        let exposed = ExposedSecret::detect(path, &file, &metadata);
         // Space for the whole file is reserved first, because a growing buffer would leave copies in memory.
-        let expected = metadata.len().min(LONGEST).saturating_add(1);
+        let expected = metadata.len().min(MAX_BYTES).saturating_add(1);
         let mut bytes = Zeroizing::new(Vec::new());
         bytes.reserve_exact(usize::try_from(expected).unwrap_or_default());
-        file.take(LONGEST.saturating_add(1))
+        file.take(MAX_BYTES.saturating_add(1))
             .read_to_end(&mut bytes)?;
-        if u64::try_from(bytes.len()).is_ok_and(|length| length <= LONGEST) {
+        if u64::try_from(bytes.len()).is_ok_and(|length| length <= MAX_BYTES) {
             Ok(Self { bytes, exposed })
         } else {
             Err(io::Error::from(io::ErrorKind::FileTooLarge))
@@ -73,17 +73,17 @@ impl SecretFile {
 }
 
 impl ExposedSecret {
-    fn of(path: &Path, file: &File, metadata: &Metadata) -> Option<Self> {
-        if !metadata.is_file() || metadata.mode() & EVERYBODY == 0 {
+    fn detect(path: &Path, file: &File, metadata: &Metadata) -> Option<Self> {
+        if !metadata.is_file() || metadata.mode() & OTHERS_RW == 0 {
             return None;
         }
-        let mounted = fstatvfs(file);
-        let read_only = mounted.is_ok_and(|it| it.f_flag.contains(StatVfsMountFlags::RDONLY));
-        let own = geteuid().as_raw();
+        let mount = fstatvfs(file);
+        let read_only = mount.is_ok_and(|it| it.f_flag.contains(StatVfsMountFlags::RDONLY));
+        let user = geteuid().as_raw();
         let remedy = if read_only {
             "it is mounted read-only: give it the mode 0400 where it is mounted".to_owned()
         } else {
-            remedy(&path.display().to_string(), metadata.uid(), own)
+            remedy(&path.display().to_string(), metadata.uid(), user)
         };
         Some(Self { remedy, read_only })
     }
@@ -97,23 +97,23 @@ impl ExposedSecret {
 
 /// The command that fixes the permissions, for the process's own user or for root. The process that reads the
 /// file must still be able to read it afterwards.
-fn remedy(path: &str, owner: u32, own: u32) -> String {
+fn remedy(path: &str, owner: u32, user: u32) -> String {
     let path = shell_word(path);
-    if own == 0 || own == owner {
+    if user == 0 || user == owner {
         format!("`chmod 600 {path}` fixes that")
     } else {
-        format!("`chown {own} {path} && chmod 600 {path}` fixes that, as root")
+        format!("`chown {user} {path} && chmod 600 {path}` fixes that, as root")
     }
 }
 
 /// A path as one word of a POSIX shell that is never taken for an option.
 fn shell_word(path: &str) -> String {
     let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
-    let here = if path.starts_with('-') { "./" } else { "" };
+    let prefix = if path.starts_with('-') { "./" } else { "" };
     if !path.is_empty() && path.bytes().all(plain) {
-        format!("{here}{path}")
+        format!("{prefix}{path}")
     } else {
-        format!("{here}'{}'", path.replace('\'', r"'\''"))
+        format!("{prefix}'{}'", path.replace('\'', r"'\''"))
     }
 }
 
@@ -185,7 +185,7 @@ mod tests {
     fn a_file_that_is_no_secret_by_its_length_is_refused() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("photo");
-        let largest = usize::try_from(LONGEST).unwrap();
+        let largest = usize::try_from(MAX_BYTES).unwrap();
         std::fs::write(&path, vec![b'x'; largest]).unwrap();
         assert_eq!(SecretFile::read(&path).unwrap().bytes().len(), largest);
         std::fs::write(&path, vec![b'x'; largest + 1]).unwrap();

@@ -39,7 +39,7 @@ pub fn prove_inclusion<N: Nodes>(
         return Err(ProveError::NotInTree { index, size });
     }
     let mut hashes = Vec::new();
-    siblings(nodes, 0, index.get(), size.get(), &mut hashes).map_err(ProveError::Nodes)?;
+    push_siblings(nodes, 0, index.get(), size.get(), &mut hashes).map_err(ProveError::Nodes)?;
     Ok(InclusionProof { hashes })
 }
 
@@ -63,7 +63,7 @@ pub fn prove_consistency<N: Nodes>(
         if index > 0 {
             hashes.push(nodes.node(level, index).map_err(ProveError::Nodes)?);
         }
-        siblings(nodes, level, index, to.get(), &mut hashes).map_err(ProveError::Nodes)?;
+        push_siblings(nodes, level, index, to.get(), &mut hashes).map_err(ProveError::Nodes)?;
     }
     Ok(ConsistencyProof { hashes })
 }
@@ -96,7 +96,7 @@ pub enum ProveError<E> {
 const LEVELS: u8 = 64;
 
 /// Appends the siblings on the path from a node up to the root of `size` leaves.
-fn siblings<N: Nodes>(
+fn push_siblings<N: Nodes>(
     nodes: &N,
     level: u8,
     index: u64,

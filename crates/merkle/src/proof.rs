@@ -43,15 +43,15 @@ impl InclusionProof {
         if index > last {
             return Err(ProofError::NotInTree);
         }
-        let mut climb = Climb::new(index.get(), last.get());
+        let mut walk = PathWalk::new(index.get(), last.get());
         let mut root = *leaf.as_hash();
         for sibling in &self.hashes {
-            root = match climb.step()? {
+            root = match walk.step()? {
                 Side::Left => node_hash(sibling, &root),
                 Side::Right => node_hash(&root, sibling),
             };
         }
-        climb.finish()?;
+        walk.finish()?;
         Ok(root)
     }
 }
@@ -109,11 +109,11 @@ impl ConsistencyProof {
         } else {
             hashes.next().ok_or(ProofError::WrongLength)?
         };
-        let mut climb = Climb::new(old_last.get(), new_last.get());
-        climb.rise_to_left_child();
+        let mut walk = PathWalk::new(old_last.get(), new_last.get());
+        walk.rise_to_left_child();
         let (mut old, mut new) = (*start, *start);
         for sibling in hashes {
-            match climb.step()? {
+            match walk.step()? {
                 Side::Left => {
                     old = node_hash(sibling, &old);
                     new = node_hash(sibling, &new);
@@ -121,7 +121,7 @@ impl ConsistencyProof {
                 Side::Right => new = node_hash(&new, sibling),
             }
         }
-        climb.finish()?;
+        walk.finish()?;
         if new == *new_root {
             Ok(old)
         } else {
@@ -157,12 +157,12 @@ enum Side {
 }
 
 /// The path up the tree, which both verifications share: `fn` and `sn` of RFC 9162.
-struct Climb {
+struct PathWalk {
     node: u64,
     last: u64,
 }
 
-impl Climb {
+impl PathWalk {
     fn new(node: u64, last: u64) -> Self {
         Self { node, last }
     }

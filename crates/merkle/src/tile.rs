@@ -50,14 +50,18 @@ pub struct EntryBundle {
 impl Tile {
     /// The path of the tile, without a leading slash.
     pub fn path(&self) -> String {
-        format!("tile/{}/{}", self.level, place(self.index, self.width))
+        format!(
+            "tile/{}/{}",
+            self.level,
+            format_position(self.index, self.width)
+        )
     }
 
     /// Reads exactly what [`Tile::path`] writes.
     pub fn parse(path: &str) -> Option<Self> {
         let (level, rest) = path.strip_prefix("tile/")?.split_once('/')?;
         let level: u8 = level.parse().ok().filter(|level| *level <= MAX_LEVEL)?;
-        let (index, width) = parse_place(rest)?;
+        let (index, width) = parse_position(rest)?;
         let tile = Self {
             level,
             index,
@@ -109,12 +113,12 @@ impl Tile {
 impl EntryBundle {
     /// The path of the bundle, without a leading slash.
     pub fn path(&self) -> String {
-        format!("tile/entries/{}", place(self.index, self.width))
+        format!("tile/entries/{}", format_position(self.index, self.width))
     }
 
     /// Reads exactly what [`EntryBundle::path`] writes.
     pub fn parse(path: &str) -> Option<Self> {
-        let (index, width) = parse_place(path.strip_prefix("tile/entries/")?)?;
+        let (index, width) = parse_position(path.strip_prefix("tile/entries/")?)?;
         let bundle = Self { index, width };
         (bundle.path() == path).then_some(bundle)
     }
@@ -152,10 +156,10 @@ impl EntryBundle {
         let mut rest = bytes;
         let entries = (0..self.width)
             .map(|_| {
-                let (length, behind) = rest.split_first_chunk()?;
+                let (length, tail) = rest.split_first_chunk()?;
                 let length = usize::from(u16::from_be_bytes(*length));
-                let (entry, behind) = behind.split_at_checked(length)?;
-                rest = behind;
+                let (entry, tail) = tail.split_at_checked(length)?;
+                rest = tail;
                 Some(entry)
             })
             .collect::<Option<Vec<_>>>()?;
@@ -192,7 +196,7 @@ fn range(index: u64, width: u16) -> Range<u64> {
 
 /// The number in groups of three digits, with an `x` before all but the last, and the width of a partial
 /// tile.
-fn place(index: u64, width: u16) -> String {
+fn format_position(index: u64, width: u16) -> String {
     let digits = index.to_string();
     let missing = digits
         .len()
@@ -217,7 +221,7 @@ fn place(index: u64, width: u16) -> String {
     path
 }
 
-fn parse_place(text: &str) -> Option<(u64, u16)> {
+fn parse_position(text: &str) -> Option<(u64, u16)> {
     let (number, width) = match text.split_once(".p/") {
         None => (text, TILE_WIDTH),
         Some((number, width)) => {
@@ -231,8 +235,8 @@ fn parse_place(text: &str) -> Option<(u64, u16)> {
     let mut index = 0_u64;
     for group in number.split('/') {
         let digits = group.strip_prefix('x').unwrap_or(group);
-        let three = digits.len() == 3 && digits.bytes().all(|digit| digit.is_ascii_digit());
-        let value: u64 = digits.parse().ok().filter(|_| three)?;
+        let is_group = digits.len() == 3 && digits.bytes().all(|digit| digit.is_ascii_digit());
+        let value: u64 = digits.parse().ok().filter(|_| is_group)?;
         index = index.checked_mul(1_000)?.checked_add(value)?;
     }
     // No tree has a piece whose items cannot be numbered.

@@ -52,12 +52,12 @@ pub struct VerifierKey {
 impl VerifierKey {
     /// Checks a public key and gives it a name.
     pub fn new(name: KeyName, algorithm: Algorithm, public: &[u8; 32]) -> Result<Self, KeyError> {
-        Self::unexamined(name, algorithm, public)?.examined()
+        Self::new_unchecked(name, algorithm, public)?.validate()
     }
 
     /// Reads and checks `<name>+<key id>+<base64 of type and key>` from any source.
     pub fn parse(text: &str) -> Result<Self, KeyError> {
-        Self::parse_enrolled(text)?.examined()
+        Self::parse_enrolled(text)?.validate()
     }
 
     /// Reads a key from trusted storage. [`VerifierKey::parse`] must have checked it before it was stored.
@@ -72,7 +72,7 @@ impl VerifierKey {
         let stated = KeyId::parse(id).ok_or(KeyError::Malformed)?;
         let bytes = b64::decode(bytes).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
-        let key = Self::unexamined(name, algorithm, public)?;
+        let key = Self::new_unchecked(name, algorithm, public)?;
         let is = key.id;
         if is == stated {
             Ok(key)
@@ -81,17 +81,17 @@ impl VerifierKey {
         }
     }
 
-    fn unexamined(
+    fn new_unchecked(
         name: KeyName,
         algorithm: Algorithm,
         public: &[u8; 32],
     ) -> Result<Self, KeyError> {
         let key = VerifyingKey::from_bytes(public).map_err(|_| KeyError::NoPoint)?;
-        Ok(Self::of(name, algorithm, key))
+        Ok(Self::from_trusted(name, algorithm, key))
     }
 
     /// The checks that every key must pass before it is enrolled.
-    fn examined(self) -> Result<Self, KeyError> {
+    fn validate(self) -> Result<Self, KeyError> {
         let point = self.key.to_edwards();
         if point.compress().as_bytes() != self.key.as_bytes() {
             return Err(KeyError::NotCanonical);
@@ -106,7 +106,7 @@ impl VerifierKey {
     }
 
     /// A key derived from a seed. It needs no checks.
-    pub(crate) fn of(name: KeyName, algorithm: Algorithm, key: VerifyingKey) -> Self {
+    pub(crate) fn from_trusted(name: KeyName, algorithm: Algorithm, key: VerifyingKey) -> Self {
         let id = key_id(&name, algorithm, key.as_bytes());
         Self {
             name,
@@ -191,7 +191,7 @@ impl VerifierKey {
             .is_ok()
     }
 
-    fn order(&self) -> (&KeyName, Algorithm, &[u8; 32]) {
+    fn sort_key(&self) -> (&KeyName, Algorithm, &[u8; 32]) {
         (&self.name, self.algorithm, self.key.as_bytes())
     }
 }
@@ -206,7 +206,7 @@ impl fmt::Display for VerifierKey {
 
 impl PartialEq for VerifierKey {
     fn eq(&self, other: &Self) -> bool {
-        self.order() == other.order()
+        self.sort_key() == other.sort_key()
     }
 }
 
@@ -221,7 +221,7 @@ impl PartialOrd for VerifierKey {
 /// By name, then algorithm, then public key.
 impl Ord for VerifierKey {
     fn cmp(&self, other: &Self) -> Ordering {
-        self.order().cmp(&other.order())
+        self.sort_key().cmp(&other.sort_key())
     }
 }
 
@@ -276,9 +276,9 @@ pub(crate) fn split_key_bytes(bytes: &[u8]) -> Result<(Algorithm, &[u8; 32]), Ke
 
 /// The first 4 bytes of SHA-256 over name, LF, type byte and public key.
 fn key_id(name: &KeyName, algorithm: Algorithm, public: &[u8; 32]) -> KeyId {
-    let mut named = name.as_str().as_bytes().to_vec();
-    named.extend_from_slice(&[b'\n', algorithm.byte()]);
-    named.extend_from_slice(public);
-    let [a, b, c, d, ..] = *merkle::sha256(&named).as_bytes();
+    let mut input = name.as_str().as_bytes().to_vec();
+    input.extend_from_slice(&[b'\n', algorithm.byte()]);
+    input.extend_from_slice(public);
+    let [a, b, c, d, ..] = *merkle::sha256(&input).as_bytes();
     KeyId::from_bytes([a, b, c, d])
 }

@@ -16,12 +16,12 @@ impl KeyName {
 
     /// Reads a name.
     pub fn parse(text: &str) -> Result<Self, BadName> {
-        let fits = !text.is_empty()
+        let is_valid = !text.is_empty()
             && text.len() <= Self::MAX_LEN
             && text
                 .bytes()
                 .all(|byte| byte.is_ascii_graphic() && byte != b'+');
-        if fits {
+        if is_valid {
             Ok(Self(text.into()))
         } else {
             Err(BadName)
@@ -53,11 +53,11 @@ impl Origin {
     /// signed message, so that a signature of one kind is never valid for another.
     pub fn parse_election(text: &str) -> Result<Self, BadName> {
         let allowed = |byte: u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'/' | b'-');
-        let fits = text.len() <= Self::MAX_ELECTION_LEN
+        let is_valid = text.len() <= Self::MAX_ELECTION_LEN
             && text.bytes().all(allowed)
             && !text.starts_with("precinct-tally/")
             && text != "cosignature/v1";
-        if fits {
+        if is_valid {
             Self::parse(text)
         } else {
             Err(BadName)

@@ -26,7 +26,7 @@ pub struct SignedCheckpoint {
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct UncountedLine {
     /// The number of other lines before it.
-    above: usize,
+    position: usize,
     /// Without its LF.
     line: String,
 }
@@ -44,23 +44,23 @@ impl SignedCheckpoint {
     /// Reads a signed checkpoint. The order of its lines is kept, so that [`SignedCheckpoint::to_bytes`]
     /// returns the same bytes.
     pub fn parse(bytes: &[u8]) -> Result<Self, CheckpointError> {
-        let cut = NoteParts::of(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
+        let parts = NoteParts::split(bytes, Limits::CHECKPOINT).map_err(CheckpointError::Note)?;
         let (mut lines, mut uncounted) = (Vec::<SignatureLine>::new(), Vec::new());
-        for (above, line) in cut.lines().map_err(CheckpointError::Note)? {
+        for (position, line) in parts.lines().map_err(CheckpointError::Note)? {
             let signature = SignatureLine::parse_any(line)
-                .map_err(|what| CheckpointError::Note(malformed(above, what)))?;
+                .map_err(|what| CheckpointError::Note(malformed(position, what)))?;
             match signature {
                 Some(signature) if !lines.iter().any(|other| other.same_key(&signature)) => {
                     lines.push(signature);
                 }
                 Some(_) | None => uncounted.push(UncountedLine {
-                    above: lines.len(),
+                    position: lines.len(),
                     line: line.to_string(),
                 }),
             }
         }
         Ok(Self {
-            checkpoint: Checkpoint::parse_text(cut.text)?,
+            checkpoint: Checkpoint::parse_text(parts.text)?,
             lines,
             uncounted,
         })
@@ -106,9 +106,9 @@ impl SignedCheckpoint {
             self.lines.push(line);
             let checkpoint = &self.checkpoint;
             self.lines
-                .sort_by(|a, b| order(checkpoint, a).cmp(&order(checkpoint, b)));
+                .sort_by(|a, b| sort_key(checkpoint, a).cmp(&sort_key(checkpoint, b)));
             for uncounted in &mut self.uncounted {
-                uncounted.above = self.lines.len();
+                uncounted.position = self.lines.len();
             }
         }
         self
@@ -118,8 +118,8 @@ impl SignedCheckpoint {
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut lines: Vec<String> = self.lines.iter().map(ToString::to_string).collect();
         // From the last one back, so that an insertion moves no place that is still needed.
-        for UncountedLine { above, line } in self.uncounted.iter().rev() {
-            lines.insert((*above).min(lines.len()), line.clone());
+        for UncountedLine { position, line } in self.uncounted.iter().rev() {
+            lines.insert((*position).min(lines.len()), line.clone());
         }
         join(&self.checkpoint.text(), lines).into_bytes()
     }
@@ -136,7 +136,7 @@ enum Rank {
     Outsider,
 }
 
-fn order<'a>(checkpoint: &Checkpoint, line: &'a SignatureLine) -> (Rank, &'a KeyName, KeyId) {
+fn sort_key<'a>(checkpoint: &Checkpoint, line: &'a SignatureLine) -> (Rank, &'a KeyName, KeyId) {
     let rank = match line.name.as_str().strip_prefix(checkpoint.origin.as_str()) {
         Some("") => Rank::Log,
         Some(node) if node.starts_with('/') => Rank::Node,

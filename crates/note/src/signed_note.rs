@@ -26,11 +26,11 @@ impl SignedNote {
 
     /// Reads a note. A note above the limits is refused before it is parsed.
     pub fn parse_within(bytes: &[u8], limits: Limits) -> Result<Self, NoteError> {
-        let cut = NoteParts::of(bytes, limits)?;
-        let signatures = parse_signatures(&cut)?;
+        let parts = NoteParts::split(bytes, limits)?;
+        let signatures = parse_signatures(&parts)?;
         Ok(Self {
-            note: cut.note.into(),
-            text_length: cut.text.len(),
+            note: parts.note.into(),
+            text_length: parts.text.len(),
             signatures,
         })
     }
@@ -100,7 +100,7 @@ pub(crate) struct NoteParts<'n> {
 
 impl<'n> NoteParts<'n> {
     /// Splits a note and checks its text. A note above the limits is refused before it is parsed.
-    pub(crate) fn of(bytes: &'n [u8], limits: Limits) -> Result<Self, NoteError> {
+    pub(crate) fn split(bytes: &'n [u8], limits: Limits) -> Result<Self, NoteError> {
         if bytes.len() > limits.bytes {
             return Err(NoteError::TooLarge {
                 bytes: bytes.len(),
@@ -108,9 +108,9 @@ impl<'n> NoteParts<'n> {
             });
         }
         let note = str::from_utf8(bytes).map_err(|error| {
-            let good = bytes.get(..error.valid_up_to()).unwrap_or_default();
+            let valid = bytes.get(..error.valid_up_to()).unwrap_or_default();
             malformed(
-                lines_in(&String::from_utf8_lossy(good)),
+                lines_in(&String::from_utf8_lossy(valid)),
                 "the note is not UTF-8",
             )
         })?;
@@ -171,10 +171,10 @@ fn check_text(text: &str) -> Result<(), NoteError> {
 
 /// Parses the lines of a note whose signers must all be known: each line matches the grammar, and no key
 /// signs twice.
-fn parse_signatures(cut: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteError> {
+fn parse_signatures(parts: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteError> {
     let mut signatures: Vec<SignatureLine> = Vec::new();
-    for (above, line) in cut.lines()? {
-        let refuse = |what| malformed(above, what);
+    for (position, line) in parts.lines()? {
+        let refuse = |what| malformed(position, what);
         let signature = SignatureLine::parse(line).map_err(refuse)?;
         if signatures.iter().any(|other| other.same_key(&signature)) {
             return Err(refuse("a key signs once"));

@@ -136,7 +136,7 @@ impl Secret {
     fn new(name: KeyName, algorithm: Algorithm, seed: &[u8; 32]) -> Self {
         let key = SigningKey::from_bytes(seed);
         Self {
-            verifier: VerifierKey::of(name, algorithm, key.verifying_key()),
+            verifier: VerifierKey::from_trusted(name, algorithm, key.verifying_key()),
             key,
         }
     }

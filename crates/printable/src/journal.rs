@@ -39,8 +39,8 @@ impl Priority {
 /// Whether this stream of the process goes to the journal. The service manager identifies its stream
 /// in `JOURNAL_STREAM`. Child processes inherit the variable even if their streams are different ones.
 pub fn is_journal(stream: &impl AsFd) -> bool {
-    let named = std::env::var("JOURNAL_STREAM").ok();
-    named.is_some() && named == identity(stream)
+    let expected = std::env::var("JOURNAL_STREAM").ok();
+    expected.is_some() && expected == identity(stream)
 }
 
 /// Device and inode, in the format of `JOURNAL_STREAM`.

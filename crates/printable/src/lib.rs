@@ -12,29 +12,29 @@ use std::fmt::Write as _;
 
 /// Whether a character displays itself and has no other effect.
 fn is_plain(character: char) -> bool {
-    let steers_reading = matches!(
+    let is_direction_mark = matches!(
         character,
         '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}'
     );
-    !character.is_control() && !steers_reading
+    !character.is_control() && !is_direction_mark
 }
 
 /// Makes a text of several lines safe. Tabs and line ends stay, including those of Windows.
 pub fn text(text: &str) -> Cow<'_, str> {
-    let stays = |character| is_plain(character) || matches!(character, '\n' | '\t');
-    if text.chars().all(stays) {
+    let is_kept = |character| is_plain(character) || matches!(character, '\n' | '\t');
+    if text.chars().all(is_kept) {
         return Cow::Borrowed(text);
     }
-    let mut shown = String::with_capacity(text.len());
+    let mut escaped = String::with_capacity(text.len());
     let mut rest = text.chars();
     while let Some(character) = rest.next() {
-        if stays(character) || (character == '\r' && rest.as_str().starts_with('\n')) {
-            shown.push(character);
+        if is_kept(character) || (character == '\r' && rest.as_str().starts_with('\n')) {
+            escaped.push(character);
         } else {
-            shown.extend(character.escape_default());
+            escaped.extend(character.escape_default());
         }
     }
-    Cow::Owned(shown)
+    Cow::Owned(escaped)
 }
 
 /// Makes a text safe and puts it on one line, so that it cannot imitate a line of our own output.
@@ -54,20 +54,20 @@ pub fn line(text: &str) -> String {
 /// Makes JSON safe without changing its meaning. Control characters that JSON allows within strings
 /// are written as `\u009b`. Line feeds stay, because JSON only has them between its values.
 pub fn json(json: &str) -> Cow<'_, str> {
-    let stays = |character| is_plain(character) || character == '\n';
-    if json.chars().all(stays) {
+    let is_kept = |character| is_plain(character) || character == '\n';
+    if json.chars().all(is_kept) {
         return Cow::Borrowed(json);
     }
-    let mut shown = String::with_capacity(json.len());
+    let mut escaped = String::with_capacity(json.len());
     for character in json.chars() {
-        if stays(character) {
-            shown.push(character);
+        if is_kept(character) {
+            escaped.push(character);
         } else {
             // Writing to a string cannot fail.
-            let _ = write!(shown, "\\u{:04x}", u32::from(character));
+            let _ = write!(escaped, "\\u{:04x}", u32::from(character));
         }
     }
-    Cow::Owned(shown)
+    Cow::Owned(escaped)
 }
 
 #[cfg(test)]
@@ -83,7 +83,7 @@ mod tests {
 
     #[test]
     fn text_escapes_control_and_invisible_characters() {
-        for (text, shown) in [
+        for (text, escaped) in [
             ("\u{1b}[2Jgone", "\\u{1b}[2Jgone"),
             ("\u{9b}31mred", "\\u{9b}31mred"),
             ("over\rwritten", "over\\rwritten"),
@@ -91,7 +91,7 @@ mod tests {
             ("60 \u{202e}06", "60 \\u{202e}06"),
             ("a,b\r\n\r1,2\r\n", "a,b\r\n\\r1,2\r\n"),
         ] {
-            assert_eq!(super::text(text), shown);
+            assert_eq!(super::text(text), escaped);
         }
     }
 
@@ -105,11 +105,11 @@ mod tests {
     fn json_says_the_same_afterwards() {
         let said = "a\u{9b}31m\u{202e}b\u{7f}\u{1b}";
         let json = serde_json::to_string(said).unwrap();
-        let shown = super::json(&json);
+        let escaped = super::json(&json);
         assert!(
-            shown.bytes().all(|byte| matches!(byte, b' '..=b'~')),
-            "{shown}"
+            escaped.bytes().all(|byte| matches!(byte, b' '..=b'~')),
+            "{escaped}"
         );
-        assert_eq!(serde_json::from_str::<String>(&shown).unwrap(), said);
+        assert_eq!(serde_json::from_str::<String>(&escaped).unwrap(), said);
     }
 }

@@ -50,14 +50,14 @@ impl ShortCode {
 
     /// The code of any hash.
     pub fn of(hash: &Hash) -> Self {
-        Self::of_beginning(hash.as_bytes())
+        Self::from_prefix(hash.as_bytes())
     }
 
     /// The code of the hash that begins with these bytes. At least ten are needed.
-    pub(crate) fn of_beginning(hash: &[u8]) -> Self {
+    pub(crate) fn from_prefix(hash: &[u8]) -> Self {
         let mut bytes = [0; 10];
-        for (byte, of_hash) in bytes.iter_mut().zip(hash) {
-            *byte = *of_hash;
+        for (byte, source) in bytes.iter_mut().zip(hash) {
+            *byte = *source;
         }
         Self(bytes)
     }
@@ -81,7 +81,7 @@ impl ShortCode {
 
 /// The minimum number of symbols for a search of vouchers. Each missing symbol multiplies the vouchers to try
 /// by 32.
-const FEWEST_TYPED: u32 = 13;
+const MIN_TYPED: u32 = 13;
 
 /// The number of symbols of a voucher.
 const VOUCHER_SYMBOLS: u32 = 18;
@@ -119,7 +119,7 @@ impl VoucherCode {
             }
             typed = (typed << 5) | u128::from(value);
         }
-        if symbols < FEWEST_TYPED {
+        if symbols < MIN_TYPED {
             return Err(BadCode::Length);
         }
         if symbols == VOUCHER_SYMBOLS {
@@ -127,18 +127,20 @@ impl VoucherCode {
         }
         // The first 16 symbols are the ten bytes; the 17th is the first half of the check bits.
         let bits = symbols.saturating_mul(5);
-        let (missing, beyond) = (80_u32.saturating_sub(bits), bits.saturating_sub(80));
-        let first = (typed >> beyond) << missing;
+        let (missing, surplus) = (80_u32.saturating_sub(bits), bits.saturating_sub(80));
+        let first = (typed >> surplus) << missing;
         let codes = (0..1_u128 << missing).map(|rest| {
             let [_, _, _, _, _, _, bytes @ ..] = (first | rest).to_be_bytes();
             Self(bytes)
         });
-        let checks = |code: &Self| u128::from(check_bits(&code.0) >> 5) == typed & 31;
-        Ok(codes.filter(|code| beyond == 0 || checks(code)).collect())
+        let is_match = |code: &Self| u128::from(check_bits(&code.0) >> 5) == typed & 31;
+        Ok(codes
+            .filter(|code| surplus == 0 || is_match(code))
+            .collect())
     }
 
     /// Reads a voucher in the exact form that notes have.
-    pub(crate) fn canonical(text: &str) -> Option<Self> {
+    pub(crate) fn parse_exact(text: &str) -> Option<Self> {
         let code = Self::parse(text).ok()?;
         (encode(&code.0) == text).then_some(code)
     }
@@ -165,7 +167,7 @@ fn check_bits(bytes: &[u8]) -> u16 {
 /// five.
 pub(crate) fn encode(bytes: &[u8]) -> String {
     let check = check_bits(bytes);
-    let five = |value: u16| u8::try_from(value & 31).unwrap_or(0);
+    let low_bits = |value: u16| u8::try_from(value & 31).unwrap_or(0);
     let mut symbols = Vec::new();
     let (mut pending, mut bits) = (0_u16, 0_u32);
     for byte in bytes {
@@ -174,11 +176,11 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
         bits = bits.saturating_add(8);
         while bits >= 5 {
             bits = bits.saturating_sub(5);
-            symbols.push(five(pending >> bits));
+            symbols.push(low_bits(pending >> bits));
         }
         pending &= 31;
     }
-    symbols.extend([five(check >> 5), five(check)]);
+    symbols.extend([low_bits(check >> 5), low_bits(check)]);
     let mut out = String::new();
     for (position, symbol) in symbols.into_iter().enumerate() {
         if position > 0 && position % 4 == 0 {
@@ -281,8 +283,8 @@ mod tests {
         let symbols = code.to_string().to_lowercase().replace('-', " ");
         for (typed, ends) in [(13, 32_768), (15, 32), (16, 1), (17, 1), (18, 1)] {
             // A space follows every fourth symbol.
-            let (beginning, _) = symbols.split_at(typed + (typed - 1) / 4);
-            let found = VoucherCode::beginning_with(beginning).unwrap();
+            let (hash_prefix, _) = symbols.split_at(typed + (typed - 1) / 4);
+            let found = VoucherCode::beginning_with(hash_prefix).unwrap();
             assert_eq!(found.len(), ends, "{typed}");
             assert!(found.contains(&code), "{typed}");
         }
@@ -295,9 +297,9 @@ mod tests {
     fn a_voucher_in_a_note_is_written_one_way_only() {
         let code = VoucherCode::from_bytes([7; 10]);
         let text = code.to_string();
-        assert_eq!(VoucherCode::canonical(&text), Some(code));
-        assert_eq!(VoucherCode::canonical(&text.to_lowercase()), None);
-        assert_eq!(VoucherCode::canonical(&text.replace('-', "")), None);
+        assert_eq!(VoucherCode::parse_exact(&text), Some(code));
+        assert_eq!(VoucherCode::parse_exact(&text.to_lowercase()), None);
+        assert_eq!(VoucherCode::parse_exact(&text.replace('-', "")), None);
     }
 
     #[test]

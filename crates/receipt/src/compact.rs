@@ -33,11 +33,11 @@ use crate::verify::{Claim, Verification};
 
 const PREFIX: &str = "PT1:";
 const VERSION: u8 = 1;
-const GENESIS: usize = 8;
+const GENESIS_LEN: usize = 8;
 
 /// Bytes of a signature, and of the time before a cosignature.
-const SIGNATURE: usize = 64;
-const TIME: usize = 8;
+const SIGNATURE_LEN: usize = 64;
+const TIME_LEN: usize = 8;
 
 /// Maximum number of signature lines, the same as for a signed note.
 const MAX_LINES: usize = note::MAX_SIGNATURES;
@@ -48,7 +48,7 @@ const MAX_CHARACTERS: usize = 8_192;
 /// A parsed receipt in its short form. Nothing is verified.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CompactReceipt {
-    genesis: [u8; GENESIS],
+    genesis: [u8; GENESIS_LEN],
     leaf: LeafHash,
     index: u32,
     size: u32,
@@ -106,7 +106,7 @@ impl CompactReceipt {
         let version = election
             .in_force(&checkpoint.origin, checkpoint.size)
             .ok_or(CompactError::OtherElection)?;
-        let short = |number: u64| u32::try_from(number).map_err(|_| CompactError::TooLarge);
+        let to_u32 = |number: u64| u32::try_from(number).map_err(|_| CompactError::TooLarge);
         let mut lines: Vec<CompactLine> = receipt
             .checkpoint()
             .lines()
@@ -124,8 +124,8 @@ impl CompactReceipt {
         Ok(Self {
             genesis: genesis_of(election),
             leaf: receipt.leaf_hash(),
-            index: short(receipt.index().get())?,
-            size: short(checkpoint.size.get())?,
+            index: to_u32(receipt.index().get())?,
+            size: to_u32(checkpoint.size.get())?,
             proof: receipt.proof().clone(),
             lines,
         })
@@ -138,11 +138,11 @@ impl CompactReceipt {
         bytes.extend_from_slice(self.leaf.as_hash().as_bytes());
         bytes.extend_from_slice(&self.index.to_be_bytes());
         bytes.extend_from_slice(&self.size.to_be_bytes());
-        bytes.push(count(self.proof.hashes.len()));
+        bytes.push(count_byte(self.proof.hashes.len()));
         for hash in &self.proof.hashes {
             bytes.extend_from_slice(hash.as_bytes());
         }
-        bytes.push(count(self.lines.len()));
+        bytes.push(count_byte(self.lines.len()));
         for line in &self.lines {
             bytes.push(line.signer.code());
             bytes.extend_from_slice(&line.body);
@@ -161,10 +161,10 @@ impl CompactReceipt {
             return Err(CompactError::Malformed);
         }
         let bytes = base45::decode(body).map_err(|_| CompactError::Malformed)?;
-        let read = Self::read(&mut ByteReader(&bytes)).ok_or(CompactError::Malformed)?;
+        let receipt = Self::read(&mut ByteReader(&bytes)).ok_or(CompactError::Malformed)?;
         // Each content has exactly one text.
-        if read.to_text() == text {
-            Ok(read)
+        if receipt.to_text() == text {
+            Ok(receipt)
         } else {
             Err(CompactError::Malformed)
         }
@@ -283,7 +283,7 @@ impl CompactReceipt {
                 size,
                 root,
             };
-            let Some((signed, verified)) = self.signed(checkpoint, version) else {
+            let Some((signed, verified)) = self.attach_lines(checkpoint, version) else {
                 continue;
             };
             if verified {
@@ -295,7 +295,7 @@ impl CompactReceipt {
     }
 
     /// The checkpoint with these lines, and whether one of them verifies. `None` if the version lacks a key.
-    fn signed(
+    fn attach_lines(
         &self,
         checkpoint: Checkpoint,
         version: &Version,
@@ -341,8 +341,8 @@ impl Signer {
 
     const fn body_length(self) -> usize {
         match self {
-            Self::Log(_) => SIGNATURE,
-            Self::Node(_) | Self::Witness(_) => TIME + SIGNATURE,
+            Self::Log(_) => SIGNATURE_LEN,
+            Self::Node(_) | Self::Witness(_) => TIME_LEN + SIGNATURE_LEN,
         }
     }
 
@@ -379,11 +379,11 @@ fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
     let mut witnesses = (0_u8..64).zip(&manifest.witnesses);
     witnesses
         .find(|(_, witness)| witness.key.claims(line))
-        .map(|(place, _)| Signer::Witness(place))
+        .map(|(index, _)| Signer::Witness(index))
 }
 
-fn genesis_of(election: &Election) -> [u8; GENESIS] {
-    let mut genesis = [0; GENESIS];
+fn genesis_of(election: &Election) -> [u8; GENESIS_LEN] {
+    let mut genesis = [0; GENESIS_LEN];
     for (slot, byte) in genesis.iter_mut().zip(election.genesis().as_bytes()) {
         *slot = *byte;
     }
@@ -391,7 +391,7 @@ fn genesis_of(election: &Election) -> [u8; GENESIS] {
 }
 
 /// Converts a number that the limits of this form keep below 64.
-fn count(number: usize) -> u8 {
+fn count_byte(number: usize) -> u8 {
     u8::try_from(number).unwrap_or(u8::MAX)
 }
 

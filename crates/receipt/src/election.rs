@@ -36,7 +36,7 @@ pub struct Version {
 
 impl Election {
     /// Creates an election from versions in ascending order. Returns `None` if the first is not version 1.
-    pub(crate) fn of_chain(versions: Vec<Version>) -> Option<Self> {
+    pub(crate) fn from_chain(versions: Vec<Version>) -> Option<Self> {
         let first = versions.first().filter(|it| it.manifest.version == 1)?;
         Some(Self {
             genesis: first.hash,
@@ -46,7 +46,7 @@ impl Election {
     }
 
     /// Sets the leaf of a version. A version with a leaf is in force.
-    pub(crate) fn place(&mut self, hash: &Hash, leaf: Option<LeafIndex>) {
+    pub(crate) fn set_leaf(&mut self, hash: &Hash, leaf: Option<LeafIndex>) {
         let mut versions = self.versions.iter_mut();
         if let Some(version) = versions.find(|version| version.hash == *hash) {
             version.leaf = leaf;
@@ -126,13 +126,13 @@ impl Election {
     /// The version in force for a checkpoint of this log and size: the last version of this log whose leaf is
     /// in the tree.
     pub fn in_force(&self, origin: &Origin, size: TreeSize) -> Option<&Version> {
-        let reached = |version: &&Version| {
+        let is_in_tree = |version: &&Version| {
             version.manifest.origin == *origin
                 && version.leaf.is_some_and(|leaf| leaf.get() < size.get())
         };
         self.versions
             .iter()
-            .filter(reached)
+            .filter(is_in_tree)
             .max_by_key(|version| version.leaf)
     }
 
@@ -141,7 +141,7 @@ impl Election {
     /// recovery were recorded under versions of the old log.
     pub fn in_force_at_leaf(&self, checkpoint: &Checkpoint, leaf: LeafIndex) -> Option<&Version> {
         let mut version = self.in_force(&checkpoint.origin, checkpoint.size)?;
-        while version.leaf.is_none_or(|own| own > leaf) {
+        while version.leaf.is_none_or(|start| start > leaf) {
             version = self.version_of(&version.manifest.previous?)?;
         }
         Some(version)

@@ -49,7 +49,7 @@ impl Fingerprint {
     pub fn matches(&self, genesis: &Hash) -> bool {
         match &self.0 {
             PinnedHash::Whole(hash) => hash == genesis,
-            PinnedHash::Code(bytes) => *bytes == beginning(genesis),
+            PinnedHash::Code(bytes) => *bytes == hash_prefix(genesis),
             PinnedHash::Short(code) => code.names(genesis),
         }
     }
@@ -63,16 +63,16 @@ impl Fingerprint {
     pub fn code(&self) -> ShortCode {
         match &self.0 {
             PinnedHash::Whole(hash) => ShortCode::of(hash),
-            PinnedHash::Code(bytes) => ShortCode::of_beginning(bytes),
+            PinnedHash::Code(bytes) => ShortCode::from_prefix(bytes),
             PinnedHash::Short(code) => *code,
         }
     }
 }
 
-fn beginning(hash: &Hash) -> [u8; BYTES] {
+fn hash_prefix(hash: &Hash) -> [u8; BYTES] {
     let mut bytes = [0; BYTES];
-    for (byte, of_hash) in bytes.iter_mut().zip(hash.as_bytes()) {
-        *byte = *of_hash;
+    for (byte, source) in bytes.iter_mut().zip(hash.as_bytes()) {
+        *byte = *source;
     }
     bytes
 }
@@ -81,7 +81,7 @@ fn beginning(hash: &Hash) -> [u8; BYTES] {
 impl fmt::Display for Fingerprint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.0 {
-            PinnedHash::Whole(hash) => f.write_str(&code::encode(&beginning(hash))),
+            PinnedHash::Whole(hash) => f.write_str(&code::encode(&hash_prefix(hash))),
             PinnedHash::Code(bytes) => f.write_str(&code::encode(bytes)),
             PinnedHash::Short(code) => code.fmt(f),
         }

@@ -15,7 +15,7 @@ use core::fmt;
 use crate::leaf::Header;
 use crate::lines::{Lines, Malformed};
 
-const HEAD: &str = "precinct-tally/freeze/v1";
+const HEADING: &str = "precinct-tally/freeze/v1";
 /// Allows every build.
 const ANY: &str = "*";
 /// Maximum length of a build's name in bytes.
@@ -36,7 +36,7 @@ pub enum AllowedBuilds {
 
 /// Freezes the build, or ends the freeze. The freeze with the latest time in its header applies.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-#[display("{HEAD}\n{header}builds {builds}\n")]
+#[display("{HEADING}\n{header}builds {builds}\n")]
 pub struct BuildFreeze {
     /// The election, the freeze's id and its time.
     pub header: Header,
@@ -47,9 +47,9 @@ pub struct BuildFreeze {
 impl BuildName {
     /// Reads a name.
     pub fn parse(text: &str) -> Option<Self> {
-        let fits = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+~".contains(&byte);
-        let sound = (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(fits);
-        sound.then(|| Self(text.to_string()))
+        let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+~".contains(&byte);
+        let is_valid = (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(is_allowed);
+        is_valid.then(|| Self(text.to_string()))
     }
 
     /// The name.
@@ -98,7 +98,7 @@ impl BuildFreeze {
     /// Reads a freeze.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
-        lines.exactly(HEAD)?;
+        lines.expect_line(HEADING)?;
         let freeze = Self {
             header: Header::read(&mut lines)?,
             builds: lines.value("builds", "<build>,<build>", AllowedBuilds::parse)?,
@@ -113,7 +113,7 @@ impl BuildFreeze {
 
     /// Whether the bytes begin like a freeze. They may still be malformed.
     pub fn is_meant(bytes: &[u8]) -> bool {
-        bytes.starts_with(HEAD.as_bytes())
+        bytes.starts_with(HEADING.as_bytes())
     }
 
     /// The text that is signed.
@@ -124,8 +124,8 @@ impl BuildFreeze {
     /// Whether this freeze replaces `other`: it is newer. Freezes of the same second are ordered by their
     /// text, so that all nodes keep the same one.
     pub fn replaces(&self, other: &Self) -> bool {
-        let place = |freeze: &Self| (freeze.header.time, freeze.text());
-        place(self) > place(other)
+        let sort_key = |freeze: &Self| (freeze.header.time, freeze.text());
+        sort_key(self) > sort_key(other)
     }
 }
 

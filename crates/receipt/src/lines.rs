@@ -51,21 +51,21 @@ impl<'t> Lines<'t> {
         if !text.ends_with('\n') {
             return Err(Malformed::new(1, "the text does not end with a line feed"));
         }
-        let (mut number, mut before) = (1_u32, b'\n');
+        let (mut number, mut previous) = (1_u32, b'\n');
         for byte in text.bytes() {
             match byte {
                 0x20..=0x7e => {}
-                b'\n' if before != b'\n' => number = number.saturating_add(1),
+                b'\n' if previous != b'\n' => number = number.saturating_add(1),
                 b'\n' => return Err(Malformed::new(number, "the line is empty")),
                 _ => return Err(Malformed::new(number, "a byte outside printable ASCII")),
             }
-            before = byte;
+            previous = byte;
         }
         Ok(Self::start(text))
     }
 
     /// Starts at the first line of a note's text, which has passed the same checks.
-    pub(crate) fn of_note(note: &'t SignedNote) -> Self {
+    pub(crate) fn from_note(note: &'t SignedNote) -> Self {
         Self::start(note.text())
     }
 
@@ -85,26 +85,26 @@ impl<'t> Lines<'t> {
     }
 
     /// An error about the line that is read next.
-    pub(crate) fn fault(&self, what: impl Into<String>) -> Malformed {
+    pub(crate) fn error(&self, what: impl Into<String>) -> Malformed {
         Malformed::new(self.number, what)
     }
 
     fn advance(&mut self) {
         let end = memchr::memchr(b'\n', self.rest.as_bytes());
-        let next = end.and_then(|end| around(self.rest, end));
+        let next = end.and_then(|end| split_around(self.rest, end));
         self.next = next.map(|(line, _)| line);
         self.rest = next.map_or("", |(_, rest)| rest);
         self.number = self.number.saturating_add(1);
     }
 
     /// The content of the next line after `keyword` and one space, if it has that keyword.
-    fn behind(&self, keyword: &str) -> Option<&'t str> {
+    fn peek_after(&self, keyword: &str) -> Option<&'t str> {
         self.next?.strip_prefix(keyword)?.strip_prefix(' ')
     }
 
     /// Whether the next line has this keyword.
-    pub(crate) fn at(&self, keyword: &str) -> bool {
-        self.behind(keyword).is_some()
+    pub(crate) fn is_at(&self, keyword: &str) -> bool {
+        self.peek_after(keyword).is_some()
     }
 
     /// Takes the line `keyword <value>`. `shape` describes the value in the error.
@@ -114,13 +114,13 @@ impl<'t> Lines<'t> {
         shape: &str,
         read: impl FnOnce(&'t str) -> Option<T>,
     ) -> Result<T, Malformed> {
-        self.take(keyword, shape, self.behind(keyword).and_then(read))
+        self.take(keyword, shape, self.peek_after(keyword).and_then(read))
     }
 
     /// Takes the next line if a value was read from it.
     fn take<T>(&mut self, keyword: &str, shape: &str, value: Option<T>) -> Result<T, Malformed> {
         let value =
-            value.ok_or_else(|| self.fault(alloc::format!("expected `{keyword} {shape}`")))?;
+            value.ok_or_else(|| self.error(alloc::format!("expected `{keyword} {shape}`")))?;
         self.advance();
         Ok(value)
     }
@@ -132,7 +132,7 @@ impl<'t> Lines<'t> {
         shape: &str,
         read: impl FnOnce(&'t str) -> Option<T>,
     ) -> Result<Option<T>, Malformed> {
-        if self.at(keyword) {
+        if self.is_at(keyword) {
             self.value(keyword, shape, read).map(Some)
         } else {
             Ok(None)
@@ -149,11 +149,11 @@ impl<'t> Lines<'t> {
     }
 
     /// Takes a line that must be exactly this one.
-    pub(crate) fn exactly(&mut self, line: &str) -> Result<(), Malformed> {
+    pub(crate) fn expect_line(&mut self, line: &str) -> Result<(), Malformed> {
         if self.flag(line) {
             Ok(())
         } else {
-            Err(self.fault(alloc::format!("expected `{line}`")))
+            Err(self.error(alloc::format!("expected `{line}`")))
         }
     }
 
@@ -166,9 +166,9 @@ impl<'t> Lines<'t> {
         mut read: impl FnMut(&'t str) -> Option<T>,
     ) -> Result<Vec<T>, Malformed> {
         let mut values = Vec::new();
-        while let Some(text) = self.behind(keyword) {
+        while let Some(text) = self.peek_after(keyword) {
             if values.len() >= limit {
-                return Err(self.fault(alloc::format!("more than {limit} `{keyword}` lines")));
+                return Err(self.error(alloc::format!("more than {limit} `{keyword}` lines")));
             }
             values.push(self.take(keyword, shape, read(text))?);
         }
@@ -186,11 +186,11 @@ impl<'t> Lines<'t> {
     ) -> Result<Vec<T>, Malformed> {
         let first = self.number;
         let pairs = self.repeated(keyword, shape, limit, &mut read)?;
-        let fall = pairs
+        let unsorted = pairs
             .iter()
             .zip(pairs.iter().skip(1))
             .position(|((before, _), (after, _))| before >= after);
-        if let Some(position) = fall {
+        if let Some(position) = unsorted {
             let line = line_at(first, position.saturating_add(1));
             let what = alloc::format!("the `{keyword}` lines must ascend, each one once");
             return Err(Malformed::new(line, what));
@@ -204,7 +204,7 @@ impl<'t> Lines<'t> {
             None => Ok(()),
             Some(line) => {
                 let keyword = line.split(' ').next().unwrap_or(line);
-                Err(self.fault(alloc::format!("`{keyword}` does not belong here")))
+                Err(self.error(alloc::format!("`{keyword}` does not belong here")))
             }
         }
     }
@@ -218,7 +218,7 @@ pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
         let text = rest?;
         // For fields of a few bytes this is faster than `split_once`.
         let space = text.as_bytes().iter().position(|byte| *byte == b' ');
-        let parts = space.and_then(|space| around(text, space));
+        let parts = space.and_then(|space| split_around(text, space));
         (*slot, rest) = parts.map_or((text, None), |(field, rest)| (field, Some(rest)));
         if slot.is_empty() {
             return None;
@@ -228,7 +228,7 @@ pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
 }
 
 /// The text before and after the byte at `at`.
-fn around(text: &str, at: usize) -> Option<(&str, &str)> {
+fn split_around(text: &str, at: usize) -> Option<(&str, &str)> {
     let (before, after) = text.split_at_checked(at)?;
     Some((before, after.get(1..)?))
 }
@@ -273,7 +273,7 @@ pub(crate) fn leaf_or_dash(leaf: Option<&LeafHash>) -> String {
     hash_or_dash(leaf.map(LeafHash::as_hash))
 }
 
-/// The number of the line that is `below` lines after `first`.
-pub(crate) fn line_at(first: u32, below: usize) -> u32 {
-    first.saturating_add(u32::try_from(below).unwrap_or(u32::MAX))
+/// The number of the line that is `offset` lines after `first`.
+pub(crate) fn line_at(first: u32, offset: usize) -> u32 {
+    first.saturating_add(u32::try_from(offset).unwrap_or(u32::MAX))
 }

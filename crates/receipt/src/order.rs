@@ -35,7 +35,7 @@ use crate::leaf::Header;
 use crate::leaf::manifest::MAX_ORDINAL;
 use crate::lines::{self, Lines, Malformed};
 
-const HEAD: &str = "precinct-tally/order/v1";
+const HEADING: &str = "precinct-tally/order/v1";
 
 /// Maximum length of an address in bytes: a DNS name and a port.
 const MAX_ADDRESS: usize = 260;
@@ -79,7 +79,7 @@ pub enum OrderVerb {
         api_address: String,
     },
     /// Exactly these nodes vote.
-    #[display("voters {}", listed(_0))]
+    #[display("voters {}", join_ordinals(_0))]
     Voters(BTreeSet<u64>),
     /// A non-voting member leaves.
     #[display("leave {_0}")]
@@ -103,7 +103,7 @@ impl Order {
     /// Reads an order.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
-        lines.exactly(HEAD)?;
+        lines.expect_line(HEADING)?;
         let header = Header::read(&mut lines)?;
         if header.genesis.is_none() {
             return Err(Malformed::new(3, "an order names the genesis"));
@@ -132,7 +132,7 @@ impl Order {
 
 impl fmt::Display for Order {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{HEAD}\n{}", self.header)?;
+        write!(f, "{HEADING}\n{}", self.header)?;
         writeln!(f, "until {}", self.until)?;
         writeln!(f, "expects {}", self.expects)?;
         writeln!(f, "{}", self.verb)
@@ -141,7 +141,7 @@ impl fmt::Display for Order {
 
 impl OrderVerb {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let one = "<ordinal>";
+        let shape = "<ordinal>";
         if let Some(members) = lines.optional("found", "<hash of the members>", lines::hash)? {
             return Ok(Self::Found(members));
         }
@@ -151,19 +151,19 @@ impl OrderVerb {
         if let Some(voters) = lines.optional("voters", "<ordinal>,<ordinal>", voters)? {
             return Ok(Self::Voters(voters));
         }
-        if let Some(of) = lines.optional("leave", one, ordinal)? {
-            return Ok(Self::Leave(of));
+        if let Some(node) = lines.optional("leave", shape, ordinal)? {
+            return Ok(Self::Leave(node));
         }
-        if let Some(of) = lines.optional("transfer", one, ordinal)? {
-            return Ok(Self::Transfer(of));
+        if let Some(node) = lines.optional("transfer", shape, ordinal)? {
+            return Ok(Self::Transfer(node));
         }
-        if let Some(of) = lines.optional("drain", one, ordinal)? {
-            return Ok(Self::Drain(of));
+        if let Some(node) = lines.optional("drain", shape, ordinal)? {
+            return Ok(Self::Drain(node));
         }
-        if let Some(of) = lines.optional("resume-cosigning", one, ordinal)? {
-            return Ok(Self::ResumeCosigning(of));
+        if let Some(node) = lines.optional("resume-cosigning", shape, ordinal)? {
+            return Ok(Self::ResumeCosigning(node));
         }
-        lines.value("resume", one, ordinal).map(Self::Resume)
+        lines.value("resume", shape, ordinal).map(Self::Resume)
     }
 }
 
@@ -193,7 +193,7 @@ fn add(text: &str) -> Option<OrderVerb> {
     })
 }
 
-fn listed(voters: &BTreeSet<u64>) -> String {
+fn join_ordinals(voters: &BTreeSet<u64>) -> String {
     let voters: Vec<String> = voters.iter().map(ToString::to_string).collect();
     voters.join(",")
 }

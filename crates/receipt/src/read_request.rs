@@ -16,10 +16,10 @@ use note::UnixSeconds;
 use crate::leaf::Header;
 use crate::lines::{Lines, Malformed};
 
-const HEAD: &str = "precinct-tally/read/v1";
+const HEADING: &str = "precinct-tally/read/v1";
 
 /// How long a request can be valid.
-const LONGEST_SECONDS: u64 = 600;
+const MAX_SECONDS: u64 = 600;
 
 /// Clients take the time from one node. The clock of another may be this far behind.
 const SKEW_SECONDS: u64 = 60;
@@ -36,14 +36,14 @@ pub struct ReadRequest {
 impl ReadRequest {
     /// A request that is valid for as long as possible.
     pub const fn new(header: Header) -> Self {
-        let until = UnixSeconds::new(header.time.get().saturating_add(LONGEST_SECONDS));
+        let until = UnixSeconds::new(header.time.get().saturating_add(MAX_SECONDS));
         Self { header, until }
     }
 
     /// Reads a request.
     pub fn parse(text: &str) -> Result<Self, Malformed> {
         let mut lines = Lines::new(text)?;
-        lines.exactly(HEAD)?;
+        lines.expect_line(HEADING)?;
         let header = Header::read(&mut lines)?;
         let until = UnixSeconds::new(lines.value("until", "<seconds>", parse_number)?);
         lines.end()?;
@@ -53,13 +53,13 @@ impl ReadRequest {
     /// Whether a node whose clock shows `now` accepts the request's times.
     pub fn is_valid_at(&self, now: UnixSeconds) -> bool {
         let (time, until) = (self.header.time.get(), self.until.get());
-        until.saturating_sub(time) <= LONGEST_SECONDS
+        until.saturating_sub(time) <= MAX_SECONDS
             && (time.saturating_sub(SKEW_SECONDS)..until).contains(&now.get())
     }
 }
 
 impl fmt::Display for ReadRequest {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{HEAD}\n{}until {}", self.header, self.until)
+        writeln!(f, "{HEADING}\n{}until {}", self.header, self.until)
     }
 }

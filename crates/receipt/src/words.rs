@@ -3,12 +3,12 @@
 /// Declares an enum with `ALL`, `as_str`, `parse` and `Display`.
 macro_rules! words {
     (
-        $(#[$about:meta])*
+        $(#[$attribute:meta])*
         pub enum $name:ident {
             $($(#[$doc:meta])* $variant:ident = $word:literal,)+
         }
     ) => {
-        $(#[$about])*
+        $(#[$attribute])*
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum $name {
             $($(#[$doc])* $variant,)+

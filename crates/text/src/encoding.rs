@@ -64,8 +64,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
             .decode_without_bom_handling_and_without_replacement(bytes)
             .ok_or(NotText::HalfCharacter)?,
         Some(_) | None => Cow::Borrowed(str::from_utf8(bytes).map_err(|error| {
-            let good = bytes.get(..error.valid_up_to()).unwrap_or_default();
-            not_utf8(&String::from_utf8_lossy(good))
+            let valid = bytes.get(..error.valid_up_to()).unwrap_or_default();
+            not_utf8(&String::from_utf8_lossy(valid))
         })?),
     };
     let text = with_line_feeds(&text);
@@ -96,12 +96,12 @@ fn utf16_without_mark(bytes: &[u8]) -> Option<&'static Encoding> {
     }
 }
 
-fn not_utf8(good: &str) -> NotText {
-    let good = with_line_feeds(good);
-    let last = good.rsplit('\n').next().unwrap_or_default();
+fn not_utf8(valid: &str) -> NotText {
+    let valid = with_line_feeds(valid);
+    let last = valid.rsplit('\n').next().unwrap_or_default();
     let skipped = last.chars().count().saturating_sub(20);
     NotText::Encoding {
-        line: line_at_end(&good),
+        line: line_at_end(&valid),
         before: last.chars().skip(skipped).collect(),
     }
 }

@@ -19,21 +19,21 @@ pub struct Lines {
 ///
 /// `text` is the result of [`crate::decode`].
 pub fn lines(text: &str) -> Lines {
-    let mut said = Lines {
+    let mut result = Lines {
         text: String::with_capacity(text.len()),
         numbers: Vec::new(),
         last: 0,
     };
     for line in text.split_terminator('\n') {
-        said.last = said.last.saturating_add(1);
+        result.last = result.last.saturating_add(1);
         let line = name(line);
         if !line.is_empty() {
-            said.text.push_str(&line);
-            said.text.push('\n');
-            said.numbers.push(said.last);
+            result.text.push_str(&line);
+            result.text.push('\n');
+            result.numbers.push(result.last);
         }
     }
-    said
+    result
 }
 
 impl Lines {

@@ -21,7 +21,7 @@ impl DecimalMark {
     }
 
     /// The character that can separate groups of three digits.
-    const fn between_groups(self) -> char {
+    const fn group_separator(self) -> char {
         match self {
             Self::Point => ',',
             Self::Comma => '.',
@@ -50,19 +50,19 @@ pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
     let separator = whole
         .chars()
         .find(|character| !character.is_ascii_digit())?;
-    let separates = separator == mark.between_groups()
+    let separates = separator == mark.group_separator()
         || matches!(
             separator,
             ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’'
         );
     let mut groups = whole.split(separator);
     let first = groups.next()?;
-    let sound = separates
+    let is_valid = separates
         && is_digits(first)
         && first.len() <= 3
         && !first.starts_with('0')
         && groups.all(|group| is_digits(group) && group.len() == 3);
-    sound.then(|| whole.split(separator).collect())
+    is_valid.then(|| whole.split(separator).collect())
 }
 
 /// A number in exponent form as plain digits, with a point if it needs one: `0.4` for `4E-01`, `1050` for `1,050E+03`.

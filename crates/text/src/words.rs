@@ -9,8 +9,8 @@ use icu_normalizer::DecomposingNormalizerBorrowed;
 pub fn words(text: &str) -> Vec<String> {
     let decomposed = DecomposingNormalizerBorrowed::new_nfd().normalize(text);
     let mut plain = String::with_capacity(text.len());
-    for sign in decomposed.chars().flat_map(char::to_lowercase) {
-        match sign {
+    for character in decomposed.chars().flat_map(char::to_lowercase) {
+        match character {
             '\u{300}'..='\u{36f}' | '\'' | '’' | '‘' | 'ʼ' => {}
             'ß' => plain.push_str("ss"),
             'æ' => plain.push_str("ae"),
@@ -28,7 +28,9 @@ pub fn words(text: &str) -> Vec<String> {
 
 /// Whether one of the words is among those of `known`, which are separated by spaces.
 pub fn has_any(words: &[String], known: &str) -> bool {
-    known.split(' ').any(|it| words.iter().any(|own| own == it))
+    known
+        .split(' ')
+        .any(|it| words.iter().any(|word| word == it))
 }
 
 #[cfg(test)]

@@ -33,19 +33,19 @@ use super::pin::Pin;
 
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
 /// request at a time.
-const AT_ONCE: usize = 8;
+const MAX_BODIES: usize = 8;
 /// How long a body may take to arrive.
-const BODY: Duration = Duration::from_secs(10);
+const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The media type of a 409's body, by the specification.
-const SIZE: &str = "text/x.tlog.size";
-const PLAIN: &str = "text/plain; charset=utf-8";
+const SIZE_TYPE: &str = "text/x.tlog.size";
+const PLAIN_TYPE: &str = "text/plain; charset=utf-8";
 
 struct Service<D> {
     keeper: Mutex<Keeper<D>>,
     pin: Box<dyn Pin>,
     now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
-    room: Semaphore,
-    answered: Mutex<BTreeMap<u16, u64>>,
+    permits: Semaphore,
+    status_counts: Mutex<BTreeMap<u16, u64>>,
 }
 
 type Shared<D> = Arc<Service<D>>;
@@ -61,8 +61,8 @@ where
         keeper: Mutex::new(keeper),
         pin: Box::new(pin),
         now: Box::new(move || clock.unix()),
-        room: Semaphore::new(AT_ONCE),
-        answered: Mutex::default(),
+        permits: Semaphore::new(MAX_BODIES),
+        status_counts: Mutex::default(),
     });
     Router::new()
         .route("/add-checkpoint", post(add_checkpoint::<D>))
@@ -87,40 +87,44 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
     State(service): State<Shared<D>>,
     body: Body,
 ) -> Response {
-    let response = match service.room.try_acquire() {
+    let response = match service.permits.try_acquire() {
         Err(_) => busy(),
-        Ok(_room) => match tokio::time::timeout(BODY, to_bytes(body, MAX_REQUEST_BYTES)).await {
-            Err(_) => text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
-            Ok(Err(_)) => text_response(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
-            Ok(Ok(body)) => {
-                let service = Arc::clone(&service);
-                // Blocking thread: the disk is flushed before the answer.
-                let judged = tokio::task::spawn_blocking(move || {
-                    let now = (service.now)();
-                    hold(&service.keeper).add_checkpoint(&*service.pin, &body, now)
-                });
-                judged.await.map_or_else(
-                    |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
-                    answer,
-                )
+        Ok(_permit) => {
+            match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, MAX_REQUEST_BYTES)).await {
+                Err(_) => text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
+                Ok(Err(_)) => text_response(StatusCode::PAYLOAD_TOO_LARGE, "the body is too large"),
+                Ok(Ok(body)) => {
+                    let service = Arc::clone(&service);
+                    // Blocking thread: the disk is flushed before the answer.
+                    let task = tokio::task::spawn_blocking(move || {
+                        let now = (service.now)();
+                        lock(&service.keeper).add_checkpoint(&*service.pin, &body, now)
+                    });
+                    task.await.map_or_else(
+                        |_| text_response(StatusCode::INTERNAL_SERVER_ERROR, "not checked"),
+                        to_response,
+                    )
+                }
             }
-        },
+        }
     };
-    let mut answered = hold(&service.answered);
-    let count = answered.entry(response.status().as_u16()).or_default();
+    let mut status_counts = lock(&service.status_counts);
+    let count = status_counts.entry(response.status().as_u16()).or_default();
     *count = count.saturating_add(1);
-    drop(answered);
+    drop(status_counts);
     response
 }
 
-fn answer(answer: Answer) -> Response {
+fn to_response(answer: Answer) -> Response {
     match answer {
         Answer::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
         Answer::Malformed(error) => text_response(StatusCode::BAD_REQUEST, &error.to_string()),
         Answer::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
-        Answer::Declined(Decline::Conflict { seen }) => {
-            typed(StatusCode::CONFLICT, SIZE, format!("{seen}\n").into_bytes())
-        }
+        Answer::Declined(Decline::Conflict { seen }) => typed_response(
+            StatusCode::CONFLICT,
+            SIZE_TYPE,
+            format!("{seen}\n").into_bytes(),
+        ),
         Answer::Declined(decline) => {
             let status = StatusCode::from_u16(decline.status());
             let status = status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
@@ -136,15 +140,15 @@ async fn checkpoint<D: Disk>(
     if log != merkle::sha256(service.pin.origin().as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
-    let newest = hold(&service.keeper).memory().newest().cloned();
+    let newest = lock(&service.keeper).memory().newest().cloned();
     match newest {
-        Some(newest) => typed(StatusCode::OK, PLAIN, newest.to_bytes()),
+        Some(newest) => typed_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
     }
 }
 
 async fn livez<D: Disk>(State(service): State<Shared<D>>) -> Response {
-    match hold(&service.keeper).stopped() {
+    match lock(&service.keeper).stopped() {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
@@ -152,7 +156,7 @@ async fn livez<D: Disk>(State(service): State<Shared<D>>) -> Response {
 
 async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
     let (size, stopped, contradictions) = {
-        let keeper = hold(&service.keeper);
+        let keeper = lock(&service.keeper);
         let memory = keeper.memory();
         let size = memory.last_seen().map_or(0, |last| last.size.get());
         let contradictions = memory.contradictions().map_or(0, |names| names.len());
@@ -171,42 +175,42 @@ async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
          # HELP tally_outside_witness_requests_total Checkpoints received, by HTTP status.\n\
          # TYPE tally_outside_witness_requests_total counter\n"
     );
-    for (status, count) in hold(&service.answered).iter() {
+    for (status, count) in lock(&service.status_counts).iter() {
         // Writing to a string does not fail.
         let _: std::fmt::Result = writeln!(
             text,
             "tally_outside_witness_requests_total{{status=\"{status}\"}} {count}"
         );
     }
-    typed(
+    typed_response(
         StatusCode::OK,
         "text/plain; version=0.0.4; charset=utf-8",
         text.into_bytes(),
     )
 }
 
-/// Too many bodies are being read. Each takes at most [`BODY`], and most take much less.
+/// Too many bodies are being read. Each takes at most [`BODY_TIMEOUT`], and most take much less.
 fn busy() -> Response {
     let mut response = text_response(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
-    let soon = HeaderValue::from_static("1");
-    response.headers_mut().insert(RETRY_AFTER, soon);
+    let one_second = HeaderValue::from_static("1");
+    response.headers_mut().insert(RETRY_AFTER, one_second);
     response
 }
 
 fn text_response(status: StatusCode, text: &str) -> Response {
     let mut line = text.trim_end_matches('\n').to_owned();
     line.push('\n');
-    typed(status, PLAIN, line.into_bytes())
+    typed_response(status, PLAIN_TYPE, line.into_bytes())
 }
 
-fn typed(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
+fn typed_response(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
     let header: [(HeaderName, &str); 1] = [(CONTENT_TYPE, media)];
     (status, header, body).into_response()
 }
 
 /// A thread that panicked with the lock left nothing half done, because the memory changes last.
-fn hold<T>(lock: &Mutex<T>) -> MutexGuard<'_, T> {
-    lock.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 #[cfg(test)]
@@ -241,7 +245,7 @@ mod tests {
             witness.clone().oneshot(request)
         };
         let silent = || Body::from_stream(stream::pending::<io::Result<Vec<u8>>>());
-        let mut waiting: FuturesUnordered<_> = (0..AT_ONCE).map(|_| ask(silent())).collect();
+        let mut waiting: FuturesUnordered<_> = (0..MAX_BODIES).map(|_| ask(silent())).collect();
         assert!(waiting.next().now_or_never().is_none());
         let answer = ask(Body::empty()).await.unwrap();
         assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);

@@ -22,9 +22,9 @@ pub enum Answer {
 }
 
 /// The reason to stop after the memory could not be written.
-const UNWRITTEN: &str = "the witness could not write its memory: check its disk and restart it";
+const WRITE_FAILED: &str = "the witness could not write its memory: check its disk and restart it";
 /// The reason to stop after the witness received a signature of its own that it does not remember.
-const FORGOTTEN: &str = "the witness found its own signature on a larger tree: its memory is an \
+const STALE_MEMORY: &str = "the witness found its own signature on a larger tree: its memory is an \
                          older copy; it needs a new folder and a new key";
 
 /// A witness of one log. It answers one request at a time.
@@ -72,15 +72,15 @@ impl<D: Disk> Keeper<D> {
             return Answer::Declined(Decline::UnknownOrigin);
         };
         if self.has_forgotten(signed) {
-            self.stopped = Some(FORGOTTEN);
-            return Answer::Stopped(FORGOTTEN);
+            self.stopped = Some(STALE_MEMORY);
+            return Answer::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
             && pinned.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
-            self.stopped = Some(UNWRITTEN);
-            return Answer::Stopped(UNWRITTEN);
+            self.stopped = Some(WRITE_FAILED);
+            return Answer::Stopped(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
@@ -90,10 +90,10 @@ impl<D: Disk> Keeper<D> {
                 checkpoint, time, ..
             } => {
                 let line = self.memory.key().cosign(&checkpoint, time);
-                let kept = with_own(&request.checkpoint, &line);
-                if self.memory.remember(kept).is_err() {
-                    self.stopped = Some(UNWRITTEN);
-                    return Answer::Stopped(UNWRITTEN);
+                let cosigned = with_own_line(&request.checkpoint, &line);
+                if self.memory.remember(cosigned).is_err() {
+                    self.stopped = Some(WRITE_FAILED);
+                    return Answer::Stopped(WRITE_FAILED);
                 }
                 Answer::Cosigned(line)
             }
@@ -125,14 +125,15 @@ impl<D: Disk> Keeper<D> {
 
 /// Adds the own line to the checkpoint, in place of a line of the same key. If there is no room, other
 /// lines are dropped, because the stored checkpoint must have the own line.
-fn with_own(signed: &SignedCheckpoint, own: &SignatureLine) -> SignedCheckpoint {
+fn with_own_line(signed: &SignedCheckpoint, own: &SignatureLine) -> SignedCheckpoint {
     let head = signed.checkpoint().clone();
     signed
         .lines()
         .iter()
         .filter(|line| !(line.name == own.name && line.id == own.id))
         .take(note::MAX_SIGNATURES.saturating_sub(1))
-        .fold(SignedCheckpoint::new(head, own.clone()), |kept, line| {
-            kept.with_line(line.clone())
-        })
+        .fold(
+            SignedCheckpoint::new(head, own.clone()),
+            |cosigned, line| cosigned.with_line(line.clone()),
+        )
 }

@@ -28,7 +28,7 @@ const IDENTITY: &str = "identity";
 const LOCK: &str = "lock";
 /// How many contradictions are kept. One is enough as proof, and the log's keys must not be able to fill
 /// the disk.
-const MOST_CONTRADICTIONS: usize = 64;
+const MAX_CONTRADICTIONS: usize = 64;
 const CONTRADICTION: &str = "contradiction-";
 
 /// Why a witness's memory cannot be used.
@@ -116,10 +116,10 @@ impl Memory<Directory> {
 impl<D: Disk> Memory<D> {
     /// Reads an existing memory, and refuses one that is incomplete.
     pub fn load(disk: D, origin: &Origin) -> Result<Self, MemoryError> {
-        let key = text(&disk, KEY)?.ok_or(MemoryError::Lost { missing: KEY })?;
+        let key = read_text(&disk, KEY)?.ok_or(MemoryError::Lost { missing: KEY })?;
         let key =
             CosignerKey::from_secret_text(&key).map_err(|_| MemoryError::Damaged { file: KEY })?;
-        let stated = text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
+        let stated = read_text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
         let (log, signed) =
             read_identity(&stated, &key).ok_or(MemoryError::Damaged { file: IDENTITY })?;
         if log != *origin {
@@ -135,7 +135,7 @@ impl<D: Disk> Memory<D> {
                     .ok_or(MemoryError::Damaged { file: CHECKPOINT })?,
             ),
         };
-        let remembered = seen(newest.as_ref());
+        let remembered = size_and_root(newest.as_ref());
         if remembered.size < signed.size
             || (remembered.size == signed.size && remembered.root != signed.root)
         {
@@ -165,7 +165,9 @@ impl<D: Disk> Memory<D> {
 
     /// Its size and root.
     pub fn last_seen(&self) -> Option<LastSeen> {
-        self.newest.as_ref().map(|newest| seen(Some(newest)))
+        self.newest
+            .as_ref()
+            .map(|newest| size_and_root(Some(newest)))
     }
 
     /// The time of its cosignature. Later cosignatures never state an earlier time.
@@ -194,8 +196,8 @@ impl<D: Disk> Memory<D> {
         };
         let head = other.checkpoint();
         let name = format!("{CONTRADICTION}{}-{}.txt", head.size, head.root.to_hex());
-        let kept = self.contradictions()?;
-        if kept.len() >= MOST_CONTRADICTIONS || kept.contains(&name) {
+        let names = self.contradictions()?;
+        if names.len() >= MAX_CONTRADICTIONS || names.contains(&name) {
             return Ok(());
         }
         let mut bytes = newest.to_bytes();
@@ -206,12 +208,13 @@ impl<D: Disk> Memory<D> {
 
     /// The names of the files with contradictions.
     pub fn contradictions(&self) -> io::Result<Vec<String>> {
-        let whole = |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY);
-        Ok(self.disk.list()?.into_iter().filter(whole).collect())
+        let is_complete =
+            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY);
+        Ok(self.disk.list()?.into_iter().filter(is_complete).collect())
     }
 }
 
-fn seen(newest: Option<&SignedCheckpoint>) -> LastSeen {
+fn size_and_root(newest: Option<&SignedCheckpoint>) -> LastSeen {
     newest.map_or(
         LastSeen {
             size: TreeSize::ZERO,
@@ -231,7 +234,7 @@ fn own_time(key: &CosignerKey, signed: &SignedCheckpoint) -> Option<UnixSeconds>
 }
 
 fn identity(key: &CosignerKey, origin: &Origin, newest: Option<&SignedCheckpoint>) -> String {
-    let LastSeen { size, root } = seen(newest);
+    let LastSeen { size, root } = size_and_root(newest);
     let root = b64::encode_hash(&root);
     format!("{}\n{origin}\n{size}\n{root}\n", key.verifier())
 }
@@ -247,7 +250,7 @@ fn read_identity(text: &str, key: &CosignerKey) -> Option<(Origin, LastSeen)> {
     Some((Origin::parse(origin).ok()?, LastSeen { size, root }))
 }
 
-fn text(disk: &impl Disk, file: &'static str) -> Result<Option<String>, MemoryError> {
+fn read_text(disk: &impl Disk, file: &'static str) -> Result<Option<String>, MemoryError> {
     let utf8 = |bytes| String::from_utf8(bytes).map_err(|_| MemoryError::Damaged { file });
     read_if_any(disk, file)?.map(utf8).transpose()
 }

@@ -108,10 +108,10 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         .map_err(StartFailure::Start);
     match runtime.and_then(|runtime| runtime.block_on(witness(args))) {
         Ok(()) => ExitCode::SUCCESS,
-        Err(failed) => {
-            say(
+        Err(failure) => {
+            log(
                 Priority::Error,
-                &format!("cannot {}", causes(&failed).join(": ")),
+                &format!("cannot {}", causes(&failure).join(": ")),
             );
             ExitCode::FAILURE
         }
@@ -129,7 +129,7 @@ async fn witness(args: Args) -> Result<(), StartFailure> {
     let (Some(fingerprint), Some(listen)) = (args.fingerprint, args.listen) else {
         return Ok(());
     };
-    let source = Source::of(&args)?;
+    let source = Source::from_args(&args)?;
     let election = source.open(fingerprint).await?;
     let followed = FollowedElection {
         origin: Pin::origin(&election).clone(),
@@ -139,12 +139,12 @@ async fn witness(args: Args) -> Result<(), StartFailure> {
         .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
     let listener = TcpListener::bind(listen).await;
     let listener = listener.map_err(|error| StartFailure::Serve(listen, error))?;
-    let at = listener.local_addr().unwrap_or(listen);
+    let address = listener.local_addr().unwrap_or(listen);
     print(&format!("{}\n", memory.key().verifier()));
-    say(
+    log(
         Priority::Info,
         &format!(
-            "follows {} at http://{at}; the line above is the witness's key for the manifest",
+            "follows {} at http://{address}; the line above is the witness's key for the manifest",
             followed.origin
         ),
     );
@@ -152,9 +152,9 @@ async fn witness(args: Args) -> Result<(), StartFailure> {
     let reloads = tokio::spawn(reload(source, current));
     let stop = interrupted().map_err(StartFailure::Start)?;
     let router = router(Keeper::new(memory), followed, SystemClock::start());
-    let served = serve(listener, router, stop).await;
+    let result = serve(listener, router, stop).await;
     reloads.abort();
-    served.map_err(|error| StartFailure::Serve(at, error))
+    result.map_err(|error| StartFailure::Serve(address, error))
 }
 
 /// Resolves when a person or a service manager stops the program.
@@ -176,7 +176,7 @@ enum Source {
 }
 
 impl Source {
-    fn of(args: &Args) -> Result<Source, StartFailure> {
+    fn from_args(args: &Args) -> Result<Source, StartFailure> {
         match (&args.bundle, &args.ca) {
             (Some(folder), _) => Ok(Source::Folder(folder.clone())),
             (None, ca) => {
@@ -249,11 +249,11 @@ async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
                     *current = Arc::new(election);
                 }
             }
-            Err(failed) => say(
+            Err(failure) => log(
                 Priority::Warning,
                 &format!(
                     "continues with the current manifest: cannot {}",
-                    causes(&failed).join(": ")
+                    causes(&failure).join(": ")
                 ),
             ),
         }
@@ -262,7 +262,7 @@ async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
 
 /// Writes to standard error, in the journal with a priority. Errors are ignored, because the output may
 /// be closed.
-fn say(priority: Priority, text: &str) {
+fn log(priority: Priority, text: &str) {
     let prefix = if journal::is_journal(&std::io::stderr()) {
         priority.prefix()
     } else {

@@ -119,21 +119,21 @@ pub enum ClockMark {
 /// only for a tree that would be signed.
 pub fn consider(
     last: Option<&LastSigned>,
-    asked: &Asked,
+    request: &Asked,
     own: &OwnRoots,
     clocks: &Clocks,
 ) -> Decision {
     let Some(own_root) = own.at_asked else {
         return Decision::NotYet;
     };
-    if own_root != asked.root {
+    if own_root != request.root {
         return Decision::Mismatch { own: own_root };
     }
     if let Some(last) = last {
-        if asked.size < last.size {
+        if request.size < last.size {
             return Decision::Behind { signed: last.size };
         }
-        let own_at_last = if asked.size == last.size {
+        let own_at_last = if request.size == last.size {
             Some(own_root)
         } else {
             own.at_last
@@ -150,7 +150,7 @@ pub fn consider(
     if ahead_seconds > MAX_LEAD_SECONDS {
         return Decision::Clock { ahead_seconds };
     }
-    sign(last, asked, clocks.own)
+    sign(last, request, clocks.own)
 }
 
 /// The upper median: of an even number of clocks, the later of the two in the middle. `None`
@@ -160,11 +160,11 @@ pub fn upper_median(clocks: &mut [UnixSeconds]) -> Option<UnixSeconds> {
     clocks.get(clocks.len() >> 1).copied()
 }
 
-fn sign(last: Option<&LastSigned>, asked: &Asked, now: UnixSeconds) -> Decision {
+fn sign(last: Option<&LastSigned>, request: &Asked, now: UnixSeconds) -> Decision {
     let earliest = last.map_or(UnixSeconds::new(0), |last| last.time);
     let state = LastSigned {
-        size: asked.size,
-        root: asked.root,
+        size: request.size,
+        root: request.root,
         time: now.max(earliest),
     };
     let clock = match earliest.seconds_since(now) {
@@ -172,7 +172,7 @@ fn sign(last: Option<&LastSigned>, asked: &Asked, now: UnixSeconds) -> Decision 
         seconds => ClockMark::WentBack { seconds },
     };
     match last {
-        Some(last) if last.size == asked.size => Decision::SignAgain { state, clock },
+        Some(last) if last.size == request.size => Decision::SignAgain { state, clock },
         Some(_) | None => Decision::Sign { state, clock },
     }
 }

@@ -112,17 +112,20 @@ impl Witness {
         mut cosigners: Vec<VerifierKey>,
         quorum: usize,
     ) -> Result<Self, NoWitness> {
-        let of_log = |key: &VerifierKey| {
+        let is_log_key = |key: &VerifierKey| {
             key.algorithm() == Algorithm::Ed25519 && key.name() == origin.key_name()
         };
-        if log_keys.is_empty() || !log_keys.iter().all(of_log) {
+        if log_keys.is_empty() || !log_keys.iter().all(is_log_key) {
             return Err(NoWitness::LogKeys);
         }
         cosigners.sort();
         cosigners.dedup();
         let cosigns = |key: &VerifierKey| key.algorithm() == Algorithm::CosignatureV1;
-        let hands: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
-        if quorum > hands.len() || hands.len() < cosigners.len() || !cosigners.iter().all(cosigns) {
+        let distinct: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
+        if quorum > distinct.len()
+            || distinct.len() < cosigners.len()
+            || !cosigners.iter().all(cosigns)
+        {
             return Err(NoWitness::Cosigners);
         }
         Ok(Self {
@@ -142,10 +145,10 @@ impl Witness {
         now: UnixSeconds,
     ) -> Considered {
         let checkpoint = request.checkpoint.checkpoint();
-        let judged = self
+        let checked = self
             .check_signers(&request.checkpoint)
             .and_then(|()| check_growth(last, request));
-        match judged {
+        match checked {
             Ok(()) => Considered::Cosign {
                 checkpoint: checkpoint.clone(),
                 time: now,
@@ -164,13 +167,13 @@ impl Witness {
             return Err(Decline::UnknownOrigin);
         }
         let text = checkpoint.text();
-        let by_log = count(&self.log_keys, signed, |key, line| {
+        let log_signers = count_signers(&self.log_keys, signed, |key, line| {
             key.verifies(&text, line)
         })?;
-        if by_log == 0 {
+        if log_signers == 0 {
             return Err(Decline::NoLogSignature);
         }
-        let have = count(&self.cosigners, signed, |key, line| {
+        let have = count_signers(&self.cosigners, signed, |key, line| {
             key.verify_cosignature(checkpoint, line).is_some()
         })?;
         if have < self.quorum {
@@ -185,7 +188,7 @@ impl Witness {
 
 /// Counts the keys that signed. Fails if a line of one of them does not verify, or if a key has two
 /// lines.
-fn count(
+fn count_signers(
     keys: &[VerifierKey],
     signed: &SignedCheckpoint,
     verifies: impl Fn(&VerifierKey, &SignatureLine) -> bool,
@@ -208,23 +211,30 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
     if request.old > checkpoint.size {
         return Err(Decline::Shrinks);
     }
-    let seen = last.copied().unwrap_or(LastSeen {
+    let previous = last.copied().unwrap_or(LastSeen {
         size: TreeSize::ZERO,
         root: EMPTY_ROOT,
     });
-    if request.old != seen.size {
-        return Err(Decline::Conflict { seen: seen.size });
+    if request.old != previous.size {
+        return Err(Decline::Conflict {
+            seen: previous.size,
+        });
     }
-    if checkpoint.size == seen.size && checkpoint.root != seen.root {
+    if checkpoint.size == previous.size && checkpoint.root != previous.root {
         return Err(Decline::OtherRoot);
     }
-    let consistent = if seen.size == TreeSize::ZERO {
+    let consistent = if previous.size == TreeSize::ZERO {
         // Every tree extends the empty one, so there is nothing to prove.
         request.proof.hashes.is_empty()
     } else {
         request
             .proof
-            .verify(seen.size, checkpoint.size, &seen.root, &checkpoint.root)
+            .verify(
+                previous.size,
+                checkpoint.size,
+                &previous.root,
+                &checkpoint.root,
+            )
             .is_ok()
     };
     if consistent {

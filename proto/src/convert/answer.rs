@@ -65,12 +65,12 @@ impl<R: From<v1::Refusal>> Answer<R> {
             })
         };
         let (outcome, receipt) = match response.result? {
-            submit_response::Result::Receipted(said) => (
-                recorded(said.effect, said.leaf_index, &said.leaf_hash)?,
-                Some(said.receipt),
+            submit_response::Result::Receipted(body) => (
+                recorded(body.effect, body.leaf_index, &body.leaf_hash)?,
+                Some(body.receipt),
             ),
-            submit_response::Result::Recorded(said) => (
-                recorded(said.effect, said.leaf_index, &said.leaf_hash)?,
+            submit_response::Result::Recorded(body) => (
+                recorded(body.effect, body.leaf_index, &body.leaf_hash)?,
                 None,
             ),
             submit_response::Result::Refused(refusal) => {

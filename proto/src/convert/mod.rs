@@ -14,11 +14,11 @@ use crate::v1::SubmitRequest;
 /// body is one gRPC frame: a flag for compression, the length in four bytes, and the message. `None` if it is
 /// compressed or malformed.
 pub fn submitted_note(body: &Bytes) -> Option<Bytes> {
-    const HEAD: usize = 5;
-    if body.len() < HEAD || body.first() != Some(&0) {
+    const HEADER_LEN: usize = 5;
+    if body.len() < HEADER_LEN || body.first() != Some(&0) {
         return None;
     }
-    let request = SubmitRequest::decode(body.slice(HEAD..)).ok()?;
+    let request = SubmitRequest::decode(body.slice(HEADER_LEN..)).ok()?;
     Some(request.note)
 }
 

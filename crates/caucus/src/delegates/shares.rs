@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{Award, Notes, TieToBreak, after_chance};
+use super::{Award, StepLog, TieToBreak, count_after_tie};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::rules::Half;
@@ -14,15 +14,15 @@ use crate::tie::TieKind;
 pub(super) struct Shares<'a> {
     rows: Vec<ShareRow<'a>>,
     /// The number of delegates to give: as planned, and at least one for each group.
-    give: Delegates,
+    to_award: Delegates,
     attendees: People,
-    notes: Notes,
+    log: StepLog,
 }
 
 struct ShareRow<'a> {
     group: &'a GroupId,
     /// The exact share times the attendance: group size times delegates to elect.
-    above: i128,
+    numer: i128,
     delegates: Delegates,
 }
 
@@ -40,24 +40,24 @@ impl<'a> Shares<'a> {
         elect: Delegates,
         attendees: People,
         half: Half,
-        mut notes: Notes,
+        mut log: StepLog,
     ) -> Self {
-        let below = u128::from(attendees.get());
+        let denom = u128::from(attendees.get());
         let mut rows = Vec::with_capacity(viable.len());
         for (group, size) in viable {
             // At most 2^53 people times 10,000 delegates.
-            let above = u128::from(size.get()).saturating_mul(u128::from(elect.get()));
-            // floor(x + 1/2) = floor((2 above + below) / (2 below)); one less above sends x.5 down.
-            let half_up = above.saturating_mul(2).saturating_add(below);
+            let numer = u128::from(size.get()).saturating_mul(u128::from(elect.get()));
+            // floor(x + 1/2) = floor((2 numer + denom) / (2 denom)); one less on top sends x.5 down.
+            let half_up = numer.saturating_mul(2).saturating_add(denom);
             let doubled = match half {
                 Half::Up => half_up,
                 Half::Down => half_up.saturating_sub(1),
             };
-            let whole = doubled.checked_div(below.saturating_mul(2)).unwrap_or(0);
+            let whole = doubled.checked_div(denom.saturating_mul(2)).unwrap_or(0);
             let to = u64::try_from(whole.max(1)).ok().and_then(Delegates::new);
             // Only a group larger than the room can have more than all delegates.
             let delegates = to.unwrap_or(elect).min(elect);
-            notes.add(|| Step::Rounded {
+            log.add(|| Step::Rounded {
                 group: (*group).clone(),
                 size: *size,
                 elect,
@@ -67,60 +67,63 @@ impl<'a> Shares<'a> {
             });
             rows.push(ShareRow {
                 group,
-                above: i128::try_from(above).unwrap_or(i128::MAX),
+                numer: i128::try_from(numer).unwrap_or(i128::MAX),
                 delegates,
             });
         }
-        let each = u64::try_from(rows.len()).unwrap_or(u64::MAX);
+        let group_count = u64::try_from(rows.len()).unwrap_or(u64::MAX);
         Self {
             rows,
-            give: elect.max(Delegates::of_sum(each)),
+            to_award: elect.max(Delegates::of_sum(group_count)),
             attendees,
-            notes,
+            log,
         }
     }
 
     /// R6 and R7: takes one delegate from each group that is furthest above its share, or gives one to each that is
     /// furthest below, until the sum is right.
-    pub(super) fn put_right(mut self) -> Award {
-        let elect = self.give;
-        let mut given = Delegates::sum(self.rows.iter().map(|row| row.delegates));
-        if given != elect {
-            self.notes.add(|| Step::Given { given, elect });
+    pub(super) fn correct_total(mut self) -> Award {
+        let elect = self.to_award;
+        let mut awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
+        if awarded != elect {
+            self.log.add(|| Step::Given {
+                given: awarded,
+                elect,
+            });
         }
         loop {
-            let (direction, left) = match given.cmp(&elect) {
-                core::cmp::Ordering::Equal => return self.settled(),
-                core::cmp::Ordering::Greater => (Direction::Take, given.checked_sub(elect)),
-                core::cmp::Ordering::Less => (Direction::Give, elect.checked_sub(given)),
+            let (direction, left) = match awarded.cmp(&elect) {
+                core::cmp::Ordering::Equal => return self.into_settled(),
+                core::cmp::Ordering::Greater => (Direction::Take, awarded.checked_sub(elect)),
+                core::cmp::Ordering::Less => (Direction::Give, elect.checked_sub(awarded)),
             };
             let left = left.unwrap_or_default().get();
-            let Some((claim, count)) = self.strongest(direction) else {
+            let Some((claim, count)) = self.strongest_claim(direction) else {
                 // Never reached: there is a delegate for each group, so if the sum is too large, some group has more
                 // than one.
-                return self.settled();
+                return self.into_settled();
             };
             if count > left {
-                return self.tied(direction, claim, left);
+                return self.into_tie(direction, claim, left);
             }
-            self.step(direction, claim);
-            given = Delegates::sum(self.rows.iter().map(|row| row.delegates));
+            self.apply_step(direction, claim);
+            awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
         }
     }
 
     /// A row's claim to the next step, multiplied by the attendance. `None` if the step cannot apply to the row.
     fn claim(&self, direction: Direction, row: &ShareRow<'_>) -> Option<i128> {
-        let held = row.delegates.get();
-        let rounded = i128::from(held).saturating_mul(i128::from(self.attendees.get()));
+        let current = row.delegates.get();
+        let rounded = i128::from(current).saturating_mul(i128::from(self.attendees.get()));
         match direction {
             // R6: a group that has only one delegate keeps it.
-            Direction::Take => (held > 1).then(|| rounded.saturating_sub(row.above)),
-            Direction::Give => Some(row.above.saturating_sub(rounded)),
+            Direction::Take => (current > 1).then(|| rounded.saturating_sub(row.numer)),
+            Direction::Give => Some(row.numer.saturating_sub(rounded)),
         }
     }
 
     /// The strongest claim to the next step, and how many groups have it.
-    fn strongest(&self, direction: Direction) -> Option<(i128, u64)> {
+    fn strongest_claim(&self, direction: Direction) -> Option<(i128, u64)> {
         let mut strongest: Option<(i128, u64)> = None;
         for claim in self
             .rows
@@ -137,24 +140,24 @@ impl<'a> Shares<'a> {
     }
 
     /// Takes from, or gives to, every group with this claim.
-    fn step(&mut self, direction: Direction, claim: i128) {
+    fn apply_step(&mut self, direction: Direction, claim: i128) {
         let part = Part {
             above: claim,
             below: self.attendees,
         };
         for index in 0..self.rows.len() {
-            let moved = self.rows.get(index);
-            if moved.and_then(|row| self.claim(direction, row)) != Some(claim) {
+            let candidate = self.rows.get(index);
+            if candidate.and_then(|row| self.claim(direction, row)) != Some(claim) {
                 continue;
             }
             let Some(row) = self.rows.get_mut(index) else {
                 continue;
             };
             let kind = direction.kind();
-            row.delegates = after_chance(row.delegates, kind).unwrap_or(row.delegates);
+            row.delegates = count_after_tie(row.delegates, kind).unwrap_or(row.delegates);
             let to = row.delegates;
             let group = row.group;
-            self.notes.add(|| match direction {
+            self.log.add(|| match direction {
                 Direction::Take => Step::Reduced {
                     group: group.clone(),
                     over: part,
@@ -169,32 +172,32 @@ impl<'a> Shares<'a> {
         }
     }
 
-    fn by(rows: Vec<ShareRow<'_>>) -> BTreeMap<GroupId, Delegates> {
+    fn by_group(rows: Vec<ShareRow<'_>>) -> BTreeMap<GroupId, Delegates> {
         rows.into_iter()
             .map(|row| (row.group.clone(), row.delegates))
             .collect()
     }
 
-    fn settled(self) -> Award {
+    fn into_settled(self) -> Award {
         Award::Settled {
-            by: Self::by(self.rows),
-            steps: self.notes.into_steps(),
+            by: Self::by_group(self.rows),
+            steps: self.log.into_steps(),
         }
     }
 
-    fn tied(self, direction: Direction, claim: i128, prizes: u64) -> Award {
+    fn into_tie(self, direction: Direction, claim: i128, prizes: u64) -> Award {
         let groups = self
             .rows
             .iter()
             .filter(|row| self.claim(direction, row) == Some(claim))
             .map(|row| row.group.clone())
             .collect();
-        TieToBreak::due(
+        TieToBreak::open_award(
             direction.kind(),
             groups,
             prizes,
-            Self::by(self.rows),
-            self.notes,
+            Self::by_group(self.rows),
+            self.log,
         )
     }
 }

@@ -3,7 +3,7 @@
 use super::Severity;
 
 macro_rules! codes {
-    ($($(#[$doc:meta])* $code:ident $name:literal $severity:ident $words:literal;)*) => {
+    ($($(#[$doc:meta])* $code:ident $name:literal $severity:ident $message:literal;)*) => {
         crate::words! {
             /// Something that is wrong or worth knowing about a sheet or about the records beside it. Every reason for
             /// which a unit is under review is one of these codes. The names are those of the published analysis of the
@@ -22,8 +22,8 @@ macro_rules! codes {
             }
 
             /// The sentence for a chair, without figures. It must not change: recorded findings are shown with it.
-            pub(super) const fn words(self) -> &'static str {
-                match self { $(Self::$code => $words,)* }
+            pub(super) const fn message(self) -> &'static str {
+                match self { $(Self::$code => $message,)* }
             }
         }
     };

@@ -15,24 +15,24 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// The findings about a count, apart from the form's own checks.
-pub(super) fn of_count(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
-    let mut found = Vec::new();
+pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
+    let mut findings = Vec::new();
     let result = rules.form().result();
     let counted = worksheet.total(result);
-    let least = rules.least_ballots(worksheet, result);
+    let min = rules.min_ballots(worksheet, result);
     let cells = || result.columns().map(Cell::total).collect();
     if let Kind::Precinct {
         size: Some(size), ..
     } = &unit.kind
-        && least > *size
+        && min > *size
     {
         let figures = match rules.method().marks() {
             1 => alloc::format!("{counted} counted, {size} may vote here"),
-            _ => alloc::format!(
-                "{counted} votes need at least {least} ballots, {size} may vote here"
-            ),
+            _ => {
+                alloc::format!("{counted} votes need at least {min} ballots, {size} may vote here")
+            }
         };
-        found.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
+        findings.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
     }
     // A sheet without numbers of the room cannot show that nobody came.
     if counted == 0 && (rules.form().room().is_empty() || !worksheet.is_zero()) {
@@ -45,9 +45,9 @@ pub(super) fn of_count(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec
             [] => "0 votes".to_string(),
             people => people.join(", "),
         };
-        found.push(Finding::new(FindingCode::NoVotes, cells(), figures));
+        findings.push(Finding::new(FindingCode::NoVotes, cells(), figures));
     }
-    found
+    findings
 }
 
 impl Unit {
@@ -59,15 +59,20 @@ impl Unit {
 }
 
 /// Adds a finding for each of the form's own checks that fails.
-pub(super) fn broken(unit: &Unit, rules: &Rules, worksheet: &Worksheet, found: &mut Vec<Finding>) {
+pub(super) fn check_form(
+    unit: &Unit,
+    rules: &Rules,
+    worksheet: &Worksheet,
+    findings: &mut Vec<Finding>,
+) {
     for check in rules.form().checks() {
-        let named = || check.left.columns().chain(check.right.columns());
+        let check_columns = || check.left.columns().chain(check.right.columns());
         let columns = rules.form().columns();
         // A check that names only columns of the groups applies to each group.
-        if named().all(|id| columns.iter().any(|column| column.id == id)) {
+        if check_columns().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
                 let side = |sum| Side::exactly(worksheet.of_group(sum, &group.id));
-                found.extend(of(
+                findings.extend(run_check(
                     rules,
                     check,
                     [&check.left, &check.right].map(side),
@@ -75,8 +80,8 @@ pub(super) fn broken(unit: &Unit, rules: &Rules, worksheet: &Worksheet, found: &
                 ));
             }
         } else {
-            let side = |sum| Side::of_sheet(unit, rules, worksheet, sum);
-            found.extend(of(
+            let side = |sum| Side::from_sheet(unit, rules, worksheet, sum);
+            findings.extend(run_check(
                 rules,
                 check,
                 [&check.left, &check.right].map(side),
@@ -89,8 +94,8 @@ pub(super) fn broken(unit: &Unit, rules: &Rules, worksheet: &Worksheet, found: &
 /// The numbers that one side of a check may stand for.
 #[derive(Clone, Copy)]
 pub(super) struct Side {
-    pub(super) least: u64,
-    most: u64,
+    pub(super) min: u64,
+    max: u64,
     /// Whether it counts the ballots behind votes, and not the written numbers.
     is_range: bool,
 }
@@ -98,13 +103,13 @@ pub(super) struct Side {
 impl Side {
     const fn exactly(number: u64) -> Self {
         Self {
-            least: number,
-            most: number,
+            min: number,
+            max: number,
             is_range: false,
         }
     }
 
-    pub(super) fn of_sheet(unit: &Unit, rules: &Rules, worksheet: &Worksheet, sum: &Sum) -> Self {
+    pub(super) fn from_sheet(unit: &Unit, rules: &Rules, worksheet: &Worksheet, sum: &Sum) -> Self {
         let (total, is_split) = (worksheet.total(sum), rules.is_split_in(unit));
         if rules.method().marks() == 1 && !is_split {
             return Self::exactly(total);
@@ -116,44 +121,44 @@ impl Side {
         }
         let others = total.saturating_sub(worksheet.total(&votes));
         Self {
-            least: others.saturating_add(rules.least_ballots(worksheet, &votes)),
-            most: if is_split { u64::MAX } else { total },
+            min: others.saturating_add(rules.min_ballots(worksheet, &votes)),
+            max: if is_split { u64::MAX } else { total },
             is_range: true,
         }
     }
 
     /// The end of the range that is nearest to the other side.
-    fn in_words(self, is_larger: bool) -> String {
+    fn describe(self, is_larger: bool) -> String {
         match (self.is_range, is_larger) {
-            (false, _) => self.least.to_string(),
-            (true, true) => alloc::format!("need at least {} ballots", self.least),
-            (true, false) => alloc::format!("fill at most {} ballots", self.most),
+            (false, _) => self.min.to_string(),
+            (true, true) => alloc::format!("need at least {} ballots", self.min),
+            (true, false) => alloc::format!("fill at most {} ballots", self.max),
         }
     }
 }
 
 /// Runs a check for one group or for the whole sheet. Returns a finding if it fails.
-fn of(
+fn run_check(
     rules: &Rules,
     check: &Check,
     [left, right]: [Side; 2],
     group: Option<&GroupId>,
 ) -> Option<Finding> {
-    let is_larger = left.least > right.most;
-    let overlaps = !is_larger && right.least <= left.most;
-    let (holds, demand) = match check.relation {
+    let is_larger = left.min > right.max;
+    let overlaps = !is_larger && right.min <= left.max;
+    let (passes, demand) = match check.relation {
         Relation::Equal if left.is_range || right.is_range => (overlaps, "these do not fit"),
         Relation::Equal => (overlaps, "they must be equal"),
         Relation::AtMost => (!is_larger, "the first must not be larger"),
     };
-    if holds {
+    if passes {
         return None;
     }
     let code = match check.weight {
         Weight::Must => FindingCode::Must,
         Weight::Should => FindingCode::Should,
     };
-    let (left, right) = (left.in_words(is_larger), right.in_words(!is_larger));
+    let (left, right) = (left.describe(is_larger), right.describe(!is_larger));
     let figures = alloc::format!(
         "{} {left}, {} {right}: {demand}",
         rules.form().names(&check.left),

@@ -14,7 +14,7 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// The findings about a unit's whole sheet, whose rules these are.
-pub(super) fn together(unit: &Unit, rules: &Rules, whole: &Worksheet) -> Vec<Finding> {
+pub(super) fn split_findings(unit: &Unit, rules: &Rules, sheet: &Worksheet) -> Vec<Finding> {
     let checks = rules
         .form()
         .checks()
@@ -24,30 +24,30 @@ pub(super) fn together(unit: &Unit, rules: &Rules, whole: &Worksheet) -> Vec<Fin
     let checks = checks
         .filter(|it| it.right.columns().all(is_of_room) && !it.left.columns().any(is_of_room));
     let brackets = rules.brackets().into_iter().filter(|parts| parts.len() > 1);
-    let found = brackets.flat_map(|parts| {
+    let findings = brackets.flat_map(|parts| {
         checks
             .clone()
-            .filter_map(move |it| of(unit, rules, &parts, it, whole))
+            .filter_map(move |it| run_check(unit, rules, &parts, it, sheet))
     });
-    found.collect()
+    findings.collect()
 }
 
-fn of(
+fn run_check(
     unit: &Unit,
     rules: &Rules,
     parts: &[&Rules],
     check: &Check,
-    whole: &Worksheet,
+    sheet: &Worksheet,
 ) -> Option<Finding> {
-    let least =
-        |part: &&Rules| Some(Side::of_sheet(unit, part, &whole.part(part)?, &check.left).least);
-    let each: Vec<u64> = parts.iter().filter_map(least).collect();
-    let (all, room) = (
-        each.iter().copied().fold(0, u64::saturating_add),
-        whole.total(&check.right),
+    let min =
+        |part: &&Rules| Some(Side::from_sheet(unit, part, &sheet.part(part)?, &check.left).min);
+    let per_part: Vec<u64> = parts.iter().filter_map(min).collect();
+    let (total, room) = (
+        per_part.iter().copied().fold(0, u64::saturating_add),
+        sheet.total(&check.right),
     );
     // A contest that is too large alone has its own finding.
-    if all <= room || each.iter().any(|ballots| *ballots > room) {
+    if total <= room || per_part.iter().any(|ballots| *ballots > room) {
         return None;
     }
     let names: Vec<String> = parts
@@ -55,17 +55,17 @@ fn of(
         .filter_map(|it| Some(it.contest()?.name.clone()))
         .collect();
     let figures = alloc::format!(
-        "{} together: {} need at least {all} ballots, {} {room}: the first must not be larger",
+        "{} together: {} need at least {total} ballots, {} {room}: the first must not be larger",
         listed(&names, "and"),
         rules.form().names(&check.left),
         rules.form().names(&check.right)
     );
-    let own = parts.iter().flat_map(|part| {
+    let part_cells = parts.iter().flat_map(|part| {
         check
             .left
             .columns()
             .map(|id| part.whole_cell(&Cell::total(id)))
     });
-    let cells = own.chain(check.right.columns().map(Cell::total));
+    let cells = part_cells.chain(check.right.columns().map(Cell::total));
     Some(Finding::new(FindingCode::Must, cells.collect(), figures))
 }

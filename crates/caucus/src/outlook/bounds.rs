@@ -32,54 +32,54 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let most = base.base().saturating_add(limit);
+    let max = base.base().saturating_add(limit);
     let bounds = Bounds {
         ranking,
         open,
         limit,
-        needed: ranking.method().needs().map_or(1, |it| it.of(most)),
+        needed: ranking.method().needs().map_or(1, |it| it.of(max)),
     };
-    !ranking.being_checked().is_empty() || !bounds.are_narrow()
+    !ranking.being_checked().is_empty() || !bounds.is_decided()
 }
 
 impl Bounds<'_> {
-    fn fixed(&self, line: &Line) -> u64 {
-        let given = self.open.iter().map(|unit| unit.given(line.place));
-        given.fold(line.total.floor(), u64::saturating_sub)
+    fn fixed_votes(&self, line: &Line) -> u64 {
+        let current = self.open.iter().map(|unit| unit.current(line.place));
+        current.fold(line.total.floor(), u64::saturating_sub)
     }
 
-    fn are_narrow(&self) -> bool {
+    fn is_decided(&self) -> bool {
         let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
-        let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed(it)).collect();
-        let most = |votes: u64| votes.saturating_add(self.limit);
+        let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed_votes(it)).collect();
+        let max = |votes: u64| votes.saturating_add(self.limit);
         if let Some(answer) = self.ranking.in_favour() {
-            let (votes, passes) = (self.fixed(answer), answer.seat == Seat::In);
+            let (votes, passes) = (self.fixed_votes(answer), answer.seat == Seat::In);
             let is_same = |votes| (votes >= self.needed) == passes;
-            return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(most(votes));
+            return fixed.iter().any(|it| *it > 0) && is_same(votes) && is_same(max(votes));
         }
         let write_ins = self
             .ranking
             .lines()
             .iter()
             .find(|it| it.group.is_write_ins());
-        let fewest_written = write_ins.map_or(0, |it| self.fixed(it));
+        let min_write_ins = write_ins.map_or(0, |it| self.fixed_votes(it));
         let marks = self.limit.saturating_mul(method.marks().into());
-        let most_written = write_ins.map_or(0, |_| fewest_written.saturating_add(marks));
+        let max_write_ins = write_ins.map_or(0, |_| min_write_ins.saturating_add(marks));
         let seats = usize::from(method.seats());
         let count =
             |is_wanted: &dyn Fn(u64) -> bool| fixed.iter().filter(|it| is_wanted(**it)).count();
-        let stays_out = |most: u64| most < self.needed || count(&|other| other > most) >= seats;
+        let stays_out = |max: u64| max < self.needed || count(&|other| other > max) >= seats;
         let stays_in = |votes: u64| {
-            let written_in = most_written.checked_div(votes).unwrap_or(0);
-            let written_in = usize::try_from(written_in).unwrap_or(usize::MAX);
-            let level = count(&|other| most(other) >= votes);
-            votes >= self.needed && level.saturating_add(written_in) <= seats
+            let write_in_rivals = max_write_ins.checked_div(votes).unwrap_or(0);
+            let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
+            let contenders = count(&|other| max(other) >= votes);
+            votes >= self.needed && contenders.saturating_add(write_in_rivals) <= seats
         };
         let mut lines = candidates.iter().zip(&fixed);
         lines.all(|(line, votes)| match line.seat {
             Seat::In => stays_in(*votes),
             Seat::Tied => false,
-            Seat::Short | Seat::Out | Seat::Never => stays_out(most(*votes)),
-        }) && (stays_out(most_written) || fewest_written >= self.needed && count(&stays_in) < seats)
+            Seat::Short | Seat::Out | Seat::Never => stays_out(max(*votes)),
+        }) && (stays_out(max_write_ins) || min_write_ins >= self.needed && count(&stays_in) < seats)
     }
 }

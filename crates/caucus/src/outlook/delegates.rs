@@ -33,7 +33,7 @@ pub(super) fn can_change(
     }
     for unit in open {
         let groups = rules.groups().iter().enumerate();
-        let votes = groups.map(|(place, it)| (it.id.clone(), Sde::of_number(unit.given(place))));
+        let votes = groups.map(|(index, it)| (it.id.clone(), Sde::of_number(unit.current(index))));
         fixed.remove(roster.district_of(rules, unit.unit), &votes.collect());
     }
     let limit = |district: Option<&DistrictId>| {
@@ -53,25 +53,25 @@ pub(super) fn can_change(
     let mut districts = rule.districts.iter();
     districts.any(|(id, seats)| match fixed.districts.get(id) {
         Some(votes) => {
-            limit(Some(id)) > 0 && differ(rule, &extremes(votes, limit(Some(id))), *seats)
+            limit(Some(id)) > 0 && outcomes_differ(rule, &extremes(votes, limit(Some(id))), *seats)
         }
-        None => differ(rule, &statewide, *seats),
+        None => outcomes_differ(rule, &statewide, *seats),
     }) || [rule.at_large, rule.leaders]
         .into_iter()
-        .any(|seats| differ(rule, &statewide, seats))
+        .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
 fn extremes(fixed: &Votes, limit: u64) -> Vec<Votes> {
-    let raised = fixed.iter().map(|(group, own)| {
+    let raised = fixed.iter().map(|(group, count)| {
         let mut votes = fixed.clone();
-        votes.insert(group.clone(), own.plus(&Sde::of_number(limit)));
+        votes.insert(group.clone(), count.plus(&Sde::of_number(limit)));
         votes
     });
     raised.chain([fixed.clone()]).collect()
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.
-fn differ(rule: &Delegation, extremes: &[Votes], seats: Delegates) -> bool {
+fn outcomes_differ(rule: &Delegation, extremes: &[Votes], seats: Delegates) -> bool {
     let outcomes = extremes.iter().map(|votes| {
         let (allocation, qualified) = (rule.allocate(votes, seats), rule.qualified(votes));
         let groups = || qualified.iter().map(|(group, _)| *group);

@@ -18,10 +18,10 @@ pub(super) struct OpenUnit<'a> {
     pub(super) unit: &'a Unit,
     pub(super) worksheet: Option<&'a Worksheet>,
     pub(super) kind: OpenKind,
-    given: Vec<u64>,
+    current: Vec<u64>,
     /// The most that its answer can give to one group. `None` if it is not known how many people may vote
     /// there.
-    most: Option<u64>,
+    max: Option<u64>,
     /// The least and the most that each group can have after a game of chance, if only that is open.
     chance: Option<Vec<(u64, u64)>>,
 }
@@ -31,7 +31,7 @@ pub(super) struct OpenPool<'a> {
     pub(super) pool: &'a Pool,
     pub(super) rows: Option<&'a [ResultRow]>,
     /// The most that one group can have of the pool, if a site's attendance is open.
-    pub(super) most: Sde,
+    pub(super) max: Sde,
     pub(super) units: Vec<OpenUnit<'a>>,
 }
 
@@ -46,7 +46,7 @@ impl<'a> OpenUnit<'a> {
         } = *state;
         let result = rules.form().result();
         let groups = || rules.groups().iter().map(|group| &group.id);
-        let given: Vec<u64> = groups()
+        let current: Vec<u64> = groups()
             .map(|group| worksheet.map_or(0, |worksheet| worksheet.of_group(result, group)))
             .collect();
         let (kind, chance) = match (standing, worksheet) {
@@ -54,7 +54,7 @@ impl<'a> OpenUnit<'a> {
             (Standing::Held, Some(_)) => (OpenKind::Held, None),
             (Standing::Received | Standing::Verified, Some(worksheet)) => match dispute {
                 Dispute::Open => (OpenKind::Disputed, None),
-                Dispute::Settled => (OpenKind::Chance, Some(chance(rules, unit, worksheet)?)),
+                Dispute::Settled => (OpenKind::Chance, Some(tie_ranges(rules, unit, worksheet)?)),
             },
         };
         let size = match &unit.kind {
@@ -62,86 +62,86 @@ impl<'a> OpenUnit<'a> {
             Kind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
             Kind::Satellite { .. } => Some(0),
         };
-        let written = |sheet| rules.least_ballots(sheet, result).max(rules.base_of(sheet));
+        let ballots = |sheet| rules.min_ballots(sheet, result).max(rules.base_of(sheet));
         Some(Self {
             unit,
             worksheet,
             kind,
-            given,
-            most: size.map(|size| size.max(worksheet.map_or(0, written))),
+            current,
+            max: size.map(|size| size.max(worksheet.map_or(0, ballots))),
             chance,
         })
     }
 
     /// Whether there is no known limit to what its answer may give.
     pub(super) const fn is_unbounded(&self) -> bool {
-        self.most.is_none()
+        self.max.is_none()
     }
 
     /// The most votes that an answer may give to one group, or add to the base of a threshold.
     pub(super) const fn limit(&self) -> Option<u64> {
-        self.most
+        self.max
     }
 
     /// What its figures give to a group now.
-    pub(super) fn given(&self, place: usize) -> u64 {
-        self.given.get(place).copied().unwrap_or(0)
+    pub(super) fn current(&self, index: usize) -> u64 {
+        self.current.get(index).copied().unwrap_or(0)
     }
 
     /// The most that an answer can take from the leader's margin over the rival. 0 if there is no known limit.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> u64 {
-        let given = |place| self.given(place);
-        let (least, most) = match &self.chance {
-            None => match self.most {
-                Some(most) => (0, most),
+        let current = |index| self.current(index);
+        let (min, max) = match &self.chance {
+            None => match self.max {
+                Some(max) => (0, max),
                 None => return 0,
             },
             Some(chance) => {
-                let range = |place: usize| chance.get(place).copied();
-                let least = range(leader).map_or_else(|| given(leader), |(least, _)| least);
+                let range = |index: usize| chance.get(index).copied();
+                let min = range(leader).map_or_else(|| current(leader), |(min, _)| min);
                 (
-                    least,
-                    range(rival).map_or_else(|| given(rival), |(_, most)| most),
+                    min,
+                    range(rival).map_or_else(|| current(rival), |(_, max)| max),
                 )
             }
         };
-        let lost = given(leader).saturating_sub(least);
-        lost.saturating_add(most.saturating_sub(given(rival)))
+        let lost = current(leader).saturating_sub(min);
+        lost.saturating_add(max.saturating_sub(current(rival)))
     }
 }
 
 impl OpenPool<'_> {
     /// The first reason for which a site's attendance is open, and with it the whole pool.
-    pub(super) fn moves_whole(&self) -> Option<OpenKind> {
+    pub(super) fn whole_pool_kind(&self) -> Option<OpenKind> {
         let kinds = self.units.iter().map(|unit| unit.kind);
         kinds.filter(|kind| *kind != OpenKind::Chance).min()
     }
 
     /// How much the leader's margin over the rival shrinks if the whole pool goes to the rival.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> Sde {
-        let now = |place: usize| {
-            let row = self.rows.and_then(|rows| rows.get(place));
+        let worth = |index: usize| {
+            let row = self.rows.and_then(|rows| rows.get(index));
             row.map(|row| row.sde.clone()).unwrap_or_default()
         };
-        let most = self.most.minus(&now(rival)).unwrap_or_default();
-        most.plus(&now(leader))
+        let max = self.max.minus(&worth(rival)).unwrap_or_default();
+        max.plus(&worth(leader))
     }
 }
 
 /// What one group would have of the pool if all of the pool's people had been at this site. That is more than the pool
 /// is worth if the site's sheet awards too many delegates.
-pub(super) fn most_of(rules: &Rules, pool: &Pool, state: &UnitState<'_>) -> Sde {
+pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitState<'_>) -> Sde {
     let Some(worksheet) = state.worksheet else {
         return Sde::zero();
     };
     let elect = delegates_to_elect(rules, state.unit, rules.attendees(worksheet));
-    let given = Delegates::of_sum(worksheet.total(rules.form().result()));
-    Sde::precinct(given, pool.worth, elect)
+    let current = Delegates::of_sum(worksheet.total(rules.form().result()));
+    Sde::precinct(current, pool.worth, elect)
 }
 
 /// The least and the most delegates that each group can have after a game of chance that is due and not recorded, in
 /// the order of the rules. `None` if there is no such game.
-fn chance(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Option<Vec<(u64, u64)>> {
+fn tie_ranges(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Option<Vec<(u64, u64)>> {
     let Award::TieToBreak(tie) = award(rules, unit, worksheet) else {
         return None;
     };

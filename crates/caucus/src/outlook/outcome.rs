@@ -55,8 +55,8 @@ pub fn can_change(
     let sheets = sheets.filter_map(|it| Some((it.unit, it.worksheet?, it.standing)));
     let totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     let scale = Scale::of(roster.counties());
-    let night = OutlookInput::new(rules, roster, &scale, &totals, results, units);
-    Ok(!ranking.being_checked().is_empty() || night.can_overtake(&OutlookArea::Statewide, ranking))
+    let input = OutlookInput::new(rules, roster, &scale, &totals, results, units);
+    Ok(!ranking.being_checked().is_empty() || input.can_overtake(&OutlookArea::Statewide, ranking))
 }
 
 /// Whether these units can change the national delegates of a count with these results.
@@ -106,7 +106,7 @@ impl OutlookInput<'_> {
             || ranking.threshold().is_some()
             || outlook.questions.is_empty()
         {
-            outlook.questions = limits(&open);
+            outlook.questions = limit_questions(&open);
         }
         if has_other_rival {
             outlook.decision = Decision::NotDecidableYet;
@@ -136,7 +136,7 @@ impl OutlookInput<'_> {
         };
         self.unbounded(area) > 0
             || others.iter().any(|line| {
-                let open = self.sizes(area, first.place, line.place).total();
+                let open = self.open_sizes(area, first.place, line.place).total();
                 open > Sde::zero() && first.total <= line.total.plus(&open)
             })
     }
@@ -148,15 +148,15 @@ impl OutlookInput<'_> {
         let pairs = seated.iter().filter(|_| ranking.in_favour().is_none());
         let pairs = pairs.flat_map(|ahead| others.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
-            let open = self.sizes(&OutlookArea::Statewide, ahead.place, behind.place);
-            let reach = behind.total.plus(&open.total()).floor();
-            i128::from(ahead.total.floor()).saturating_sub(reach.into())
+            let open = self.open_sizes(&OutlookArea::Statewide, ahead.place, behind.place);
+            let best_case = behind.total.plus(&open.total()).floor();
+            i128::from(ahead.total.floor()).saturating_sub(best_case.into())
         })
     }
 
     fn open_precincts(&self, area: &OutlookArea) -> Vec<&OpenUnit<'_>> {
         let counties = self.counties.values();
-        let counties = counties.filter(|(county, ..)| area.has(county.district.as_ref()));
+        let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);
         units
             .filter(|it| !self.roster.is_test_line(it.unit))
@@ -165,7 +165,7 @@ impl OutlookInput<'_> {
 }
 
 /// The open precincts with their limits, the largest first.
-fn limits(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
+fn limit_questions(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
         kind: unit.kind,

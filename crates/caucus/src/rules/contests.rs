@@ -63,7 +63,7 @@ pub(super) enum Extent {
         parts: Vec<Arc<Rules>>,
         sheets: Arc<BTreeMap<SheetId, Rules>>,
         /// The id, if these are the rules of a sheet.
-        own: Option<SheetId>,
+        own_id: Option<SheetId>,
     },
 }
 
@@ -109,8 +109,9 @@ impl Rules {
 
     /// One count for each contest, in the order of the paper. Rules without contests are their own only part.
     pub fn parts(&self) -> impl Iterator<Item = &Self> + Clone {
-        let own = (!self.has_contests()).then_some(self);
-        own.into_iter()
+        let single = (!self.has_contests()).then_some(self);
+        single
+            .into_iter()
             .chain(self.shared_parts().iter().map(Arc::as_ref))
     }
 
@@ -121,20 +122,20 @@ impl Rules {
     }
 
     /// The count of the contest with this id, or else with this name in any case and with any punctuation.
-    pub fn part_named(&self, written: &str) -> Option<&Self> {
-        let plain = |text: &str| {
+    pub fn part_named(&self, name: &str) -> Option<&Self> {
+        let fold = |text: &str| {
             let words = text
                 .split(|it: char| !it.is_alphanumeric())
                 .filter(|it| !it.is_empty());
             words.map(str::to_lowercase).collect::<Vec<_>>()
         };
-        let only = |is_meant: &dyn Fn(&ContestHeading) -> bool| {
-            let mut parts = self.parts().filter(|it| it.contest().is_some_and(is_meant));
+        let unique_part = |is_match: &dyn Fn(&ContestHeading) -> bool| {
+            let mut parts = self.parts().filter(|it| it.contest().is_some_and(is_match));
             parts.next().filter(|_| parts.next().is_none())
         };
-        only(&|it| it.id.as_str() == written)
-            .or_else(|| only(&|it| it.name == written))
-            .or_else(|| only(&|it| plain(&it.name) == plain(written)))
+        unique_part(&|it| it.id.as_str() == name)
+            .or_else(|| unique_part(&|it| it.name == name))
+            .or_else(|| unique_part(&|it| fold(&it.name) == fold(name)))
     }
 
     /// The `each` numbers that this contest has. Empty unless these rules are a part.
@@ -187,7 +188,7 @@ impl Rules {
 
     /// Whether these are the rules of a sheet on which only some voters have the contest `part`.
     pub fn splits(&self, part: &Self) -> bool {
-        part.is_split_on(self.own_sheet())
+        part.is_split_on(self.sheet_id())
     }
 
     /// Whether this contest is split on any sheet.
@@ -209,7 +210,7 @@ impl Rules {
     }
 
     fn bracket_of(&self, part: &Self) -> Option<ContestId> {
-        part.split_on()?.get(self.own_sheet()?).copied()
+        part.split_on()?.get(self.sheet_id()?).copied()
     }
 
     pub(crate) fn is_split_on(&self, sheet: Option<&SheetId>) -> bool {
@@ -224,9 +225,9 @@ impl Rules {
         }
     }
 
-    const fn own_sheet(&self) -> Option<&SheetId> {
+    const fn sheet_id(&self) -> Option<&SheetId> {
         match &self.extent {
-            Extent::Several { own, .. } => own.as_ref(),
+            Extent::Several { own_id, .. } => own_id.as_ref(),
             Extent::Single | Extent::Part { .. } => None,
         }
     }
@@ -341,13 +342,14 @@ impl Rules {
             let split_on = outline.splits.remove(&heading.id).unwrap_or_default();
             Arc::new(bare.new_part(heading, groups, terms, split_on))
         });
-        let whole = bare.joined(parts.collect(), BTreeMap::new(), None);
+        let whole = bare.join_parts(parts.collect(), BTreeMap::new(), None);
         let sheets = outline.sheets.into_iter().map(|(id, contests)| {
             let parts = contests.into_iter().filter_map(|id| whole.part(id));
-            let sheet = bare.joined(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
+            let sheet =
+                bare.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
             (id, sheet)
         });
-        bare.joined(whole.shared_parts().to_vec(), sheets.collect(), None)
+        bare.join_parts(whole.shared_parts().to_vec(), sheets.collect(), None)
     }
 
     /// Passes a changed heading on to the parts and sheets.
@@ -368,7 +370,7 @@ impl Rules {
         split_on: Splits,
     ) -> Self {
         Self {
-            form: self.form.of_contest(terms.omitted),
+            form: self.form.for_contest(terms.omitted),
             method: terms.method,
             delegation: terms.delegation,
             groups,
@@ -383,11 +385,11 @@ impl Rules {
         }
     }
 
-    fn joined(
+    fn join_parts(
         &self,
         parts: Vec<Arc<Self>>,
         sheets: BTreeMap<SheetId, Self>,
-        own: Option<SheetId>,
+        own_id: Option<SheetId>,
     ) -> Self {
         let mut groups = Vec::new();
         for part in &parts {
@@ -401,7 +403,11 @@ impl Rules {
         let sheets = Arc::new(sheets);
         Self {
             groups,
-            extent: Extent::Several { parts, sheets, own },
+            extent: Extent::Several {
+                parts,
+                sheets,
+                own_id,
+            },
             ..self.clone()
         }
     }
@@ -423,10 +429,10 @@ impl Rules {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }
         }
-        let own = self
-            .own_sheet()
+        let own_id = self
+            .sheet_id()
             .filter(|_| self.parts().any(|part| self.splits(part)));
-        for (id, sheet) in self.sheets().chain(own.map(|id| (id, self))) {
+        for (id, sheet) in self.sheets().chain(own_id.map(|id| (id, self))) {
             write!(f, "sheet {id}")?;
             let parts = sheet
                 .parts()

@@ -74,7 +74,7 @@ impl Delegation {
         let others = others.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
         parts.extend(others.map(|(seats, name)| format!("{seats} {name}")));
         let total = counted(self.total(), "national delegate");
-        let (total, place) = if self.total() == self.at_large {
+        let (total, scope) = if self.total() == self.at_large {
             (total, "")
         } else {
             let parts = listed(&parts, "and");
@@ -84,18 +84,18 @@ impl Delegation {
             )
         };
         let takes_all = self.takes_all.map(|it| {
-            let whose = if place.is_empty() {
+            let owner = if scope.is_empty() {
                 "the"
             } else {
                 "the whole state's"
             };
             format!(
-                "A candidate with {} of {whose} votes takes all",
+                "A candidate with {} of {owner} votes takes all",
                 it.in_words()
             )
         });
         let sharers = match self.threshold {
-            Some(it) => format!("candidates with {} of the votes{place}", it.in_words()),
+            Some(it) => format!("candidates with {} of the votes{scope}", it.in_words()),
             None => "candidates".into(),
         };
         let start = takes_all.as_ref().map_or("The", |_| "Otherwise the");

@@ -39,7 +39,7 @@ impl Rules {
     }
 
     pub(crate) fn add_group(&mut self, id: &GroupId, name: &str) -> Result<(), String> {
-        let mut wider = self.clone();
+        let mut extended = self.clone();
         let is_new = if self.has_contests() {
             let mut outline = self.outline();
             let Some((_, groups, Some(group))) = contest_of(&mut outline, id) else {
@@ -48,16 +48,16 @@ impl Rules {
                 ));
             };
             let is_new = insert(groups, group, name);
-            wider = wider.with_outline(outline);
+            extended = extended.with_outline(outline);
             is_new
         } else {
-            insert(&mut wider.groups, id.clone(), name)
+            insert(&mut extended.groups, id.clone(), name)
         };
         if !is_new {
             return Err(format!("a candidate has the id `{id}` already"));
         }
         // The parser has the limits on groups and cells.
-        *self = Self::parse(&wider.to_string()).map_err(|error| error.what)?;
+        *self = Self::parse(&extended.to_string()).map_err(|error| error.what)?;
         Ok(())
     }
 }
@@ -80,10 +80,10 @@ fn rename(groups: &mut [Group], id: &GroupId, name: &str) -> Option<String> {
 
 /// Returns whether the id is new.
 fn insert(groups: &mut Vec<Group>, id: GroupId, name: &str) -> bool {
-    let Err(place) = groups.binary_search_by(|group| group.id.cmp(&id)) else {
+    let Err(index) = groups.binary_search_by(|group| group.id.cmp(&id)) else {
         return false;
     };
     let name = name.into();
-    groups.insert(place, Group { id, name });
+    groups.insert(index, Group { id, name });
     true
 }

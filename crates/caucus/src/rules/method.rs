@@ -100,7 +100,7 @@ impl Method {
     }
 
     /// The method that ranks a count. A threshold applies only to all votes, so a partial count has none.
-    pub(crate) fn applied(self) -> Self {
+    pub(crate) fn effective(self) -> Self {
         let needs = self.needs.filter(|_| !self.is_partial);
         Self { needs, ..self }
     }
@@ -163,11 +163,11 @@ impl Needs {
     /// Whether `part` of `all` is enough. Zero never is.
     pub(crate) fn is_reached(self, part: &Sde, all: &Sde) -> bool {
         let times = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
-        let (own, needed) = (
+        let (actual, needed) = (
             times(part, self.share.denominator()),
             times(all, self.share.numerator()),
         );
-        *part > Sde::zero() && (own > needed || self.is_inclusive && own == needed)
+        *part > Sde::zero() && (actual > needed || self.is_inclusive && actual == needed)
     }
 
     /// Votes as a percentage of the base. It has more than one decimal if rounding would carry it across the threshold.

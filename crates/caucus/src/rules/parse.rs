@@ -28,9 +28,9 @@ const MAX_LINES: usize = MAX_GROUPS;
 impl Rules {
     /// Reads a rule file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
-        let mut lines = Lines::of(text)?;
-        lines.exactly(HEADING)?;
-        let title = one(&mut lines, "title", "a title", parse_name)?;
+        let mut lines = Lines::new(text)?;
+        lines.expect_line(HEADING)?;
+        let title = required(&mut lines, "title", "a title", parse_name)?;
         let number = "a telephone number";
         let telephone = optional(&mut lines, "telephone", number, Telephone::parse)?;
         let time = "a time such as 2020-02-03T20:30-06:00";
@@ -38,9 +38,9 @@ impl Rules {
         let has_embargo = embargo(&mut lines, first_results.as_ref())?;
         let has_safeguards = safeguards(&mut lines)?;
         let (form, award, first_pool) = form_and_award(&mut lines)?;
-        let method = method::of_only_count(&mut lines, &form, award.is_some())?;
+        let method = method::read_top_level(&mut lines, &form, award.is_some())?;
         let delegation = delegation::read(&mut lines)?;
-        if delegation.is_some() && lines.after("contest").is_some() {
+        if delegation.is_some() && lines.peek_after("contest").is_some() {
             return Err(lines.error("write the `delegates` lines below their `contest` line"));
         }
         let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
@@ -48,9 +48,9 @@ impl Rules {
             Some(_) => national(&mut lines)?,
             None => None,
         };
-        lines.end("the end of the file")?;
+        lines.expect_end("the end of the file")?;
         if let (Some(national), Some(award)) = (&national, &award) {
-            districts_are_listed(first_pool, &award.pools, national)?;
+            check_districts(first_pool, &award.pools, national)?;
         }
         let rules = Self {
             title,
@@ -87,7 +87,7 @@ fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u3
     if form::is_next(lines) {
         let form = form::read(lines)?;
         let award = lines
-            .after("award")
+            .peek_after("award")
             .map(|_| form::award(lines, &form))
             .transpose()?;
         return Ok((form, award, 0));
@@ -113,7 +113,7 @@ fn groups_or_contests(
     form: &Form,
     award: Option<&AwardRules>,
 ) -> Result<(Vec<Group>, Option<Outline>), LineError> {
-    if lines.after("contest").is_some() {
+    if lines.peek_after("contest").is_some() {
         if award.is_some() {
             return Err(lines.error("rules that award delegates cannot have `contest` lines"));
         }
@@ -125,7 +125,7 @@ fn groups_or_contests(
     let first = lines.number();
     let groups = groups(lines)?;
     if form.is_written() {
-        form::fits(form, first, &groups)?;
+        form::check_size(form, first, &groups)?;
     }
     Ok((groups, None))
 }
@@ -161,55 +161,55 @@ fn safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
 /// Reads the rules for viability and rounding.
 fn thresholds(lines: &mut Lines<'_>) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {
     let viability = viability(lines)?;
-    let rounding = one(lines, "rounding", "`up` or `down`", Rounding::parse)?;
-    let half = one(lines, "half", "`up` or `down`", Half::parse)?;
+    let rounding = required(lines, "rounding", "`up` or `down`", Rounding::parse)?;
+    let half = required(lines, "half", "`up` or `down`", Half::parse)?;
     Ok((viability, rounding, half))
 }
 
 /// Reads a line `word <value>` if it comes next.
 fn optional<T>(
     lines: &mut Lines<'_>,
-    word: &str,
+    keyword: &str,
     what: &str,
     parse: impl Fn(&str) -> Option<T>,
 ) -> Result<Option<T>, LineError> {
-    match lines.after(word) {
-        Some(_) => one(lines, word, what, parse).map(Some),
+    match lines.peek_after(keyword) {
+        Some(_) => required(lines, keyword, what, parse).map(Some),
         None => Ok(None),
     }
 }
 
 /// Reads one line `word <value>`.
-fn one<T>(
+fn required<T>(
     lines: &mut Lines<'_>,
-    word: &str,
+    keyword: &str,
     what: &str,
     parse: impl FnOnce(&str) -> Option<T>,
 ) -> Result<T, LineError> {
-    let Some(rest) = lines.after(word) else {
-        return Err(lines.error(alloc::format!("expected `{word} …`")));
+    let Some(rest) = lines.peek_after(keyword) else {
+        return Err(lines.error(alloc::format!("expected `{keyword} …`")));
     };
     let value = field(Some(rest), what, parse)
-        .map_err(|what| lines.error(alloc::format!("`{word}`: {what}")))?;
+        .map_err(|what| lines.error(alloc::format!("`{keyword}`: {what}")))?;
     lines.advance();
     Ok(value)
 }
 
 /// Reads all lines `word …` with `read`, at most [`MAX_LINES`]. They must ascend strictly by `key`.
-fn many<T, K: Ord>(
+fn repeated<T, K: Ord>(
     lines: &mut Lines<'_>,
-    word: &str,
+    keyword: &str,
     key: impl Fn(&T) -> K,
     read: impl Fn(&str) -> Result<T, String>,
 ) -> Result<Vec<T>, LineError> {
     let mut items: Vec<T> = Vec::new();
-    while let Some(rest) = lines.after(word) {
+    while let Some(rest) = lines.peek_after(keyword) {
         if items.len() == MAX_LINES {
-            return Err(lines.error(alloc::format!("at most {MAX_LINES} `{word}` lines")));
+            return Err(lines.error(alloc::format!("at most {MAX_LINES} `{keyword}` lines")));
         }
-        let item = read(rest).map_err(|what| lines.error(alloc::format!("`{word}`: {what}")))?;
+        let item = read(rest).map_err(|what| lines.error(alloc::format!("`{keyword}`: {what}")))?;
         if items.last().is_some_and(|last| key(last) >= key(&item)) {
-            return Err(lines.error(alloc::format!("`{word}` lines must ascend, each once")));
+            return Err(lines.error(alloc::format!("`{keyword}` lines must ascend, each once")));
         }
         items.push(item);
         lines.advance();
@@ -219,13 +219,13 @@ fn many<T, K: Ord>(
 
 fn viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
     let first = lines.number();
-    let steps = many(
+    let steps = repeated(
         lines,
         "viability",
         |step: &ViabilityStep| step.from,
         |rest| {
             let mut words = rest.splitn(2, ' ');
-            let from = elected(words.next())?;
+            let from = parse_elected(words.next())?;
             let rule = field(words.next(), "`whole-room` or a share", |text| match text {
                 "whole-room" => Some(ViabilityRule::WholeRoom),
                 share => Share::parse(share).map(ViabilityRule::Share),
@@ -234,13 +234,13 @@ fn viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
         },
     )?;
     match steps.first() {
-        Some(step) if step.from.get() == 1 => whole_room_elects_one(first, steps),
+        Some(step) if step.from.get() == 1 => check_whole_room(first, steps),
         Some(_) | None => Err(LineError::new(first, "expected `viability 1 …` first")),
     }
 }
 
 /// R8: the whole room elects one delegate, so `whole-room` must apply to one delegate only.
-fn whole_room_elects_one(
+fn check_whole_room(
     first: u32,
     steps: Vec<ViabilityStep>,
 ) -> Result<Vec<ViabilityStep>, LineError> {
@@ -257,14 +257,14 @@ fn whole_room_elects_one(
 
 fn satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
     let first = lines.number();
-    let steps = many(
+    let steps = repeated(
         lines,
         "satellite",
         |step: &SatelliteStep| step.from,
         |rest| {
             let mut words = rest.splitn(2, ' ');
             let from = field(words.next(), "a number of attendees", People::parse)?;
-            let delegates = elected(words.next())?;
+            let delegates = parse_elected(words.next())?;
             Ok(SatelliteStep { from, delegates })
         },
     )?;
@@ -284,7 +284,7 @@ fn satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
 }
 
 fn pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
-    many(
+    repeated(
         lines,
         "pool",
         |pool: &Pool| pool.id.clone(),
@@ -309,7 +309,7 @@ fn pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
 }
 
 /// Checks that the district of every pool has a `national district` line.
-fn districts_are_listed(first: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
+fn check_districts(first: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
     for (line, pool) in (first..).zip(pools) {
         let Some(district) = &pool.district else {
             continue;
@@ -330,7 +330,7 @@ fn districts_are_listed(first: u32, pools: &[Pool], national: &National) -> Resu
 
 fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     let first = lines.number();
-    let groups = many(
+    let groups = repeated(
         lines,
         "group",
         |group: &Group| group.id.clone(),
@@ -355,10 +355,13 @@ fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
 }
 
 /// Reads the lines `word DISTRICT DELEGATES`.
-fn districts(lines: &mut Lines<'_>, word: &str) -> Result<Vec<(DistrictId, Delegates)>, LineError> {
-    many(
+fn districts(
+    lines: &mut Lines<'_>,
+    keyword: &str,
+) -> Result<Vec<(DistrictId, Delegates)>, LineError> {
+    repeated(
         lines,
-        word,
+        keyword,
         |row: &(DistrictId, Delegates)| row.0.clone(),
         |rest| {
             let mut words = rest.splitn(2, ' ');
@@ -377,14 +380,14 @@ fn national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
     let count = "a number of delegates";
     Ok(Some(National {
         districts,
-        at_large: one(lines, "national at-large", count, Delegates::parse)?,
-        leaders: one(lines, "national leaders", count, Delegates::parse)?,
-        share: one(lines, "national share", "a share", Share::parse)?,
+        at_large: required(lines, "national at-large", count, Delegates::parse)?,
+        leaders: required(lines, "national leaders", count, Delegates::parse)?,
+        share: required(lines, "national share", "a share", Share::parse)?,
     }))
 }
 
 /// The delegates that a unit elects.
-fn elected(text: Option<&str>) -> Result<Delegates, String> {
+fn parse_elected(text: Option<&str>) -> Result<Delegates, String> {
     field(text, "a number of delegates from 1 to 10000", |text| {
         Delegates::parse(text).filter(|count| (1..=MAX_DELEGATES).contains(&count.get()))
     })

@@ -77,7 +77,7 @@ impl ContestDelegates {
         reports: &[(&Unit, &Worksheet)],
     ) -> Vec<Self> {
         let parts = records.rules.parts().filter(|it| it.delegation().is_some());
-        let words = |part, sheets| {
+        let describe = |part, sheets| {
             with_full_stops(
                 ranking(records, part, sheets)
                     .iter()
@@ -89,8 +89,8 @@ impl ContestDelegates {
                 .contest()
                 .map_or_else(|| part.title(), |it| &it.name)
                 .to_owned(),
-            true_delegates: words(part, papers),
-            current_delegates: words(part, reports),
+            true_delegates: describe(part, papers),
+            current_delegates: describe(part, reports),
         });
         contests.collect()
     }

@@ -113,25 +113,27 @@ impl Score {
         let (done, left_out, units) = (
             journal.steps(),
             journal.left_out(),
-            played(plan, journal, records),
+            played_units(plan, journal, records),
         );
         let results = || done.values().map(|(_, step)| *step);
         let waits = || results().filter_map(|step| step.leaf.map(|_| step.took_ms));
-        let count = |is: fn(&PlayedUnit<'_>) -> bool| units.iter().filter(|unit| is(unit)).count();
+        let count = |predicate: fn(&PlayedUnit<'_>) -> bool| {
+            units.iter().filter(|unit| predicate(unit)).count()
+        };
         let papers: Vec<_> = units
             .iter()
-            .map(|it| (&it.part.unit, &it.part.paper))
+            .map(|it| (&it.unit_plan.unit, &it.unit_plan.paper))
             .collect();
         let reports: Vec<_> = units
             .iter()
-            .filter_map(|it| Some((&it.part.unit, it.record.current()?)))
+            .filter_map(|it| Some((&it.unit_plan.unit, it.record.current()?)))
             .collect();
         let to_play = plan
             .steps()
             .into_iter()
             .filter(|step| !left_out.contains(step.unit.as_str()));
-        let ids = plan.units.iter().map(|part| &part.unit.id);
-        let unflagged = units.iter().filter(|unit| unit.has_passed_the_rules());
+        let ids = plan.units.iter().map(|unit_plan| &unit_plan.unit.id);
+        let unflagged = units.iter().filter(|unit| unit.escaped_review());
         let first = records.rules.parts().next().unwrap_or(&records.rules);
         let mut score = Self {
             system: Verdict::Unfinished,
@@ -151,10 +153,12 @@ impl Score {
                 .cloned()
                 .collect(),
             outages: journal.outages(),
-            unflagged_contradictions: unflagged.map(|it| it.part.unit.id.to_string()).collect(),
+            unflagged_contradictions: unflagged
+                .map(|it| it.unit_plan.unit.id.to_string())
+                .collect(),
             totals,
             kinds: by_task(&units),
-            flagged_without_mistake: count(|it| it.part.mistake.is_none() && it.was_flagged()),
+            flagged_without_mistake: count(|it| it.unit_plan.mistake.is_none() && it.was_flagged()),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(PlayedUnit::miss).collect(),
             true_leaders: leaders(records, first, &papers),
@@ -163,11 +167,11 @@ impl Score {
             delegates: ContestDelegates::all(records, &papers, &reports),
         };
         score.misses.sort_by_key(|miss| miss.state);
-        score.judge();
+        score.set_verdicts();
         score
     }
 
-    fn judge(&mut self) {
+    fn set_verdicts(&mut self) {
         if self.steps_to_come == 0 && self.units > 0 {
             self.system = Verdict::Passed;
             self.headquarters = if self.misses.is_empty() {
@@ -189,23 +193,27 @@ impl Score {
     }
 }
 
-fn played<'a>(plan: &'a Plan, journal: &Journal, records: &'a Records) -> Vec<PlayedUnit<'a>> {
+fn played_units<'a>(
+    plan: &'a Plan,
+    journal: &Journal,
+    records: &'a Records,
+) -> Vec<PlayedUnit<'a>> {
     let mut first_steps = BTreeMap::new();
     for (time, step) in journal.steps().into_values() {
         first_steps
             .entry(step.unit.as_str())
             .or_insert((time, step.leaf));
     }
-    let played = plan.units.iter().filter_map(|part| {
-        let (began, report) = *first_steps.get(part.unit.id.as_str())?;
+    let played_units = plan.units.iter().filter_map(|unit_plan| {
+        let (started_at, report) = *first_steps.get(unit_plan.unit.id.as_str())?;
         Some(PlayedUnit {
-            part,
-            record: records.units.get(&part.unit.id)?,
-            began,
+            unit_plan,
+            record: records.units.get(&unit_plan.unit.id)?,
+            started_at,
             report,
         })
     });
-    played.collect()
+    played_units.collect()
 }
 
 fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
@@ -214,13 +222,13 @@ fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {
         .into_iter()
         .chain([Task::Call, Task::Photograph]);
     let scores = tasks.map(|kind| {
-        let of_kind = || units.iter().filter(|unit| unit.task() == Some(kind));
-        let repairs: Vec<u64> = of_kind().filter_map(PlayedUnit::repaired_after).collect();
+        let matching = || units.iter().filter(|unit| unit.task() == Some(kind));
+        let repairs: Vec<u64> = matching().filter_map(PlayedUnit::repair_seconds).collect();
         let needs_review = matches!(kind, Task::Planted(mistake) if mistake.needs_review());
         TaskScore {
             kind,
-            planted: of_kind().count(),
-            flagged: needs_review.then(|| of_kind().filter(|unit| unit.was_flagged()).count()),
+            planted: matching().count(),
+            flagged: needs_review.then(|| matching().filter(|unit| unit.was_flagged()).count()),
             repaired: repairs.len(),
             median_seconds: percentile(repairs, 50),
         }

@@ -42,7 +42,7 @@ impl TotalsCheck {
         let rules = &records.rules;
         let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
         let part = part.or_else(|| rules.parts().next()).unwrap_or(rules);
-        let (reports, sums) = add(records, part);
+        let (reports, sums) = sum_reports(records, part);
         let mut differences = compare(sums, export)
             .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);
         if let Some(contest) = part.contest() {
@@ -66,7 +66,7 @@ impl TotalsCheck {
 }
 
 /// The number of all published reports, and their sums in one contest.
-fn add(records: &Records, part: &Rules) -> (usize, Sums) {
+fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
     let (mut reports, mut sums) = (0, Sums::new());
     for unit in records.roster.units() {
         let record = records
@@ -92,8 +92,8 @@ fn add(records: &Records, part: &Rules) -> (usize, Sums) {
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
             let state = is_precinct.then_some(("state", ""));
-            for (level, place) in state.into_iter().chain([(level, unit.kind.area())]) {
-                let key = [level, place, group, cell.column.as_str()].map(str::to_owned);
+            for (level, area) in state.into_iter().chain([(level, unit.kind.area())]) {
+                let key = [level, area, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);
             }
         }

@@ -51,20 +51,20 @@ pub enum MissState {
 
 /// A unit whose part has begun.
 pub(super) struct PlayedUnit<'a> {
-    pub(super) part: &'a UnitPlan,
+    pub(super) unit_plan: &'a UnitPlan,
     pub(super) record: &'a UnitRecord,
     /// When its first step was done, in Unix seconds.
-    pub(super) began: u64,
+    pub(super) started_at: u64,
     /// The leaf of its chair's first report.
     pub(super) report: Option<u64>,
 }
 
 impl PlayedUnit<'_> {
     pub(super) fn task(&self) -> Option<Task> {
-        self.part
+        self.unit_plan
             .mistake
             .map(Task::Planted)
-            .or(match self.part.channel {
+            .or(match self.unit_plan.channel {
                 Channel::Call => Some(Task::Call),
                 Channel::Photograph => Some(Task::Photograph),
                 Channel::Page { .. } | Channel::Nothing => None,
@@ -72,22 +72,22 @@ impl PlayedUnit<'_> {
     }
 
     pub(super) fn was_flagged(&self) -> bool {
-        self.record.versions.iter().any(is_held)
+        self.record.versions.iter().any(is_in_review)
     }
 
     pub(super) fn is_under_review(&self) -> bool {
-        self.record.versions.last().is_some_and(is_held)
+        self.record.versions.last().is_some_and(is_in_review)
     }
 
     /// Whether a contradiction was recorded without starting a review. A later review does not excuse that.
-    pub(super) fn has_passed_the_rules(&self) -> bool {
+    pub(super) fn escaped_review(&self) -> bool {
         let mut versions = self.record.versions.iter();
-        self.part.mistake == Some(Mistake::Contradiction)
-            && versions.any(|version| Some(version.leaf) == self.report && !is_held(version))
+        self.unit_plan.mistake == Some(Mistake::Contradiction)
+            && versions.any(|version| Some(version.leaf) == self.report && !is_in_review(version))
     }
 
     /// The seconds until the figures became true for good; `None` if they are not true now.
-    pub(super) fn repaired_after(&self) -> Option<u64> {
+    pub(super) fn repair_seconds(&self) -> Option<u64> {
         let is_true = |version: &&UnitVersion| {
             version
                 .figures
@@ -101,7 +101,7 @@ impl PlayedUnit<'_> {
             .rev()
             .take_while(is_true)
             .last()?;
-        Some(first.time.saturating_sub(self.began))
+        Some(first.time.saturating_sub(self.started_at))
     }
 
     pub(super) fn miss(&self) -> Option<Miss> {
@@ -114,8 +114,8 @@ impl PlayedUnit<'_> {
             Some(_) => MissState::Unnoticed,
         };
         Some(Miss {
-            unit: self.part.unit.id.to_string(),
-            name: self.part.unit.name.clone(),
+            unit: self.unit_plan.unit.id.to_string(),
+            name: self.unit_plan.unit.name.clone(),
             kind: self.task(),
             state,
             cells: cells.unwrap_or_default(),
@@ -124,13 +124,16 @@ impl PlayedUnit<'_> {
 
     fn wrong_cells(&self, sheet: &Worksheet) -> Vec<(Cell, u64, u64)> {
         let wrong = sheet.cells().iter().filter_map(|(cell, number)| {
-            let paper = self.part.paper.number(cell.column, cell.group.as_ref());
+            let paper = self
+                .unit_plan
+                .paper
+                .number(cell.column, cell.group.as_ref());
             (paper != *number).then(|| (cell.clone(), *number, paper))
         });
         wrong.collect()
     }
 }
 
-fn is_held(version: &UnitVersion) -> bool {
+fn is_in_review(version: &UnitVersion) -> bool {
     version.standing == Standing::Held
 }

@@ -6,7 +6,7 @@ use super::rooms::Strengths;
 use crate::random::Random;
 
 /// The sheet of one contest, with its further marks and only those voters who have the contest.
-pub(super) fn dealt(
+pub(super) fn apply_marks(
     random: &mut Random,
     (unit, sheet_rules): (&Unit, &Rules),
     part: &Rules,
@@ -20,14 +20,14 @@ pub(super) fn dealt(
             .count();
         let parts = u64::try_from(split).unwrap_or(u64::MAX).max(2);
         let percent = random.between(70, 100);
-        let own = sheet
+        let scaled = sheet
             .cells()
             .iter()
             .filter(|(cell, _)| part.whole_cell(cell).group.is_some());
-        let own: Vec<_> = own
+        let scaled: Vec<_> = scaled
             .map(|(cell, number)| (cell.clone(), number * percent / 100 / parts))
             .collect();
-        sheet = sheet.with(own);
+        sheet = sheet.with(scaled);
     }
     let Some(column) = part
         .form()
@@ -38,8 +38,8 @@ pub(super) fn dealt(
     else {
         return sheet;
     };
-    let further = further_marks(random, part, strengths, &sheet);
-    let cells = part.groups().iter().zip(further).map(|(group, marks)| {
+    let extra = extra_marks(random, part, strengths, &sheet);
+    let cells = part.groups().iter().zip(extra).map(|(group, marks)| {
         let number = sheet.number(column, Some(&group.id)) + marks;
         (Cell::of(column, &group.id), number)
     });
@@ -48,7 +48,7 @@ pub(super) fn dealt(
 }
 
 /// For each group, the marks that it gets from voters whose first mark is another group's.
-fn further_marks(
+fn extra_marks(
     random: &mut Random,
     part: &Rules,
     strengths: &Strengths,
@@ -59,7 +59,7 @@ fn further_marks(
         strength.copied().unwrap_or(0)
     });
     let strengths: Vec<u64> = candidates.collect();
-    let mut further = vec![0; strengths.len()];
+    let mut extra = vec![0; strengths.len()];
     let groups = part.groups().iter().enumerate();
     for (first, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
         for _ in 0..sheet.of_group(part.form().result(), &group.id) {
@@ -69,7 +69,7 @@ fn further_marks(
                 let Some(next) = random.weighted(&weights) else {
                     break;
                 };
-                further
+                extra
                     .get_mut(next)
                     .into_iter()
                     .for_each(|marks| *marks += 1);
@@ -77,5 +77,5 @@ fn further_marks(
             }
         }
     }
-    further
+    extra
 }

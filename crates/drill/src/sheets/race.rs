@@ -15,10 +15,12 @@ impl<'r> Race<'r> {
     /// The race of each contest that has two candidates.
     pub(crate) fn all(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
         let parts = rules.parts();
-        parts.filter_map(|part| Self::of(part, sheets)).collect()
+        parts
+            .filter_map(|part| Self::for_contest(part, sheets))
+            .collect()
     }
 
-    fn of(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
+    fn for_contest(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
         let groups = groups.filter(|id| id.can_lead());
         let mut groups: Vec<GroupId> = groups.map(|id| rules.whole_group(id)).collect();
@@ -82,19 +84,23 @@ impl<'r> Race<'r> {
         let mut pair = [&self.first, &self.second];
         pair.sort_by_key(|group| Some(*group) != answer.as_ref());
         let (mut base, mut tested) = (0, 0_u64);
-        let own = sheets
+        let parts = sheets
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
-        for ((part, sheet), lean) in own.zip([0, 1, 2].into_iter().cycle()) {
-            let [own, other] = pair.map(|group| sheet.number(column, Some(group)));
+        for ((part, sheet), lean) in parts.zip([0, 1, 2].into_iter().cycle()) {
+            let [current, other] = pair.map(|group| sheet.number(column, Some(group)));
             base += rules.base_of(&part);
-            tested += sheet.of_group(rules.form().result(), pair[0]) - own;
+            tested += sheet.of_group(rules.form().result(), pair[0]) - current;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted = needs.of(base).saturating_sub(tested) + (own + other) * lean / 12;
-            let moved = wanted.saturating_sub((own + other) / 12).min(own + other);
+            let wanted = needs.of(base).saturating_sub(tested) + (current + other) * lean / 12;
+            let moved = wanted
+                .saturating_sub((current + other) / 12)
+                .min(current + other);
             tested += moved;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
-            *sheet = sheet.clone().with(cells.zip([moved, own + other - moved]));
+            *sheet = sheet
+                .clone()
+                .with(cells.zip([moved, current + other - moved]));
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::random::Random;
 pub type Strengths = BTreeMap<GroupId, u64>;
 
 /// In two rooms of five, people leave between the two counts: one in twelve of those who may leave.
-const ROOMS_THAT_LEAK_PER_MILLE: u64 = 400;
+const ROOMS_WITH_LEAVERS_PER_MILLE: u64 = 400;
 const LEAVERS_PER_MILLE: u64 = 80;
 
 /// A sheet that follows the rules, with every game of chance played and recorded.
@@ -25,31 +25,31 @@ pub fn hold_caucus(
     unit: &Unit,
     attendees: People,
 ) -> Alignments {
-    let mut room = Room::seat(random, rules, strengths, attendees.get());
+    let mut room = Room::populate(random, rules, strengths, attendees.get());
     let first = room.sizes.clone();
     let elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, elect, attendees);
     if let Threshold::AtLeast { .. } = threshold {
         let variant = rules.award().map(AwardRules::variant);
         // In Nevada, a viable group never has to realign because there are too few delegates.
-        let places = (variant == Some(Variant::Iowa2020)).then_some(elect);
-        room.realign(random, threshold, places);
+        let max_groups = (variant == Some(Variant::Iowa2020)).then_some(elect);
+        room.realign(random, threshold, max_groups);
     }
-    let mut read = Alignments {
+    let mut counts = Alignments {
         attendees,
-        first: first.into_iter().map(people).collect(),
-        last: room.sizes.into_iter().map(people).collect(),
+        first: first.into_iter().map(to_people).collect(),
+        last: room.sizes.into_iter().map(to_people).collect(),
         reported: Reported::default(),
         ties: Vec::new(),
     };
-    let by = play(random, rules, unit, &mut read);
-    let given = |group: &GroupId| by.get(group).copied().unwrap_or_default();
-    read.reported = rules
+    let by = award_delegates(random, rules, unit, &mut counts);
+    let awarded = |group: &GroupId| by.get(group).copied().unwrap_or_default();
+    counts.reported = rules
         .groups()
         .iter()
-        .map(|group| (group.id.clone(), given(&group.id)))
+        .map(|group| (group.id.clone(), awarded(&group.id)))
         .collect();
-    read
+    counts
 }
 
 /// How many people stand for each group.
@@ -59,36 +59,36 @@ pub fn cast_votes(
     strengths: &Strengths,
     people: People,
 ) -> BTreeMap<GroupId, u64> {
-    Room::seat(random, rules, strengths, people.get()).sizes
+    Room::populate(random, rules, strengths, people.get()).sizes
 }
 
-fn people((group, size): (GroupId, u64)) -> (GroupId, People) {
+fn to_people((group, size): (GroupId, u64)) -> (GroupId, People) {
     (group, People::of_sum(size))
 }
 
 /// The groups of a room.
 struct Room {
     sizes: BTreeMap<GroupId, u64>,
-    leanings: BTreeMap<GroupId, u64>,
+    preferences: BTreeMap<GroupId, u64>,
 }
 
 impl Room {
     /// Every person stands for a group. Each room has its own preferences.
-    fn seat(random: &mut Random, rules: &Rules, strengths: &Strengths, attendees: u64) -> Self {
-        let leaning = |group: &GroupId| strengths.get(group).copied().unwrap_or(1);
-        let leanings: BTreeMap<GroupId, u64> = rules
+    fn populate(random: &mut Random, rules: &Rules, strengths: &Strengths, attendees: u64) -> Self {
+        let strength = |group: &GroupId| strengths.get(group).copied().unwrap_or(1);
+        let preferences: BTreeMap<GroupId, u64> = rules
             .groups()
             .iter()
             .map(|group| {
                 (
                     group.id.clone(),
-                    leaning(&group.id) * random.between(300, 1900),
+                    strength(&group.id) * random.between(300, 1900),
                 )
             })
             .collect();
         let mut room = Self {
-            sizes: leanings.keys().map(|group| (group.clone(), 0)).collect(),
-            leanings,
+            sizes: preferences.keys().map(|group| (group.clone(), 0)).collect(),
+            preferences,
         };
         let open: Vec<GroupId> = room.sizes.keys().cloned().collect();
         for _ in 0..attendees {
@@ -101,7 +101,7 @@ impl Room {
     fn join(&mut self, random: &mut Random, open: &[GroupId]) {
         let weights: Vec<u64> = open
             .iter()
-            .map(|group| self.leanings.get(group).copied().unwrap_or(1))
+            .map(|group| self.preferences.get(group).copied().unwrap_or(1))
             .collect();
         let group = random.weighted(&weights).and_then(|index| open.get(index));
         if let Some(size) = group.and_then(|group| self.sizes.get_mut(group)) {
@@ -122,13 +122,18 @@ impl Room {
     }
 
     /// R3 and R4. Viable groups are locked, and the people of other groups move once. If there are more
-    /// viable groups than `places`, the smallest groups must move as well. If no group is viable, people join
+    /// viable groups than `max_groups`, the smallest groups must move as well. If no group is viable, people join
     /// the largest group until it is.
-    fn realign(&mut self, random: &mut Random, threshold: Threshold, places: Option<Delegates>) {
-        let leak = random.chance(ROOMS_THAT_LEAK_PER_MILLE);
+    fn realign(
+        &mut self,
+        random: &mut Random,
+        threshold: Threshold,
+        max_groups: Option<Delegates>,
+    ) {
+        let has_leavers = random.chance(ROOMS_WITH_LEAVERS_PER_MILLE);
         let viable = self.viable(threshold);
         if viable.is_empty() {
-            self.gather(threshold);
+            self.merge_until_viable(threshold);
             return;
         }
         let movers: Vec<GroupId> = self
@@ -137,22 +142,22 @@ impl Room {
             .filter(|group| !viable.contains(group))
             .cloned()
             .collect();
-        self.move_people(random, &movers, &viable, leak);
-        let mut staying = viable;
-        while u64::try_from(staying.len())
-            .is_ok_and(|groups| places.is_some_and(|places| groups > places.get()))
+        self.move_people(random, &movers, &viable, has_leavers);
+        let mut remaining = viable;
+        while u64::try_from(remaining.len())
+            .is_ok_and(|groups| max_groups.is_some_and(|max_groups| groups > max_groups.get()))
         {
-            let smallest = staying.iter().map(|group| self.size(group)).min();
-            let tied: Vec<GroupId> = staying
+            let smallest = remaining.iter().map(|group| self.size(group)).min();
+            let tied: Vec<GroupId> = remaining
                 .iter()
                 .filter(|group| Some(self.size(group)) == smallest)
                 .cloned()
                 .collect();
-            let Some(goes) = random.pick(&tied).cloned() else {
+            let Some(loser) = random.pick(&tied).cloned() else {
                 return;
             };
-            staying.retain(|group| *group != goes);
-            self.move_people(random, &[goes], &staying, leak);
+            remaining.retain(|group| *group != loser);
+            self.move_people(random, &[loser], &remaining, has_leavers);
         }
     }
 
@@ -160,11 +165,17 @@ impl Room {
         self.sizes.get(group).copied().unwrap_or_default()
     }
 
-    fn move_people(&mut self, random: &mut Random, from: &[GroupId], into: &[GroupId], leak: bool) {
+    fn move_people(
+        &mut self,
+        random: &mut Random,
+        from: &[GroupId],
+        into: &[GroupId],
+        has_leavers: bool,
+    ) {
         for group in from {
             let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
             for _ in 0..size {
-                if !(leak && random.chance(LEAVERS_PER_MILLE)) {
+                if !(has_leavers && random.chance(LEAVERS_PER_MILLE)) {
                     self.join(random, into);
                 }
             }
@@ -172,13 +183,13 @@ impl Room {
     }
 
     /// The smaller groups join the largest one, smallest first, until it is viable.
-    fn gather(&mut self, threshold: Threshold) {
+    fn merge_until_viable(&mut self, threshold: Threshold) {
         while self.viable(threshold).is_empty() {
-            let standing = || self.sizes.iter().filter(|(_, size)| **size > 0);
-            let largest = standing()
+            let occupied = || self.sizes.iter().filter(|(_, size)| **size > 0);
+            let largest = occupied()
                 .max_by_key(|(_, size)| **size)
                 .map(|(group, _)| group.clone());
-            let smallest = standing()
+            let smallest = occupied()
                 .filter(|(group, _)| Some(*group) != largest.as_ref())
                 .min_by_key(|(_, size)| **size)
                 .map(|(group, size)| (group.clone(), *size));
@@ -192,17 +203,17 @@ impl Room {
 }
 
 /// Awards the delegates. If the rules require a coin or straws, the result is drawn and recorded.
-fn play(
+fn award_delegates(
     random: &mut Random,
     rules: &Rules,
     unit: &Unit,
-    read: &mut Alignments,
+    counts: &mut Alignments,
 ) -> BTreeMap<GroupId, Delegates> {
     loop {
-        match award(rules, unit, &written(rules, read, |_| 0)) {
+        match award(rules, unit, &written(rules, counts, |_| 0)) {
             Award::Settled { by, .. } => return by,
-            Award::TieToBreak(tie) => match toss(random, rules, tie) {
-                Some(tie) => read.ties.push(tie),
+            Award::TieToBreak(tie) => match break_tie(random, rules, tie) {
+                Some(tie) => counts.ties.push(tie),
                 None => return BTreeMap::new(),
             },
             Award::OneDelegate { largest } => {
@@ -215,7 +226,7 @@ fn play(
     }
 }
 
-fn toss(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
+fn break_tie(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
     let by = match (chances, tie.groups.len()) {
         ([only], _) => *only,

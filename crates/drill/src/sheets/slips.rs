@@ -51,13 +51,13 @@ pub fn slip(
     worksheet: &mut Worksheet,
 ) -> Option<Slip> {
     if rules.form().column(ColumnId::ATTENDEES).is_none() {
-        return slip_elsewhere(random, rules, worksheet);
+        return slip_other_form(random, rules, worksheet);
     }
     let weights = FREQUENCIES.map(|(_, weight)| weight);
     for _ in 0..40 {
         let index = random.weighted(&weights)?;
         let (slip, _) = FREQUENCIES.get(index)?;
-        let mut wrong = Columns::of(worksheet);
+        let mut wrong = Columns::from_sheet(worksheet);
         wrong.apply(*slip, random);
         let wrong = wrong.into_worksheet(worksheet);
         if first_error(unit, rules, &wrong).is_some() {
@@ -76,12 +76,12 @@ pub fn first_error(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Option<
 }
 
 /// Outside Iowa: one delegate too many, or in a count a number with two digits too many.
-fn slip_elsewhere(random: &mut Random, rules: &Rules, worksheet: &mut Worksheet) -> Option<Slip> {
+fn slip_other_form(random: &mut Random, rules: &Rules, worksheet: &mut Worksheet) -> Option<Slip> {
     let (slip, cell, number) = if rules.award().is_some() {
         let delegates = rules.form().result().columns().next()?;
-        let given = worksheet.column(delegates).iter();
-        let given: Vec<_> = given.filter(|(_, number)| *number > 0).cloned().collect();
-        let (cell, number) = random.pick(&given)?.clone();
+        let awarded = worksheet.column(delegates).iter();
+        let awarded: Vec<_> = awarded.filter(|(_, number)| *number > 0).cloned().collect();
+        let (cell, number) = random.pick(&awarded)?.clone();
         (Slip::OneTooMany, cell, number + 1)
     } else {
         let room = rules.form().room().first()?.id;
@@ -97,11 +97,11 @@ struct Columns {
     groups: Vec<GroupId>,
     first: Vec<u64>,
     last: Vec<u64>,
-    given: Vec<u64>,
+    awarded: Vec<u64>,
 }
 
 impl Columns {
-    fn of(worksheet: &Worksheet) -> Self {
+    fn from_sheet(worksheet: &Worksheet) -> Self {
         let column = |id| worksheet.column(id).iter();
         let numbers = |id| column(id).map(|(_, number)| *number).collect();
         let groups = column(ColumnId::FINAL).filter_map(|(cell, _)| cell.group.clone());
@@ -109,72 +109,82 @@ impl Columns {
             groups: groups.collect(),
             first: numbers(ColumnId::FIRST),
             last: numbers(ColumnId::FINAL),
-            given: numbers(ColumnId::DELEGATES),
+            awarded: numbers(ColumnId::DELEGATES),
         }
     }
 
-    fn into_worksheet(self, right: &Worksheet) -> Worksheet {
+    fn into_worksheet(self, original: &Worksheet) -> Worksheet {
         let columns = [
             (ColumnId::FIRST, &self.first),
             (ColumnId::FINAL, &self.last),
-            (ColumnId::DELEGATES, &self.given),
+            (ColumnId::DELEGATES, &self.awarded),
         ];
         let cells = columns.into_iter().flat_map(|(column, numbers)| {
             let groups = self.groups.iter().zip(numbers);
             groups.map(move |(group, number)| (Cell::of(column, group), *number))
         });
-        right.clone().with(cells)
+        original.clone().with(cells)
     }
 
     fn apply(&mut self, slip: Slip, random: &mut Random) {
         match slip {
-            Slip::PeopleJoined => change(row(&mut self.last, random, |count| count > 0), |count| {
-                count + random.between(1, 9)
-            }),
-            Slip::GroupShrank => change(row(&mut self.last, random, |count| count > 1), |count| {
-                count - random.between(1, count.min(6))
-            }),
+            Slip::PeopleJoined => update(
+                pick_cell(&mut self.last, random, |count| count > 0),
+                |count| count + random.between(1, 9),
+            ),
+            Slip::GroupShrank => update(
+                pick_cell(&mut self.last, random, |count| count > 1),
+                |count| count - random.between(1, count.min(6)),
+            ),
             Slip::NotViablePaid => {
-                change(row(&mut self.given, random, |count| count > 0), |count| {
-                    count - 1
-                });
-                change(row(&mut self.given, random, |count| count == 0), |count| {
-                    count + 1
-                });
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                    |count| count - 1,
+                );
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count == 0),
+                    |count| count + 1,
+                );
             }
             Slip::OneTooMany => {
-                change(row(&mut self.given, random, |count| count > 0), |count| {
-                    count + 1
-                });
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                    |count| count + 1,
+                );
             }
             Slip::OneTooFew => {
-                change(row(&mut self.given, random, |count| count > 0), |count| {
-                    count - 1
-                });
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                    |count| count - 1,
+                );
             }
             Slip::WrongSplit => {
-                change(row(&mut self.given, random, |count| count > 1), |count| {
-                    count - 1
-                });
-                change(row(&mut self.given, random, |count| count > 0), |count| {
-                    count + 1
-                });
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count > 1),
+                    |count| count - 1,
+                );
+                update(
+                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                    |count| count + 1,
+                );
             }
             Slip::WrongRow => {
-                let moved = row(&mut self.last, random, |count| count > 0).map(std::mem::take);
-                change(row(&mut self.last, random, |count| count == 0), |count| {
-                    count + moved.unwrap_or_default()
-                });
+                let moved =
+                    pick_cell(&mut self.last, random, |count| count > 0).map(std::mem::take);
+                update(
+                    pick_cell(&mut self.last, random, |count| count == 0),
+                    |count| count + moved.unwrap_or_default(),
+                );
             }
             Slip::FirstColumnMissing => self.first.fill(0),
-            Slip::DelegatesMissing => self.given.fill(0),
+            Slip::DelegatesMissing => self.awarded.fill(0),
             Slip::WrongTotal => {}
         }
     }
 }
 
 /// A random cell of a column, among those that fit.
-fn row<'a>(
+fn pick_cell<'a>(
     column: &'a mut [u64],
     random: &mut Random,
     fits: impl Fn(u64) -> bool,
@@ -186,7 +196,7 @@ fn row<'a>(
     column.get_mut(*row)
 }
 
-fn change(cell: Option<&mut u64>, to: impl FnOnce(u64) -> u64) {
+fn update(cell: Option<&mut u64>, to: impl FnOnce(u64) -> u64) {
     if let Some(cell) = cell {
         *cell = to(*cell);
     }

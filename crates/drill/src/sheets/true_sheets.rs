@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, findings};
 
 use super::checks::satisfy;
-use super::contests::{folded, shared_cells, whole_cells};
-use super::marks::dealt;
+use super::contests::{fold_sheet, shared_cells, whole_cells};
+use super::marks::apply_marks;
 use super::race::Race;
 use super::rooms::{Strengths, cast_votes, hold_caucus};
 use super::slips::first_error;
@@ -17,7 +17,7 @@ use crate::random::Random;
 const ATTEMPTS: usize = 40;
 
 /// Each person is simulated, so a room's size needs a limit.
-const LARGEST_ROOM: u64 = 2_000;
+const MAX_TURNOUT: u64 = 2_000;
 
 /// No generated sheet of a unit has passed the checks of the rules.
 #[derive(Debug, thiserror::Error)]
@@ -42,7 +42,7 @@ pub fn generate(
         random,
         rules,
         strengths,
-        seen: BTreeSet::new(),
+        used_prints: BTreeSet::new(),
     };
     let sheets = units
         .into_iter()
@@ -59,36 +59,36 @@ pub fn generate(
 
 /// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
 /// With contests the rules must be those of the sheet's unit.
-pub fn complete(rules: &Rules, given: &BTreeMap<Cell, u64>) -> Worksheet {
+pub fn complete(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     if !rules.has_contests() {
-        return complete_part(rules, given);
+        return complete_part(rules, known);
     }
-    let of_part = |part: &Rules, given: &BTreeMap<Cell, u64>| {
-        let cells = given.iter();
-        let own = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
-        complete_part(part, &own.collect())
+    let complete_contest = |part: &Rules, known: &BTreeMap<Cell, u64>| {
+        let cells = known.iter();
+        let part_cells = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
+        complete_part(part, &part_cells.collect())
     };
     // The room must be large enough for every contest.
-    let mut with_room = given.clone();
+    let mut with_room = known.clone();
     for part in rules.parts() {
-        for (cell, number) in shared_cells(part, &of_part(part, given)) {
+        for (cell, number) in shared_cells(part, &complete_contest(part, known)) {
             let largest = with_room.entry(cell).or_default();
             *largest = number.max(*largest);
         }
     }
     let parts = rules.parts();
-    let cells = parts.flat_map(|part| whole_cells(part, &of_part(part, &with_room)));
+    let cells = parts.flat_map(|part| whole_cells(part, &complete_contest(part, &with_room)));
     Worksheet::new(cells, Vec::new())
 }
 
-fn complete_part(rules: &Rules, given: &BTreeMap<Cell, u64>) -> Worksheet {
+fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     let mut sheet = Worksheet::new(
-        rules.cells().map(|cell| (cell, 0)).chain(given.clone()),
+        rules.cells().map(|cell| (cell, 0)).chain(known.clone()),
         Vec::new(),
     );
     let free: Vec<Cell> = rules
         .cells()
-        .filter(|cell| cell.group.is_none() && !given.contains_key(cell))
+        .filter(|cell| cell.group.is_none() && !known.contains_key(cell))
         .collect();
     if let Some(award) = rules.award() {
         let reads = award.reads();
@@ -115,14 +115,14 @@ fn strengths(random: &mut Random, rules: &Rules) -> Strengths {
         .collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
-    let weigh = groups.into_iter().map(|group| {
+    let weighted = groups.into_iter().map(|group| {
         if group.is_write_ins() || group.as_str() == "uncommitted" {
             return (group, 25);
         }
         strength = strength * random.between(55, 95) / 100 + 1;
         (group, strength)
     });
-    weigh.collect()
+    weighted.collect()
 }
 
 fn contest_of(part: &Rules) -> Option<ContestId> {
@@ -133,7 +133,7 @@ struct Generator<'r> {
     random: Random,
     rules: &'r Rules,
     strengths: BTreeMap<Option<ContestId>, Strengths>,
-    seen: BTreeSet<String>,
+    used_prints: BTreeSet<String>,
 }
 
 impl Generator<'_> {
@@ -148,7 +148,7 @@ impl Generator<'_> {
             } else if ties.is_empty()
                 && Prints::of(self.rules.of_unit(unit), &sheet)
                     .all
-                    .is_none_or(|print| self.seen.insert(print))
+                    .is_none_or(|print| self.used_prints.insert(print))
             {
                 return Ok(sheet);
             } else {
@@ -167,7 +167,7 @@ impl Generator<'_> {
         let first = parts.next().unwrap_or(rules);
         let model = self.draw_part(unit, first, people, &[]);
         let room = shared_cells(first, &model);
-        let mut cells = self.deal(unit, first, model.clone());
+        let mut cells = self.contest_cells(unit, first, model.clone());
         for part in parts {
             // Some people skip a contest, if the form allows that.
             let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
@@ -175,23 +175,23 @@ impl Generator<'_> {
                 let sheet = self.draw_part(unit, part, people, &room);
                 findings(unit, part, &sheet).is_empty().then_some(sheet)
             });
-            let sheet = drawn.unwrap_or_else(|| folded(part, &model));
-            cells.extend(self.deal(unit, part, sheet));
+            let sheet = drawn.unwrap_or_else(|| fold_sheet(part, &model));
+            cells.extend(self.contest_cells(unit, part, sheet));
         }
         Worksheet::new(cells, model.ties)
     }
 
     /// The cells of one contest, from a sheet with one mark of every voter.
-    fn deal(&mut self, unit: &Unit, part: &Rules, sheet: Worksheet) -> Vec<(Cell, u64)> {
+    fn contest_cells(&mut self, unit: &Unit, part: &Rules, sheet: Worksheet) -> Vec<(Cell, u64)> {
         let strengths = self
             .strengths
             .get(&contest_of(part))
             .cloned()
             .unwrap_or_default();
-        let place = (unit, self.rules.of_unit(unit));
+        let context = (unit, self.rules.of_unit(unit));
         whole_cells(
             part,
-            &dealt(&mut self.random, place, part, &strengths, sheet),
+            &apply_marks(&mut self.random, context, part, &strengths, sheet),
         )
     }
 
@@ -210,17 +210,17 @@ impl Generator<'_> {
             let percent_early = self.random.below(70);
             written(rules, &room, |number| number * percent_early / 100)
         } else {
-            self.count(rules, strengths, people)
+            self.draw_votes(rules, strengths, people)
                 .with(room.iter().cloned())
         };
         let free: Vec<Cell> = rules
             .cells()
             .filter(|cell| counted.get(cell).is_none())
             .collect();
-        let few = free
+        let small = free
             .iter()
             .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
-        let sheet = counted.with(few);
+        let sheet = counted.with(small);
         satisfy(&mut self.random, rules, sheet, &free)
     }
 
@@ -233,8 +233,8 @@ impl Generator<'_> {
                 },
                 Some(_),
             ) => {
-                let most = delegates.saturating_mul(20).clamp(40, LARGEST_ROOM);
-                self.random.between(most / 4, most)
+                let max = delegates.saturating_mul(20).clamp(40, MAX_TURNOUT);
+                self.random.between(max / 4, max)
             }
             (
                 Kind::Precinct {
@@ -242,8 +242,8 @@ impl Generator<'_> {
                 },
                 None,
             ) => {
-                let most = voters.div_ceil(3).min(LARGEST_ROOM);
-                self.random.between(most.div_ceil(4), most)
+                let max = voters.div_ceil(3).min(MAX_TURNOUT);
+                self.random.between(max.div_ceil(4), max)
             }
             (Kind::Precinct { size: None, .. } | Kind::Satellite { .. }, _) => {
                 self.random.between(15, 150)
@@ -253,7 +253,7 @@ impl Generator<'_> {
     }
 
     /// Each group's votes, spread over the columns of the result.
-    fn count(&mut self, rules: &Rules, strengths: &Strengths, people: People) -> Worksheet {
+    fn draw_votes(&mut self, rules: &Rules, strengths: &Strengths, people: People) -> Worksheet {
         let mut cells = Vec::new();
         for (group, mut rest) in cast_votes(&mut self.random, rules, strengths, people) {
             let mut columns = rules.form().result().columns().peekable();

@@ -6,7 +6,7 @@ use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, Rules, Sum, Worksh
 
 /// The sheet from which an award reads these figures. If the award adds up two columns, `early` returns the
 /// part of a number that belongs in the first. The sheet is empty if the rules award nothing.
-pub fn written(rules: &Rules, read: &Alignments, mut early: impl FnMut(u64) -> u64) -> Worksheet {
+pub fn written(rules: &Rules, counts: &Alignments, mut early: impl FnMut(u64) -> u64) -> Worksheet {
     let Some(reads) = rules.award().map(AwardRules::reads) else {
         return Worksheet::new([], Vec::new());
     };
@@ -24,23 +24,23 @@ pub fn written(rules: &Rules, read: &Alignments, mut early: impl FnMut(u64) -> u
         }
         part
     };
-    let first = read.first.iter();
-    let before: u64 = first
+    let first = counts.first.iter();
+    let early_total: u64 = first
         .map(|(group, size)| put(&reads.first, Some(group), size.get()))
         .sum();
-    for (group, size) in read.last.iter() {
+    for (group, size) in counts.last.iter() {
         put(&reads.last, Some(group), size.get());
     }
-    for (group, count) in read.reported.iter() {
+    for (group, count) in counts.reported.iter() {
         put(rules.form().result(), Some(group), count.get());
     }
-    put(&reads.attendees, None, read.attendees.get());
+    put(&reads.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.
     let mut people = reads.attendees.columns();
     if let (Some(early), Some(present)) = (people.next(), people.next()) {
-        let rest = read.attendees.get().saturating_sub(before);
-        cells.insert(Cell::total(early), read.attendees.get() - rest);
+        let rest = counts.attendees.get().saturating_sub(early_total);
+        cells.insert(Cell::total(early), counts.attendees.get() - rest);
         cells.insert(Cell::total(present), rest);
     }
-    Worksheet::new(cells, read.ties.clone())
+    Worksheet::new(cells, counts.ties.clone())
 }

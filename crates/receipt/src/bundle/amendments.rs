@@ -15,7 +15,7 @@ use crate::proof::UnverifiedReceipt;
 use crate::verify::{Author, Receipt};
 
 /// The most receipts that are verified. Bundles that were joined have several for one leaf.
-const MOST_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
+const MAX_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
 
 impl Bundle {
     /// Reads one of [`Bundle::files`] if it is the receipt of an amendment.
@@ -26,13 +26,15 @@ impl Bundle {
 
     /// The receipts of the amendments that a recovery has lost, in the order of their log.
     pub fn lost_amendments(&self, election: &Election) -> Vec<Receipt> {
-        proven(election, self, true).into_values().collect()
+        proven_receipts(election, self, true)
+            .into_values()
+            .collect()
     }
 }
 
 /// Applies, in the order of the log, the amendments that the authority has signed and that no recovery has lost.
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
-    for receipt in proven(election, bundle, false).values() {
+    for receipt in proven_receipts(election, bundle, false).values() {
         if let Leaf::Amend(amend) = receipt.leaf() {
             amend.edits.iter().for_each(|edit| election.edit(edit));
         }
@@ -40,13 +42,17 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
 }
 
 /// The valid receipts of either the lost amendments or the others, by their leaves.
-fn proven(election: &Election, bundle: &Bundle, are_lost: bool) -> BTreeMap<LeafIndex, Receipt> {
+fn proven_receipts(
+    election: &Election,
+    bundle: &Bundle,
+    are_lost: bool,
+) -> BTreeMap<LeafIndex, Receipt> {
     let receipts = bundle
         .files
         .values()
         .filter_map(|file| Bundle::amendment_in(file));
     let mut proven = BTreeMap::new();
-    for receipt in receipts.take(MOST_RECEIPTS) {
+    for receipt in receipts.take(MAX_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()
             && let Author::Known(_) = receipt.author()
             && receipt.lost().is_some() == are_lost

@@ -3,7 +3,7 @@
 //! Version 1 must be the pinned one and is signed by its own authority. Every other version names the
 //! previous version by hash and is signed by the authority of that version. Two versions may follow the same
 //! one: successors that wait for their activation, and versions that were lost with a majority of the nodes.
-//! `places` decides which versions are in force.
+//! `in_force` decides which versions are in force.
 
 use alloc::format;
 use alloc::string::String;
@@ -48,12 +48,12 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<Link>, 
             pinned: pinned.code(),
         });
     }
-    endorsed(&first.manifest, first)?;
+    check_endorsed(&first.manifest, first)?;
     for link in links.iter().skip(1) {
-        let before = predecessor(&links, link)?;
-        follows(before, link, first).map_err(|what| link.does_not_follow(what))?;
-        nodes_are_never_renamed(&links, link).map_err(|what| link.does_not_follow(what))?;
-        endorsed(&before.manifest, link)?;
+        let previous = predecessor(&links, link)?;
+        check_follows(previous, link, first).map_err(|what| link.does_not_follow(what))?;
+        check_no_reuse(&links, link).map_err(|what| link.does_not_follow(what))?;
+        check_endorsed(&previous.manifest, link)?;
     }
     Ok(links)
 }
@@ -70,11 +70,11 @@ impl Link {
             (Some(recovered), _) => Some(LeafIndex::new(recovered.size.get())),
             (None, _) => None,
         };
-        // If there is a receipt, `places` takes the leaf from it once the chain is verified.
-        let seen = bundled.leaf.filter(|_| bundled.receipt.is_none());
+        // If there is a receipt, `in_force` takes the leaf from it once the chain is verified.
+        let stated = bundled.leaf.filter(|_| bundled.receipt.is_none());
         let link = Self {
             hash: note.text_hash(),
-            leaf: implied.or(seen),
+            leaf: implied.or(stated),
             manifest: *manifest,
             note,
         };
@@ -94,9 +94,10 @@ impl Link {
     }
 }
 
-fn endorsed(by: &Manifest, link: &Link) -> Result<(), BundleError> {
+fn check_endorsed(signer: &Manifest, link: &Link) -> Result<(), BundleError> {
     let version = link.manifest.version;
-    by.endorses(&link.note)
+    signer
+        .endorses(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }
 
@@ -108,8 +109,8 @@ fn predecessor<'l>(links: &'l [Link], link: &Link) -> Result<&'l Link, BundleErr
 }
 
 /// Checks what a version may not change, and what it must change.
-fn follows(before: &Link, link: &Link, first: &Link) -> Result<(), &'static str> {
-    let (old, new) = (&before.manifest, &link.manifest);
+fn check_follows(previous: &Link, link: &Link, first: &Link) -> Result<(), &'static str> {
+    let (old, new) = (&previous.manifest, &link.manifest);
     if new.header.genesis != Some(first.hash) || new.header.election != old.header.election {
         return Err("it names another election");
     }
@@ -133,7 +134,7 @@ fn follows(before: &Link, link: &Link, first: &Link) -> Result<(), &'static str>
 
 /// Checks that ordinals, ids and keys are never reused. Under the same origin, an earlier ordinal or id must
 /// belong to the same node with the same keys. Under a new origin every node needs new keys.
-fn nodes_are_never_renamed(links: &[Link], link: &Link) -> Result<(), String> {
+fn check_no_reuse(links: &[Link], link: &Link) -> Result<(), String> {
     let lines = |manifest: &'_ Manifest| -> Vec<NodeLine> {
         manifest
             .nodes
@@ -142,12 +143,12 @@ fn nodes_are_never_renamed(links: &[Link], link: &Link) -> Result<(), String> {
             .cloned()
             .collect()
     };
-    let now = lines(&link.manifest);
+    let current = lines(&link.manifest);
     let mut ancestor = Some(link);
-    while let Some(before) = ancestor.and_then(|child| predecessor(links, child).ok()) {
-        for old in lines(&before.manifest) {
-            let same_origin = before.manifest.origin == link.manifest.origin;
-            let reused = now.iter().find(|new| {
+    while let Some(previous) = ancestor.and_then(|child| predecessor(links, child).ok()) {
+        for old in lines(&previous.manifest) {
+            let same_origin = previous.manifest.origin == link.manifest.origin;
+            let reused = current.iter().find(|new| {
                 if same_origin {
                     (new.ordinal == old.ordinal || new.id == old.id) && **new != old
                 } else {
@@ -156,14 +157,14 @@ fn nodes_are_never_renamed(links: &[Link], link: &Link) -> Result<(), String> {
                 }
             });
             if let Some(new) = reused {
-                let version = before.manifest.version;
+                let version = previous.manifest.version;
                 return Err(format!(
                     "node {} ({}) reuses an ordinal, id or key of version {version}",
                     new.ordinal, new.id
                 ));
             }
         }
-        ancestor = Some(before);
+        ancestor = Some(previous);
     }
     Ok(())
 }

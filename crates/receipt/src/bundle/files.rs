@@ -24,7 +24,7 @@ pub(super) struct FileCache<'b> {
 }
 
 impl<'b> FileCache<'b> {
-    pub(super) fn of(bundle: &'b Bundle) -> Result<Self, BundleError> {
+    pub(super) fn new(bundle: &'b Bundle) -> Result<Self, BundleError> {
         if bundle
             .files
             .iter()
@@ -63,33 +63,33 @@ impl<'b> FileCache<'b> {
         })
     }
 
-    fn text(&self, place: &FileOfVersion<'_>, hash: &Hash) -> Result<&'b str, BundleError> {
-        let bytes = self.bytes.get(hash).ok_or_else(|| place.missing())?;
-        core::str::from_utf8(bytes).map_err(|_| place.bad("it is not text"))
+    fn text(&self, file: &FileOfVersion<'_>, hash: &Hash) -> Result<&'b str, BundleError> {
+        let bytes = self.bytes.get(hash).ok_or_else(|| file.missing())?;
+        core::str::from_utf8(bytes).map_err(|_| file.invalid("it is not text"))
     }
 
     /// Checks that the policy files contain exactly the policies that follow from the manifest, because
     /// quorums are counted over the manifest's node lines.
     fn policies(&self, manifest: &Manifest) -> Result<(Policy, Option<Policy>), BundleError> {
-        let place = FileOfVersion {
+        let file = FileOfVersion {
             manifest,
             what: "receipt policy",
         };
-        let file = Policy::parse(self.text(&place, &manifest.receipt_policy)?);
+        let parsed = Policy::parse(self.text(&file, &manifest.receipt_policy)?);
         let derived = Policy::receipt_for(manifest);
-        if file
-            .map_err(|error| place.bad(error.to_string()))?
+        if parsed
+            .map_err(|error| file.invalid(error.to_string()))?
             .to_string()
             != derived.to_string()
         {
-            return Err(place.bad("it must require a majority of the node lines"));
+            return Err(file.invalid("it must require a majority of the node lines"));
         }
-        let place = FileOfVersion {
+        let file = FileOfVersion {
             manifest,
             what: "final policy",
         };
-        if !Policy::is_final_file(manifest, self.text(&place, &manifest.final_policy)?) {
-            return Err(place.bad("it is not the strong quorum and an outside witness"));
+        if !Policy::is_final_file(manifest, self.text(&file, &manifest.final_policy)?) {
+            return Err(file.invalid("it is not the strong quorum and an outside witness"));
         }
         Ok((derived, Policy::final_for(manifest)))
     }
@@ -98,48 +98,48 @@ impl<'b> FileCache<'b> {
         if let Some(rules) = self.rules.get(&manifest.rules) {
             return Ok(Arc::clone(rules));
         }
-        let place = FileOfVersion {
+        let file = FileOfVersion {
             manifest,
             what: "rule",
         };
-        let rules = Rules::parse(self.text(&place, &manifest.rules)?)
+        let rules = Rules::parse(self.text(&file, &manifest.rules)?)
             .map(Arc::new)
-            .map_err(|error| place.bad(error.to_string()))?;
+            .map_err(|error| file.invalid(error.to_string()))?;
         self.rules.insert(manifest.rules, Arc::clone(&rules));
         Ok(rules)
     }
 
     fn roster(&mut self, manifest: &Manifest, rules: &Rules) -> Result<Arc<Roster>, BundleError> {
-        let place = FileOfVersion {
+        let file = FileOfVersion {
             manifest,
             what: "roster",
         };
         let roster = match self.rosters.get(&manifest.roster.hash) {
             Some(roster) => Arc::clone(roster),
-            None => Roster::parse(self.text(&place, &manifest.roster.hash)?)
+            None => Roster::parse(self.text(&file, &manifest.roster.hash)?)
                 .map(Arc::new)
-                .map_err(|error| place.bad(error.to_string()))?,
+                .map_err(|error| file.invalid(error.to_string()))?,
         };
-        place.counted(manifest.roster.count, roster.unit_count(), "units")?;
-        roster.check(rules).map_err(|what| place.bad(what))?;
+        file.check_count(manifest.roster.count, roster.unit_count(), "units")?;
+        roster.check(rules).map_err(|what| file.invalid(what))?;
         self.rosters
             .insert(manifest.roster.hash, Arc::clone(&roster));
         Ok(roster)
     }
 
     fn roll(&mut self, manifest: &Manifest, roster: &Roster) -> Result<Arc<Roll>, BundleError> {
-        let place = FileOfVersion {
+        let file = FileOfVersion {
             manifest,
             what: "roll",
         };
         let roll = match self.rolls.get(&manifest.roll.hash) {
             Some(roll) => Arc::clone(roll),
-            None => Roll::parse(self.text(&place, &manifest.roll.hash)?)
+            None => Roll::parse(self.text(&file, &manifest.roll.hash)?)
                 .map(Arc::new)
-                .map_err(|error| place.bad(error.to_string()))?,
+                .map_err(|error| file.invalid(error.to_string()))?,
         };
-        place.counted(manifest.roll.count, roll.line_count(), "lines")?;
-        chairs(manifest, &roll, roster).map_err(|why| place.bad(why))?;
+        file.check_count(manifest.roll.count, roll.line_count(), "lines")?;
+        check_chair_keys(manifest, &roll, roster).map_err(|why| file.invalid(why))?;
         self.rolls.insert(manifest.roll.hash, Arc::clone(&roll));
         Ok(roll)
     }
@@ -147,7 +147,7 @@ impl<'b> FileCache<'b> {
 
 /// Checks that chairs' keys are named for their unit and slot, belong to units of the roster, and appear only
 /// once. Whether a key is safe is checked when it is used, because there may be hundreds of thousands.
-fn chairs(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), String> {
+fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), String> {
     let public = |vkey: &str| vkey.splitn(3, '+').nth(2).map(ToString::to_string);
     let mut keys: BTreeSet<Option<String>> = manifest
         .keys
@@ -165,11 +165,11 @@ fn chairs(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), Strin
             return Err(format!("the key of `{unit}`, slot {slot}, is listed twice"));
         }
     }
-    let named = roll
+    let units = roll
         .keys()
         .map(|(unit, _, _)| unit)
         .chain(roll.vouchers().map(|(unit, _)| unit));
-    match named.into_iter().find(|unit| roster.unit(unit).is_none()) {
+    match units.into_iter().find(|unit| roster.unit(unit).is_none()) {
         Some(unit) => Err(format!("there is no unit `{unit}` in the roster")),
         None => Ok(()),
     }
@@ -189,7 +189,7 @@ impl FileOfVersion<'_> {
         }
     }
 
-    fn bad(&self, why: impl Into<String>) -> BundleError {
+    fn invalid(&self, why: impl Into<String>) -> BundleError {
         BundleError::BadFile {
             version: self.manifest.version,
             what: self.what,
@@ -197,10 +197,12 @@ impl FileOfVersion<'_> {
         }
     }
 
-    fn counted(&self, stated: u64, is: usize, of: &str) -> Result<(), BundleError> {
-        if u64::try_from(is) == Ok(stated) {
+    fn check_count(&self, stated: u64, actual: usize, noun: &str) -> Result<(), BundleError> {
+        if u64::try_from(actual) == Ok(stated) {
             return Ok(());
         }
-        Err(self.bad(format!("it has {is} {of}, the manifest says {stated}")))
+        Err(self.invalid(format!(
+            "it has {actual} {noun}, the manifest says {stated}"
+        )))
     }
 }

@@ -9,7 +9,7 @@ mod amendments;
 mod chain;
 mod error;
 mod files;
-mod places;
+mod in_force;
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -84,11 +84,11 @@ impl Election {
     /// Verifies a bundle against the pinned fingerprint.
     pub fn open(bundle: &Bundle, fingerprint: Fingerprint) -> Result<Self, BundleError> {
         let links = chain::verify(bundle, fingerprint)?;
-        let mut files = files::FileCache::of(bundle)?;
+        let mut files = files::FileCache::new(bundle)?;
         let versions = links.into_iter().map(|link| files.open(link));
         let versions = versions.collect::<Result<Vec<_>, BundleError>>()?;
-        let mut election = Self::of_chain(versions).ok_or(BundleError::NoManifest)?;
-        places::settle(&mut election, bundle)?;
+        let mut election = Self::from_chain(versions).ok_or(BundleError::NoManifest)?;
+        in_force::resolve(&mut election, bundle)?;
         amendments::apply(&mut election, bundle);
         Ok(election)
     }

@@ -50,7 +50,7 @@ impl Part for Vec<Edit> {
             read_edit(line).map(|edit| (edit.subject().clone(), edit))
         })?;
         if edits.is_empty() {
-            return Err(lines.fault(format!("expected `edit {SHAPE}`")));
+            return Err(lines.error(format!("expected `edit {SHAPE}`")));
         }
         Ok(edits)
     }

@@ -66,13 +66,13 @@ impl MediaType {
     /// Checks the form; any type of that form is accepted.
     pub fn parse(text: &str) -> Option<Self> {
         let (kind, subtype) = text.split_once('/')?;
-        let word = |part: &str| {
+        let is_token = |part: &str| {
             !part.is_empty()
                 && part
                     .bytes()
                     .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'.' | b'+' | b'-'))
         };
-        (text.len() <= 64 && word(kind) && word(subtype)).then(|| Self(text.into()))
+        (text.len() <= 64 && is_token(kind) && is_token(subtype)).then(|| Self(text.into()))
     }
 
     /// The type as it is written.
@@ -134,7 +134,7 @@ impl Count for Option<u64> {
 
 impl<N: Count> Part for Figures<N> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
-        let cells = if lines.at("cell") {
+        let cells = if lines.is_at("cell") {
             lines.list(
                 "cell",
                 "<column> <group or -> <number>",
@@ -146,7 +146,7 @@ impl<N: Count> Part for Figures<N> {
                 },
             )?
         } else {
-            iowa_2020(lines)?
+            read_iowa_2020(lines)?
         };
         let ties = lines.repeated("tie", TIE_SHAPE, MAX_TIES, parse_tie)?;
         let evidence = lines.list(
@@ -175,7 +175,7 @@ pub(super) fn cell(column: &str, group: &str) -> Option<Cell> {
 }
 
 /// Reads the cells of a sheet of Iowa 2020, which has its own lines.
-fn iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malformed> {
+fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malformed> {
     let attendees = lines.value("attendees", "<number>", N::parse)?;
     let votes = lines.list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
         let [round, group, number] = lines::fields(text)?;
@@ -189,7 +189,7 @@ fn iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malforme
         Some((group, (cell, N::parse(number)?)))
     })?;
     // A worksheet keeps its cells in this order: `final` is before `first`.
-    let firsts = votes.partition_point(|(cell, _)| cell.column == ColumnId::FIRST);
+    let first_count = votes.partition_point(|(cell, _)| cell.column == ColumnId::FIRST);
     let mut cells = Vec::with_capacity(
         votes
             .len()
@@ -199,7 +199,7 @@ fn iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Malforme
     cells.push((Cell::total(ColumnId::ATTENDEES), attendees));
     cells.extend(delegates);
     let mut votes = votes;
-    votes.rotate_left(firsts);
+    votes.rotate_left(first_count);
     cells.extend(votes);
     Ok(cells)
 }
@@ -248,7 +248,7 @@ impl<N: Count> fmt::Display for Figures<N> {
         match sheet.get(&Cell::total(ColumnId::ATTENDEES)) {
             Some(attendees) => {
                 writeln!(f, "attendees {}", attendees.text())?;
-                for (words, column) in [
+                for (prefix, column) in [
                     ("votes 1 ", ColumnId::FIRST),
                     ("votes 2 ", ColumnId::FINAL),
                     ("delegates ", ColumnId::DELEGATES),
@@ -256,7 +256,7 @@ impl<N: Count> fmt::Display for Figures<N> {
                     for (cell, number) in sheet.column(column) {
                         let group = cell.group.as_ref().map_or("-", GroupId::as_str);
                         // Every report is written out to check its form, so this avoids a `String` for each number.
-                        [words, group, " "]
+                        [prefix, group, " "]
                             .into_iter()
                             .try_for_each(|part| f.write_str(part))?;
                         number.write(f)?;

@@ -28,11 +28,11 @@ impl Header {
     /// How many bytes of a leaf's hash an id can begin with.
     const NAMED_BYTES: usize = 8;
 
-    /// Lets the id begin like the hash of `seen`: the newest leaf that the signer was shown before she decided.
-    pub fn name(&mut self, seen: &LeafHash) {
+    /// Lets the id begin like the hash of `latest`: the newest leaf that the signer was shown before she decided.
+    pub fn name(&mut self, latest: &LeafHash) {
         let mut id = *self.id.as_bytes();
-        for (byte, of_hash) in id.iter_mut().zip(seen.as_bytes()).take(Self::NAMED_BYTES) {
-            *byte = *of_hash;
+        for (byte, source) in id.iter_mut().zip(latest.as_bytes()).take(Self::NAMED_BYTES) {
+            *byte = *source;
         }
         self.id = SubmissionId::from_bytes(id);
     }

@@ -50,7 +50,7 @@ pub enum Place {
 
 impl Place {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        if lines.at("unit") {
+        if lines.is_at("unit") {
             let unit = UnitId::read(lines, "unit")?;
             let slot = lines.value("slot", "<a|b|s>", Slot::parse)?;
             return Ok(Self::Slot { unit, slot });

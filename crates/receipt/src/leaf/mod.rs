@@ -100,7 +100,7 @@ words! {
 }
 
 impl LeafKind {
-    fn of_first_line(line: &str) -> Option<Self> {
+    fn from_first_line(line: &str) -> Option<Self> {
         let name = line.strip_prefix("precinct-tally/")?.strip_suffix("/v1")?;
         Self::parse(name)
     }
@@ -165,9 +165,9 @@ impl Leaf {
     /// Refuses a text outside the grammar of its type, a note longer than its type allows, signature lines
     /// out of order, and totals, because totals must not be signed.
     pub fn parse(note: &SignedNote) -> Result<Self, Malformed> {
-        within(note.bytes(), LeafKind::limits(note.bytes()))?;
-        signed_in_order(note)?;
-        let leaf = Self::parse_lines(note.text(), |_| Ok(Lines::of_note(note)))?;
+        check_size(note.bytes(), LeafKind::limits(note.bytes()))?;
+        check_signature_order(note)?;
+        let leaf = Self::parse_lines(note.text(), |_| Ok(Lines::from_note(note)))?;
         if leaf.kind() == LeafKind::Totals {
             return Err(Malformed::new(
                 1,
@@ -183,12 +183,12 @@ impl Leaf {
         if entry.starts_with(b"precinct-tally/totals/v1\n") {
             // The limit is that of a manifest, because each of 64 groups has a fraction of hundreds of
             // digits.
-            within(entry, Limits::MANIFEST)?;
+            check_size(entry, Limits::MANIFEST)?;
             let text = core::str::from_utf8(entry)
                 .map_err(|_| Malformed::new(1, "a byte outside printable ASCII"))?;
             return Ok((Self::parse_text(text)?, None));
         }
-        within(entry, LeafKind::limits(entry))?;
+        check_size(entry, LeafKind::limits(entry))?;
         let note = SignedNote::parse(entry).map_err(|error| match error {
             NoteError::Malformed { line, what } => Malformed::new(line, what),
             NoteError::TooLarge { .. } => Malformed::new(1, error.to_string()),
@@ -207,10 +207,10 @@ impl Leaf {
         lines: impl FnOnce(&'t str) -> Result<Lines<'t>, Malformed>,
     ) -> Result<Self, Malformed> {
         let first = text.split('\n').next().unwrap_or(text);
-        let kind = LeafKind::of_first_line(first)
+        let kind = LeafKind::from_first_line(first)
             .ok_or_else(|| Malformed::new(1, "expected `precinct-tally/<type>/v1`"))?;
         let mut lines = lines(text)?;
-        lines.exactly(first)?;
+        lines.expect_line(first)?;
         let leaf = Self::read(kind, &mut lines)?;
         lines.end()?;
         // The grammar should allow only one text for each content. If it ever allows two, the note is
@@ -254,8 +254,8 @@ impl Leaf {
             return totals.election == *election && totals.genesis == *genesis;
         }
         self.header().is_some_and(|header| {
-            let own = || merkle::sha256(self.text().as_bytes());
-            header.election == *election && header.genesis.unwrap_or_else(own) == *genesis
+            let own_hash = || merkle::sha256(self.text().as_bytes());
+            header.election == *election && header.genesis.unwrap_or_else(own_hash) == *genesis
         })
     }
 
@@ -403,11 +403,11 @@ macro_rules! signed_leaves {
                 }
             }
 
-            /// The same leaf, with an id that [names](Header::name) the leaf `seen`.
+            /// The same leaf, with an id that [names](Header::name) the leaf `latest`.
             #[must_use]
-            pub fn naming(mut self, seen: &merkle::LeafHash) -> Self {
+            pub fn naming(mut self, latest: &merkle::LeafHash) -> Self {
                 match &mut self {
-                    $(Self::$kind(leaf) => leaf.header.name(seen),)+
+                    $(Self::$kind(leaf) => leaf.header.name(latest),)+
                     Self::Totals(_) => {}
                 }
                 self
@@ -455,24 +455,25 @@ fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, Malforme
 }
 
 /// Refuses an entry that is longer than its kind allows.
-fn within(entry: &[u8], limits: Limits) -> Result<(), Malformed> {
+fn check_size(entry: &[u8], limits: Limits) -> Result<(), Malformed> {
     let lines = memchr::memchr_iter(b'\n', entry).count();
-    let over = |is: usize, what: &str, limit: usize| {
-        (is > limit).then(|| Malformed::new(1, alloc::format!("{is} {what}, more than {limit}")))
+    let check = |actual: usize, what: &str, limit: usize| {
+        (actual > limit)
+            .then(|| Malformed::new(1, alloc::format!("{actual} {what}, more than {limit}")))
     };
-    over(entry.len(), "bytes", limits.bytes)
-        .or_else(|| over(lines, "lines", limits.lines))
+    check(entry.len(), "bytes", limits.bytes)
+        .or_else(|| check(lines, "lines", limits.lines))
         .map_or(Ok(()), Err)
 }
 
 /// Refuses signature lines that are not strictly ascending by name and key id, so that the same signatures
 /// always have one order.
-fn signed_in_order(note: &SignedNote) -> Result<(), Malformed> {
+fn check_signature_order(note: &SignedNote) -> Result<(), Malformed> {
     let keys = || note.signatures().iter().map(|line| (&line.name, line.id));
-    let fall = keys()
+    let unsorted = keys()
         .zip(keys().skip(1))
         .position(|(before, after)| before >= after);
-    match fall {
+    match unsorted {
         None => Ok(()),
         Some(position) => {
             // The text's lines and an empty line come before the first signature.

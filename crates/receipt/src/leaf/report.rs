@@ -51,7 +51,7 @@ impl Submission {
             channel: lines.optional("channel", "<paper|phone|photo>", |word| {
                 Channel::parse(word).filter(|channel| *channel != Channel::Room)
             })?,
-            voucher: lines.optional("voucher", "<code>", VoucherCode::canonical)?,
+            voucher: lines.optional("voucher", "<code>", VoucherCode::parse_exact)?,
             figures: Figures::read(lines, "")?,
         })
     }

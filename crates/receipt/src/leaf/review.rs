@@ -112,11 +112,11 @@ pub struct FindingName(String);
 impl FindingName {
     /// Checks length and characters.
     pub fn parse(text: &str) -> Option<Self> {
-        let sound = (1..=64).contains(&text.len())
+        let is_valid = (1..=64).contains(&text.len())
             && text
                 .bytes()
                 .all(|byte| byte.is_ascii_alphanumeric() || byte == b'_');
-        sound.then(|| Self(text.into()))
+        is_valid.then(|| Self(text.into()))
     }
 
     /// The code.
@@ -209,7 +209,7 @@ impl Dispute {
         let of = Part::read(lines, "of")?;
         let cells = lines.list("cell", SHAPE, MAX_CELLS, ClaimedCell::parse)?;
         if cells.is_empty() {
-            return Err(lines.fault(alloc::format!("expected `cell {SHAPE}`")));
+            return Err(lines.error(alloc::format!("expected `cell {SHAPE}`")));
         }
         Ok(Self {
             header,

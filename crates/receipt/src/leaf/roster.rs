@@ -52,14 +52,14 @@ pub enum Amendment {
 
 impl Part for Amendment {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
-        if lines.at("add") {
+        if lines.is_at("add") {
             return lines
                 .value("add", "unit <as in the roster>", |text| {
                     Unit::parse_line(text).ok()
                 })
                 .map(Self::Add);
         }
-        if lines.at("close") {
+        if lines.is_at("close") {
             return lines
                 .value("close", "unit <unit>", |text| match lines::fields(text)? {
                     ["unit", unit] => UnitId::parse(unit).ok(),
@@ -67,7 +67,7 @@ impl Part for Amendment {
                 })
                 .map(Self::Close);
         }
-        if lines.at("merge") {
+        if lines.is_at("merge") {
             return lines.value("merge", "<from> <into> <delegates>", |text| {
                 let [from, into, delegates] = lines::fields(text)?;
                 let (from, into) = (UnitId::parse(from).ok()?, UnitId::parse(into).ok()?);
@@ -79,12 +79,12 @@ impl Part for Amendment {
                 })
             });
         }
-        if lines.at("withdraw") {
+        if lines.is_at("withdraw") {
             return lines
                 .value("withdraw", "<group>", |text| GroupId::parse(text).ok())
                 .map(Self::Withdraw);
         }
-        Err(lines.fault("expected `add`, `close`, `merge` or `withdraw`"))
+        Err(lines.error("expected `add`, `close`, `merge` or `withdraw`"))
     }
 
     fn write(&self, _keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -34,11 +34,11 @@ impl Signers {
             (Self::Authority, Place::Role(role)) => *role == Role::Authority,
             (Self::Of { role: wanted, .. }, Place::Role(role)) => role == wanted,
             (Self::OperatorOrSecretary, Place::Role(role)) => *role == Role::Operator,
-            (Self::OperatorOrSecretary, Place::Slot { unit: of, slot }) => {
-                unit == Some(of) && *slot == Slot::S
+            (Self::OperatorOrSecretary, Place::Slot { unit: own, slot }) => {
+                unit == Some(own) && *slot == Slot::S
             }
-            (Self::Chair, Place::Slot { unit: of, slot }) => {
-                unit == Some(of) && matches!(slot, Slot::A | Slot::B)
+            (Self::Chair, Place::Slot { unit: own, slot }) => {
+                unit == Some(own) && matches!(slot, Slot::A | Slot::B)
             }
             (Self::Chair, Place::Role(_))
             | (Self::Authority | Self::Of { .. }, Place::Slot { .. })
@@ -70,24 +70,24 @@ impl Signers {
 impl Leaf {
     /// The signatures that this leaf must have.
     pub fn signers(&self) -> Signers {
-        let of = |role, count| Signers::Of { role, count };
+        let keys = |role, count| Signers::Of { role, count };
         match self {
             Self::Manifest(_) | Self::Amend(_) => Signers::Authority,
-            Self::Activate(_) => of(Role::Admin, 2),
+            Self::Activate(_) => keys(Role::Admin, 2),
             Self::Submission(report) => match report.channel {
                 None => Signers::Chair,
-                Some(_) => of(Role::Operator, 2),
+                Some(_) => keys(Role::Operator, 2),
             },
             Self::Attest(_) => Signers::OperatorOrSecretary,
-            Self::Review(_) | Self::Answer(_) => of(Role::Reviewer, 1),
-            Self::Dispute(_) => of(Role::Observer, 1),
-            Self::Recanvass(_) | Self::Recount(_) => of(Role::Reviewer, 2),
-            Self::Publish(_) | Self::Hold(_) | Self::Close(_) => of(Role::Publisher, 2),
+            Self::Review(_) | Self::Answer(_) => keys(Role::Reviewer, 1),
+            Self::Dispute(_) => keys(Role::Observer, 1),
+            Self::Recanvass(_) | Self::Recount(_) => keys(Role::Reviewer, 2),
+            Self::Publish(_) | Self::Hold(_) | Self::Close(_) => keys(Role::Publisher, 2),
             Self::Void(_)
             | Self::Enrol(_)
             | Self::Revoke(_)
             | Self::Vouchers(_)
-            | Self::Roster(_) => of(Role::Registrar, 2),
+            | Self::Roster(_) => keys(Role::Registrar, 2),
             Self::Totals(_) => Signers::Nobody,
         }
     }

@@ -69,11 +69,11 @@ impl SdeText {
                 && part.bytes().all(|byte| byte.is_ascii_digit())
                 && (part == "0" || !part.starts_with('0'))
         };
-        let sound = text.len() <= Self::MAX_LEN
+        let is_valid = text.len() <= Self::MAX_LEN
             && digits(numerator)
             && digits(denominator)
             && denominator != "0";
-        sound.then(|| Self(text.into()))
+        is_valid.then(|| Self(text.into()))
     }
 
     /// The fraction.

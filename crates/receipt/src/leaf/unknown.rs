@@ -10,10 +10,10 @@ use note::{Limits, b64};
 use super::LeafKind;
 
 /// The longest name of a kind.
-const LONGEST_NAME: usize = 32;
+const MAX_NAME_LEN: usize = 32;
 
 /// The most digits of a kind's version.
-const LONGEST_VERSION: usize = 4;
+const MAX_VERSION_LEN: usize = 4;
 
 /// The name and version of a kind of leaf that this release does not know, such as `candidates/v1`.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
@@ -27,15 +27,15 @@ impl UnknownKind {
         let (first, rest) = text.split_once('\n')?;
         let kind = first.strip_prefix("precinct-tally/")?;
         let (name, version) = kind.split_once("/v")?;
-        let is_kind = (1..=LONGEST_NAME).contains(&name.len())
+        let is_kind = (1..=MAX_NAME_LEN).contains(&name.len())
             && name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'-'))
-            && (1..=LONGEST_VERSION).contains(&version.len())
+            && (1..=MAX_VERSION_LEN).contains(&version.len())
             && version.bytes().all(|byte| byte.is_ascii_digit())
             && !version.starts_with('0');
         let genesis = b64::encode_hash(genesis);
         let header = alloc::format!("election {election}\ngenesis {genesis}\n");
         let is_unknown = is_kind
-            && LeafKind::of_first_line(first).is_none()
+            && LeafKind::from_first_line(first).is_none()
             && rest.starts_with(&header)
             && entry.len() <= Limits::MANIFEST.bytes;
         is_unknown.then(|| Self(kind.to_string()))

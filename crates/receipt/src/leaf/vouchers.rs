@@ -46,7 +46,7 @@ impl Vouchers {
             Some((text, hash(text)?))
         })?;
         if hashes.is_empty() {
-            return Err(lines.fault("expected `voucher <hash>`"));
+            return Err(lines.error("expected `voucher <hash>`"));
         }
         Ok(Self {
             header,

@@ -13,7 +13,7 @@ use crate::leaf::manifest::Manifest;
 /// The end of the final-level policy file if the manifest names no outside witness. The key's bytes are the
 /// SHA-256 of `tally/nobody 0`. They are a valid point of the curve that was found by search and not derived
 /// from a secret key, so no secret key for it is known. No node can be called `NOBODY`.
-const NOBODY_SIGNS: &str = "\
+const NO_WITNESS_TAIL: &str = "\
 # No outside witness is named, so nothing reaches final level: nobody has the secret of this key.
 witness NOBODY nobody.invalid+ea579c47+BJ8kka6icyPL6VuTi46gP4bQMx3uattYAflhWBTzdqG5
 group outside any NOBODY
@@ -22,7 +22,7 @@ quorum final
 ";
 
 /// The same ending in elections that earlier releases created.
-const WITHOUT_QUORUM: &str = "# no outside witness is named, so nothing reaches final level\n";
+const LEGACY_TAIL: &str = "# no outside witness is named, so nothing reaches final level\n";
 
 const NODES: &str = "nodes";
 const OUTSIDE: &str = "outside";
@@ -32,7 +32,7 @@ impl Policy {
     /// Receipt level: a majority of the nodes.
     pub fn receipt_for(manifest: &Manifest) -> Self {
         let nodes = nodes(manifest, manifest.receipt_quorum());
-        Self::of(manifest, [nodes].into(), NODES)
+        Self::from_manifest(manifest, [nodes].into(), NODES)
     }
 
     /// Final level: [`Manifest::final_quorum`] of the nodes and one outside witness. `None` if the manifest
@@ -56,7 +56,11 @@ impl Policy {
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
         let nodes = nodes(manifest, manifest.final_quorum());
-        Some(Self::of(manifest, [nodes, outside, both].into(), FINAL))
+        Some(Self::from_manifest(
+            manifest,
+            [nodes, outside, both].into(),
+            FINAL,
+        ))
     }
 
     /// The policy file whose hash the manifest names as `policy final`.
@@ -68,8 +72,8 @@ impl Policy {
         if let Some(policy) = Self::final_for(manifest) {
             return policy.to_string();
         }
-        let mut text = nodes_alone(manifest);
-        text.push_str(NOBODY_SIGNS);
+        let mut text = nodes_section(manifest);
+        text.push_str(NO_WITNESS_TAIL);
         text
     }
 
@@ -80,11 +84,11 @@ impl Policy {
         if let Some(policy) = Self::final_for(manifest) {
             return Self::parse(text).is_ok_and(|file| file.to_string() == policy.to_string());
         }
-        let unfinished = nodes_alone(manifest) + WITHOUT_QUORUM;
+        let unfinished = nodes_section(manifest) + LEGACY_TAIL;
         text == Self::final_file(manifest) || text == unfinished
     }
 
-    fn of(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
+    fn from_manifest(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
         let nodes = manifest.nodes.iter().map(|node| (&node.id, &node.cosigner));
         let outside = manifest
             .witnesses
@@ -108,11 +112,11 @@ impl Policy {
 }
 
 /// The keys and the strong quorum of the nodes, which begin a final-level policy file.
-fn nodes_alone(manifest: &Manifest) -> String {
-    let open = Policy::of(manifest, Vec::new(), NODES);
+fn nodes_section(manifest: &Manifest) -> String {
+    let partial = Policy::from_manifest(manifest, Vec::new(), NODES);
     let mut text = String::new();
     // Writing to a `String` cannot fail.
-    let _ = open.write_keys(&mut text);
+    let _ = partial.write_keys(&mut text);
     let _ = write!(text, "{}", nodes(manifest, manifest.final_quorum()));
     text
 }

@@ -116,8 +116,8 @@ impl Policy {
         };
         for line in signed.lines() {
             if let Some(log) = self.logs.iter().find(|log| log.key.claims(line)) {
-                let own = log.key.name() == checkpoint.origin.key_name();
-                if own && log.key.verifies(&text, line) && !signed.repeats(&log.key) {
+                let is_origin = log.key.name() == checkpoint.origin.key_name();
+                if is_origin && log.key.verifies(&text, line) && !signed.repeats(&log.key) {
                     evaluation.logs.insert(log.key.clone());
                 } else {
                     evaluation.failing.push(line.clone());

@@ -29,16 +29,16 @@ impl Policy {
             reader.line = reader.line.saturating_add(1);
             let control = |byte: u8| byte < 0x20 && byte != b'\t' || byte == 0x7f;
             if line.bytes().any(control) {
-                return Err(reader.fault("a control character"));
+                return Err(reader.error("a control character"));
             }
             let items: Vec<&str> = line
                 .split([' ', '\t'])
                 .filter(|item| !item.is_empty())
                 .collect();
-            reader.line_of(&items)?;
+            reader.read_line(&items)?;
         }
         if !text.is_empty() && !text.ends_with('\n') {
-            return Err(reader.fault("the line does not end"));
+            return Err(reader.error("the line does not end"));
         }
         match reader.quorum {
             Some(quorum) => Ok(Self {
@@ -47,7 +47,7 @@ impl Policy {
                 groups: reader.groups,
                 quorum,
             }),
-            None => Err(reader.fault("there is no `quorum` line")),
+            None => Err(reader.error("there is no `quorum` line")),
         }
     }
 }
@@ -66,11 +66,11 @@ struct PolicyReader {
 }
 
 impl PolicyReader {
-    fn fault(&self, what: impl Into<String>) -> Malformed {
+    fn error(&self, what: impl Into<String>) -> Malformed {
         Malformed::new(self.line, what)
     }
 
-    fn line_of(&mut self, items: &[&str]) -> Result<(), Malformed> {
+    fn read_line(&mut self, items: &[&str]) -> Result<(), Malformed> {
         match items {
             [] => Ok(()),
             [first, ..] if first.starts_with('#') => Ok(()),
@@ -80,7 +80,7 @@ impl PolicyReader {
             ["witness", name, key, url] => self.witness(name, key, Some(url)),
             ["group", name, needed, members @ ..] => self.group(name, needed, members),
             ["quorum", name] => self.quorum(name),
-            [..] => Err(self.fault("expected `log`, `witness`, `group` or `quorum`")),
+            [..] => Err(self.error("expected `log`, `witness`, `group` or `quorum`")),
         }
     }
 
@@ -91,9 +91,9 @@ impl PolicyReader {
             .iter()
             .any(|log| log.key.public_bytes() == key.public_bytes())
         {
-            return Err(self.fault("the log's key is listed twice"));
+            return Err(self.error("the log's key is listed twice"));
         }
-        self.room(self.logs.len())?;
+        self.check_limit(self.logs.len())?;
         self.logs.push(PolicyLog {
             key,
             url: url.map(|url| (*url).to_string()),
@@ -108,9 +108,9 @@ impl PolicyReader {
             .iter()
             .any(|it| it.key.public_bytes() == key.public_bytes())
         {
-            return Err(self.fault("the witness's key is listed twice"));
+            return Err(self.error("the witness's key is listed twice"));
         }
-        self.room(self.witnesses.len())?;
+        self.check_limit(self.witnesses.len())?;
         let name = self.define(name)?;
         self.witnesses.push(PolicyWitness {
             name,
@@ -122,14 +122,14 @@ impl PolicyReader {
 
     fn group(&mut self, name: &str, needed: &str, members: &[&str]) -> Result<(), Malformed> {
         if members.is_empty() {
-            return Err(self.fault("a group has at least one member"));
+            return Err(self.error("a group has at least one member"));
         }
         for member in members {
             if !self.names.contains(*member) {
-                return Err(self.fault(format!("`{member}` is not defined above")));
+                return Err(self.error(format!("`{member}` is not defined above")));
             }
             if !self.members.insert((*member).to_string()) {
-                return Err(self.fault(format!("`{member}` is a member already")));
+                return Err(self.error(format!("`{member}` is a member already")));
             }
         }
         let needed = match needed {
@@ -139,9 +139,9 @@ impl PolicyReader {
                 .and_then(|count| usize::try_from(count).ok())
                 .filter(|count| (1..=members.len()).contains(count))
                 .map(Threshold::Count)
-                .ok_or_else(|| self.fault("a group needs `all`, `any` or 1 to all members"))?,
+                .ok_or_else(|| self.error("a group needs `all`, `any` or 1 to all members"))?,
         };
-        self.room(self.groups.len())?;
+        self.check_limit(self.groups.len())?;
         let name = self.define(name)?;
         let members = members.iter().map(ToString::to_string).collect();
         self.groups.push(Group {
@@ -154,39 +154,39 @@ impl PolicyReader {
 
     fn quorum(&mut self, name: &str) -> Result<(), Malformed> {
         if self.quorum.is_some() {
-            return Err(self.fault("a second `quorum` line"));
+            return Err(self.error("a second `quorum` line"));
         }
         self.quorum = Some(if name == "none" {
             Quorum::NoWitness
         } else if self.names.contains(name) {
             Quorum::Named(name.to_string())
         } else {
-            return Err(self.fault(format!("`{name}` is not defined above")));
+            return Err(self.error(format!("`{name}` is not defined above")));
         });
         Ok(())
     }
 
     fn key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, Malformed> {
-        let key = VerifierKey::parse(text).map_err(|error| self.fault(error.to_string()))?;
+        let key = VerifierKey::parse(text).map_err(|error| self.error(error.to_string()))?;
         if key.algorithm() == algorithm {
             Ok(key)
         } else {
-            Err(self.fault("a key of the wrong type for its line"))
+            Err(self.error("a key of the wrong type for its line"))
         }
     }
 
     fn define(&mut self, name: &str) -> Result<String, Malformed> {
         if name == "none" || !self.names.insert(name.to_string()) {
-            return Err(self.fault(format!("`{name}` is taken")));
+            return Err(self.error(format!("`{name}` is taken")));
         }
         Ok(name.to_string())
     }
 
-    fn room(&self, listed: usize) -> Result<(), Malformed> {
+    fn check_limit(&self, listed: usize) -> Result<(), Malformed> {
         if listed < MAX_LISTED {
             Ok(())
         } else {
-            Err(self.fault("too many lines of one kind"))
+            Err(self.error("too many lines of one kind"))
         }
     }
 }

@@ -39,18 +39,22 @@ pub struct Signatory {
     pub place: Place,
 }
 
-pub(super) fn examine(read: &ReadEntry, election: &Election, claim: &Claim<'_>) -> (Check, Author) {
+pub(super) fn examine(
+    entry: &ReadEntry,
+    election: &Election,
+    claim: &Claim<'_>,
+) -> (Check, Author) {
     let name = CheckName::Author;
     let unknown = Author::NotKnown { name: None };
-    let Some(leaf) = &read.leaf else {
-        let sentence = if claim.entry.is_some() && read.check.result == CheckResult::NotChecked {
+    let Some(leaf) = &entry.leaf else {
+        let sentence = if claim.entry.is_some() && entry.check.result == CheckResult::NotChecked {
             "Not checked: who signed it, because this program does not know who may."
         } else {
             "Not checked: there is no report to look at."
         };
         return (Check::not_checked(name, sentence), unknown);
     };
-    let Some(note) = &read.note else {
+    let Some(note) = &entry.note else {
         let sentence = "Nobody signs derived totals: the nodes compute them, and so can anyone.";
         return (Check::passed(name, sentence), Author::Known(Vec::new()));
     };
@@ -107,10 +111,10 @@ fn signatories(
         },
     };
     let mut people = Vec::new();
-    let mut stranger = None;
+    let mut unknown_key = None;
     for line in note.signatures() {
-        match known(version, line) {
-            None => stranger = stranger.or_else(|| Some(line.name.clone())),
+        match find_key(version, line) {
+            None => unknown_key = unknown_key.or_else(|| Some(line.name.clone())),
             Some((place, key)) => {
                 if !rule.allows(leaf.unit(), &place) {
                     return Err(Reason::WrongSigner {
@@ -129,7 +133,7 @@ fn signatories(
             }
         }
     }
-    if let Some(name) = stranger {
+    if let Some(name) = unknown_key {
         return Ok(Author::NotKnown { name: Some(name) });
     }
     let authority = version.manifest().authority.threshold;
@@ -141,7 +145,7 @@ fn signatories(
 }
 
 /// The key that a line claims, if this version's manifest or roll has it.
-fn known(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierKey)> {
+fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierKey)> {
     let manifest = version.manifest();
     let person = manifest.keys.iter().find(|person| person.key.claims(line));
     if let Some(person) = person {

@@ -26,7 +26,7 @@ pub(super) struct CheckedLines {
 }
 
 /// The result if the log is not this election's. Then no line can be checked.
-pub(super) fn not_examined() -> CheckedLines {
+pub(super) fn not_checked() -> CheckedLines {
     const WHY: &str = "Not checked: the log is not this election's.";
     CheckedLines {
         log: Check::not_checked(CheckName::LogSignature, WHY),
@@ -44,16 +44,16 @@ pub(super) fn examine(
     election: &Election,
     version: &Version,
 ) -> CheckedLines {
-    let mut tally = Tally::default();
+    let mut checker = LineChecker::default();
     for line in signed.lines() {
-        tally.line(line, signed, election, version);
+        checker.check_line(line, signed, election, version);
     }
     let uncounted = signed.uncounted().map(|_| UNCOUNTED.to_string());
-    tally.ignored.extend(uncounted);
-    tally
+    checker.ignored.extend(uncounted);
+    checker
         .signers
         .sort_by(|a, b| (a.place, &a.id).cmp(&(b.place, &b.id)));
-    let ids: BTreeSet<&str> = tally
+    let ids: BTreeSet<&str> = checker
         .signers
         .iter()
         .map(|signer| signer.id.as_str())
@@ -63,16 +63,16 @@ pub(super) fn examine(
         .is_some_and(|policy| policy.quorum_met(&ids));
     let enough = version.receipt_policy().quorum_met(&ids);
     CheckedLines {
-        log: tally.log_check(),
-        cosignatures: tally.cosignature_check(version, enough),
+        log: checker.log_check(),
+        cosignatures: checker.cosignature_check(version, enough),
         level: if is_final {
             ReceiptLevel::Final
         } else {
             ReceiptLevel::Receipt
         },
-        signers: tally.signers,
-        ignored: tally.ignored,
-        other_nodes: tally.other_nodes,
+        signers: checker.signers,
+        ignored: checker.ignored,
+        other_nodes: checker.other_nodes,
     }
 }
 
@@ -82,7 +82,7 @@ const UNCOUNTED: &str =
     "A line was ignored: it has a name that no key here can have, or repeats another line's.";
 
 #[derive(Default)]
-struct Tally {
+struct LineChecker {
     /// Who signed for the log, or with which key, in words.
     logs: Vec<String>,
     bad_log: Option<SignatureLine>,
@@ -92,8 +92,8 @@ struct Tally {
     other_nodes: bool,
 }
 
-impl Tally {
-    fn line(
+impl LineChecker {
+    fn check_line(
         &mut self,
         line: &SignatureLine,
         signed: &SignedCheckpoint,
@@ -130,12 +130,12 @@ impl Tally {
                 }),
                 Some(_) | None => self.bad_cosigner = Some(line.clone()),
             },
-            None => self.other(line, signed, election, version),
+            None => self.check_uncounted(line, signed, election, version),
         }
     }
 
     /// Handles a line whose key this version does not count.
-    fn other(
+    fn check_uncounted(
         &mut self,
         line: &SignatureLine,
         signed: &SignedCheckpoint,
@@ -144,7 +144,7 @@ impl Tally {
     ) {
         let checkpoint = signed.checkpoint();
         let number = version.manifest().version;
-        if let Some((key, node)) = elsewhere(election, line) {
+        if let Some((key, node)) = find_in_any_version(election, line) {
             if !key.signs_checkpoint(checkpoint, line) || signed.repeats(key) {
                 self.bad_cosigner = Some(line.clone());
                 return;
@@ -203,7 +203,7 @@ impl Tally {
                 sentence,
             );
         }
-        let of = |wanted: fn(CosignerPlace) -> bool| {
+        let names_where = |wanted: fn(CosignerPlace) -> bool| {
             let names: Vec<&str> = self
                 .signers
                 .iter()
@@ -212,8 +212,8 @@ impl Tally {
                 .collect();
             names
         };
-        let nodes = of(|place| place != CosignerPlace::Witness);
-        let witnesses = of(|place| place == CosignerPlace::Witness);
+        let nodes = names_where(|place| place != CosignerPlace::Witness);
+        let witnesses = names_where(|place| place == CosignerPlace::Witness);
         let (got, all) = (nodes.len(), version.manifest().nodes.len());
         let need = version.manifest().receipt_quorum();
         let who = if nodes.is_empty() {
@@ -223,7 +223,7 @@ impl Tally {
         };
         let outside = match witnesses.as_slice() {
             [] => "No outside witness has signed yet.".to_string(),
-            some => format!("Outside witnesses that signed: {}.", some.join(", ")),
+            ids => format!("Outside witnesses that signed: {}.", ids.join(", ")),
         };
         let sentence = format!(
             "{got} of {all} nodes{who} confirm that they have every leaf up to there; {need} are needed. {outside}"
@@ -237,7 +237,10 @@ impl Tally {
 }
 
 /// Finds the key of a line in every version, including spares. Also returns whether it is a node's key.
-fn elsewhere<'e>(election: &'e Election, line: &SignatureLine) -> Option<(&'e VerifierKey, bool)> {
+fn find_in_any_version<'e>(
+    election: &'e Election,
+    line: &SignatureLine,
+) -> Option<(&'e VerifierKey, bool)> {
     let claims = |key: &&VerifierKey| key.claims(line);
     election.versions().iter().find_map(|version| {
         let manifest = version.manifest();

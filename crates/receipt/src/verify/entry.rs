@@ -32,7 +32,7 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ReadEntry {
         return unread(Check::not_checked(name, sentence));
     };
     let (leaf, note) = match Leaf::parse_entry(entry) {
-        Ok(read) => read,
+        Ok(parsed) => parsed,
         Err(malformed) => {
             if let Some(kind) = UnknownKind::of(entry, election.id(), election.genesis()) {
                 let sentence = format!(
@@ -75,7 +75,7 @@ fn describe(leaf: &Leaf, election: &Election) -> String {
 
 fn describe_report(report: &Submission, election: &Election) -> String {
     let roster = election.latest().roster();
-    let place = match roster.unit(&report.unit) {
+    let precinct = match roster.unit(&report.unit) {
         Some(unit) => format!("{} ({})", report.unit, unit.name),
         None => format!("{}", report.unit),
     };
@@ -84,19 +84,19 @@ fn describe_report(report: &Submission, election: &Election) -> String {
         Some(_) => format!("report {}, a correction,", report.seq),
     };
     let (rules, sheet) = (election.latest().rules(), &report.figures.worksheet);
-    let said = if rules.award().is_some() {
-        let read = Alignments::of(rules, sheet);
+    let figures = if rules.award().is_some() {
+        let counts = Alignments::of(rules, sheet);
         format!(
             "{} people signed in, {} stood at first alignment, {} at final alignment",
-            read.attendees,
-            read.first.total(),
-            read.last.total()
+            counts.attendees,
+            counts.first.total(),
+            counts.last.total()
         )
     } else {
         totals(rules, sheet).join(", ")
     };
     format!(
-        "It is {nature} of unit {place} for election {}: {said}.",
+        "It is {nature} of unit {precinct} for election {}: {figures}.",
         election.id()
     )
 }
@@ -110,11 +110,11 @@ fn totals(rules: &Rules, sheet: &Worksheet) -> Vec<String> {
     };
     let room = rules.form().room().iter();
     let mut totals: Vec<String> = room.map(|column| total(sheet, column)).collect();
-    for (part, own) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
+    for (part, part_sheet) in rules.parts().filter_map(|it| Some((it, sheet.part(it)?))) {
         let contest = part.contest().map(|contest| format!("{}: ", contest.name));
         let contest = contest.unwrap_or_default();
         let columns = part.form().columns().iter();
-        totals.extend(columns.map(|column| format!("{contest}{}", total(&own, column))));
+        totals.extend(columns.map(|column| format!("{contest}{}", total(&part_sheet, column))));
     }
     totals
 }

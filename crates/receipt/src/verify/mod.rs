@@ -67,53 +67,53 @@ struct Findings {
 
 impl Claim<'_> {
     pub(crate) fn verify(&self, election: &Election) -> Verification {
-        let place = self.check_place();
+        let index_check = self.check_index();
         let (origin, version) = self.check_origin(election);
-        let examined = match version {
+        let lines = match version {
             Some(version) => checkpoint::examine(self.checkpoint, election, version),
-            None => checkpoint::not_examined(),
+            None => checkpoint::not_checked(),
         };
         let inclusion = self.check_inclusion();
         let read = entry::read(self.entry, election);
-        let (authored, author) = author::examine(&read, election, self);
+        let (author_check, author) = author::examine(&read, election, self);
         let checks = Vec::from([
-            place,
+            index_check,
             origin,
-            examined.log,
-            examined.cosignatures,
+            lines.log,
+            lines.cosignatures,
             inclusion,
             read.check,
-            authored,
+            author_check,
         ]);
         let manifest = version
             .unwrap_or_else(|| election.latest())
             .manifest()
             .version;
-        let found = Findings {
+        let findings = Findings {
             leaf: read.leaf,
             author,
-            level: examined.level,
-            signers: examined.signers,
-            other_nodes: examined.other_nodes,
+            level: lines.level,
+            signers: lines.signers,
+            other_nodes: lines.other_nodes,
             manifest,
         };
         Verification {
-            verdict: self.verdict(election, &checks, found),
+            verdict: self.verdict(election, &checks, findings),
             checks,
-            ignored: examined.ignored,
+            ignored: lines.ignored,
         }
     }
 
-    fn verdict(&self, election: &Election, checks: &[Check], found: Findings) -> Verdict {
-        let (level, signers, manifest) = (found.level, found.signers, found.manifest);
-        match (failure(checks), self.entry, found.leaf) {
-            (Some(Failure::Short(_)), _, _) if found.other_nodes => {
+    fn verdict(&self, election: &Election, checks: &[Check], findings: Findings) -> Verdict {
+        let (level, signers, manifest) = (findings.level, findings.signers, findings.manifest);
+        match (worst_failure(checks), self.entry, findings.leaf) {
+            (Some(Failure::Incomplete(_)), _, _) if findings.other_nodes => {
                 Verdict::NeedsNewerBundle { manifest }
             }
-            (Some(Failure::Short(Reason::TooFewNodes { need, got })), _, _) => {
+            (Some(Failure::Incomplete(Reason::TooFewNodes { need, got })), _, _) => {
                 Verdict::NotYetWitnessed { need, got }
             }
-            (Some(Failure::Short(reason) | Failure::Wrong(reason)), _, _) => {
+            (Some(Failure::Incomplete(reason) | Failure::Invalid(reason)), _, _) => {
                 Verdict::Invalid(reason)
             }
             (None, Some(entry), Some(leaf)) => Verdict::Recorded(Box::new(Receipt {
@@ -126,9 +126,9 @@ impl Claim<'_> {
                 leaf,
                 level,
                 signers,
-                author: found.author,
+                author: findings.author,
                 manifest,
-                lost: self.lost(election),
+                lost: self.lost_by(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
                 leaf: self.leaf,
@@ -136,7 +136,7 @@ impl Claim<'_> {
                 level,
                 signers,
                 manifest,
-                lost: self.lost(election),
+                lost: self.lost_by(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
@@ -144,14 +144,14 @@ impl Claim<'_> {
     }
 
     /// The recovery that continued this log without the leaf, if there was one.
-    fn lost(&self, election: &Election) -> Option<Recovered> {
+    fn lost_by(&self, election: &Election) -> Option<Recovered> {
         election
             .recovery_of(&self.checkpoint.checkpoint().origin)
             .filter(|recovered| self.index.get() >= recovered.size.get())
             .cloned()
     }
 
-    fn check_place(&self) -> Check {
+    fn check_index(&self) -> Check {
         let (index, size) = (self.index.get(), self.checkpoint.checkpoint().size.get());
         let leaves = caucus::counted_as(size, "leaf", "leaves");
         if index < size {
@@ -175,14 +175,14 @@ impl Claim<'_> {
             );
             return (Check::passed(CheckName::Origin, sentence), Some(version));
         }
-        let own = &election.latest().manifest().origin;
-        let sentence = if origin == own {
+        let expected = &election.latest().manifest().origin;
+        let sentence = if origin == expected {
             format!(
                 "The log `{origin}` cannot have had only {} leaves.",
                 checkpoint.size
             )
         } else {
-            format!("The receipt is of the log `{origin}`; this election's is `{own}`.")
+            format!("The receipt is of the log `{origin}`; this election's is `{expected}`.")
         };
         (
             Check::failed(CheckName::Origin, Reason::WrongLog, sentence),
@@ -212,22 +212,22 @@ impl Claim<'_> {
 /// The most serious failure among the checks.
 enum Failure {
     /// Something is wrong.
-    Wrong(Reason),
+    Invalid(Reason),
     /// Nothing is wrong, but signatures are missing.
-    Short(Reason),
+    Incomplete(Reason),
 }
 
-fn failure(checks: &[Check]) -> Option<Failure> {
+fn worst_failure(checks: &[Check]) -> Option<Failure> {
     let reasons = || {
         checks.iter().filter_map(|check| match &check.result {
             CheckResult::Failed(reason) => Some(reason.clone()),
             CheckResult::Passed | CheckResult::NotChecked => None,
         })
     };
-    let short =
+    let is_incomplete =
         |reason: &Reason| matches!(reason, Reason::TooFewNodes { .. } | Reason::NoLogSignature);
     reasons()
-        .find(|reason| !short(reason))
-        .map(Failure::Wrong)
-        .or_else(|| reasons().next().map(Failure::Short))
+        .find(|reason| !is_incomplete(reason))
+        .map(Failure::Invalid)
+        .or_else(|| reasons().next().map(Failure::Incomplete))
 }

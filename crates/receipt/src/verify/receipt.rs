@@ -150,7 +150,7 @@ impl Receipt {
     }
 
     pub(super) fn summary(&self) -> String {
-        let what = match self.leaf.unit() {
+        let subject = match self.leaf.unit() {
             Some(unit) => format!("the {} of unit {unit}", self.leaf.kind()),
             None => format!("the {}", self.leaf.kind()),
         };
@@ -162,12 +162,12 @@ impl Receipt {
             Author::NotKnown { name: None } => " This bundle does not show who signed it.".into(),
         };
         format!(
-            "RECORDED{}: {what} is leaf {} of the log, confirmed by {}, as of manifest {}.{caveat}{}",
-            level_words(self.level),
+            "RECORDED{}: {subject} is leaf {} of the log, confirmed by {}, as of manifest {}.{caveat}{}",
+            level_suffix(self.level),
             self.index(),
-            nodes_in_words(&self.signers),
+            count_nodes(&self.signers),
             self.manifest,
-            lost_words(self.lost.as_ref()),
+            lost_notice(self.lost.as_ref()),
         )
     }
 }
@@ -176,31 +176,31 @@ impl Unread {
     pub(super) fn summary(&self) -> String {
         format!(
             "RECORDED{}: a report with the code {} is leaf {} of the log, confirmed by {}, as of manifest {}. Its content is in the note, which was not given.{}",
-            level_words(self.level),
+            level_suffix(self.level),
             ShortCode::of_leaf(&self.leaf),
             self.index,
-            nodes_in_words(&self.signers),
+            count_nodes(&self.signers),
             self.manifest,
-            lost_words(self.lost.as_ref()),
+            lost_notice(self.lost.as_ref()),
         )
     }
 }
 
-fn level_words(level: ReceiptLevel) -> &'static str {
+fn level_suffix(level: ReceiptLevel) -> &'static str {
     match level {
         ReceiptLevel::Receipt => "",
         ReceiptLevel::Final => ", final",
     }
 }
 
-fn nodes_in_words(signers: &[Cosigner]) -> String {
+fn count_nodes(signers: &[Cosigner]) -> String {
     let nodes = signers
         .iter()
         .filter(|signer| signer.place != CosignerPlace::Witness);
     caucus::counted(nodes.count(), "node")
 }
 
-fn lost_words(lost: Option<&Recovered>) -> String {
+fn lost_notice(lost: Option<&Recovered>) -> String {
     lost.map(|recovered| {
         format!(
             " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",

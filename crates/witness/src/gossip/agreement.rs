@@ -74,7 +74,7 @@ impl Agreement {
             self.newest
                 .iter()
                 .filter(|(peer, _)| !self.distrusted.contains(peer))
-                .filter(|(_, (found, at))| *found == wanted && fresh(*at))
+                .filter(|(_, (result, at))| *result == wanted && fresh(*at))
                 .count()
         };
         let (agreeing, differing) = (count(Comparison::Agrees) + 1, count(Comparison::Differs));
@@ -96,8 +96,8 @@ mod tests {
     /// Peers are `a`grees, `d`iffers or `-` silent; all heard now.
     fn stand(peers: &str) -> Stand {
         let mut agreement = Agreement::default();
-        for (peer, found) in (2..).zip(peers.chars()) {
-            match found {
+        for (peer, result) in (2..).zip(peers.chars()) {
+            match result {
                 'a' => agreement.note(peer, Comparison::Agrees, FRESH),
                 'd' => agreement.note(peer, Comparison::Differs, FRESH),
                 _ => {}

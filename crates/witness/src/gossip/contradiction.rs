@@ -56,8 +56,8 @@ impl Contradiction {
         one: &SignedCheckpoint,
         other: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (here, there) = (one.checkpoint(), other.checkpoint());
-        if here.size != there.size || here.root == there.root {
+        let (first, second) = (one.checkpoint(), other.checkpoint());
+        if first.size != second.size || first.root == second.root {
             return None;
         }
         Self::new(keys, one, other, None)
@@ -70,11 +70,12 @@ impl Contradiction {
         beginning: Beginning,
         larger: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (here, there) = (smaller.checkpoint(), larger.checkpoint());
-        let begins = beginning
-            .proof
-            .verify(here.size, there.size, &beginning.root, &there.root);
-        if begins.is_err() || here.size == there.size || here.root == beginning.root {
+        let (first, second) = (smaller.checkpoint(), larger.checkpoint());
+        let proof_check =
+            beginning
+                .proof
+                .verify(first.size, second.size, &beginning.root, &second.root);
+        if proof_check.is_err() || first.size == second.size || first.root == beginning.root {
             return None;
         }
         Self::new(keys, smaller, larger, Some(beginning))
@@ -89,8 +90,8 @@ impl Contradiction {
         if one.checkpoint().origin != other.checkpoint().origin {
             return None;
         }
-        let (one, signed_one) = verified(keys, one)?;
-        let (other, signed_other) = verified(keys, other)?;
+        let (one, signed_one) = verify_lines(keys, one)?;
+        let (other, signed_other) = verify_lines(keys, other)?;
         let mut double_signers: Vec<_> = signed_one
             .into_iter()
             .filter(|key| signed_other.contains(key) && !is_shared(keys, key))
@@ -167,13 +168,13 @@ impl Contradiction {
         if !rest.is_empty() {
             return Err(EvidenceError::Malformed);
         }
-        let found = match beginning {
+        let contradiction = match beginning {
             None => Self::between(keys, &one, &other),
             Some(beginning) => Self::across(keys, &one, beginning, &other),
         };
-        let found = found.ok_or(EvidenceError::NotProven)?;
-        if found.to_text() == text {
-            Ok(found)
+        let contradiction = contradiction.ok_or(EvidenceError::NotProven)?;
+        if contradiction.to_text() == text {
+            Ok(contradiction)
         } else {
             Err(EvidenceError::NotProven)
         }
@@ -202,12 +203,12 @@ fn is_shared(keys: &[VerifierKey], key: &VerifierKey) -> bool {
 }
 
 /// The note with only the lines that verify, and their keys; `None` if no line verifies.
-pub(super) fn verified<'k>(
+pub(super) fn verify_lines<'k>(
     keys: &'k [VerifierKey],
     signed: &SignedCheckpoint,
 ) -> Option<(SignedCheckpoint, Vec<&'k VerifierKey>)> {
     let checkpoint = signed.checkpoint();
-    let mut found: Option<SignedCheckpoint> = None;
+    let mut filtered: Option<SignedCheckpoint> = None;
     let mut signers = Vec::new();
     for key in keys {
         if signers.contains(&key) {
@@ -216,14 +217,14 @@ pub(super) fn verified<'k>(
         let line = signed.line_of(key);
         let line = line.filter(|line| key.signs_checkpoint(checkpoint, line));
         if let Some(line) = line {
-            found = Some(match found {
+            filtered = Some(match filtered {
                 None => SignedCheckpoint::new(checkpoint.clone(), line.clone()),
-                Some(found) => found.with_line(line.clone()),
+                Some(filtered) => filtered.with_line(line.clone()),
             });
             signers.push(key);
         }
     }
-    found.map(|found| (found, signers))
+    filtered.map(|filtered| (filtered, signers))
 }
 
 fn parse_beginning(text: &str) -> Option<Beginning> {

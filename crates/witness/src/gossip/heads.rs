@@ -11,7 +11,7 @@ use merkle::TreeSize;
 use note::{Origin, SignedCheckpoint, VerifierKey};
 
 use super::Comparison;
-use super::contradiction::{Contradiction, verified};
+use super::contradiction::{Contradiction, verify_lines};
 
 /// Most heads remembered of one signer: two minutes of gossip. A signer that sends more displaces
 /// only its own oldest heads, so no node can make another one forget what a third one signed.
@@ -69,14 +69,14 @@ impl Heads {
         if checkpoint.origin != self.origin {
             return None;
         }
-        let (signed, signers) = verified(keys, head)?;
+        let (signed, signers) = verify_lines(keys, head)?;
         let size = checkpoint.size;
-        let known = own.into_iter().chain(self.of_size(size));
+        let known = own.into_iter().chain(self.heads_at(size));
         let contradiction = known
             .filter_map(|known| Contradiction::between(keys, known, &signed))
-            .max_by_key(|found| found.double_signers().len());
-        if let Some(found) = &contradiction {
-            self.convict(found);
+            .max_by_key(|evidence| evidence.double_signers().len());
+        if let Some(evidence) = &contradiction {
+            self.convict(evidence);
         }
         let own = own.map(|own| {
             if own.checkpoint() == checkpoint {
@@ -114,9 +114,9 @@ impl Heads {
     }
 
     /// Records a contradiction that was found elsewhere.
-    pub fn convict(&mut self, found: &Contradiction) {
+    pub fn convict(&mut self, evidence: &Contradiction) {
         self.equivocators
-            .extend(found.double_signers().iter().cloned());
+            .extend(evidence.double_signers().iter().cloned());
     }
 
     /// The keys proven to have signed two histories.
@@ -124,7 +124,7 @@ impl Heads {
         &self.equivocators
     }
 
-    fn of_size(&self, size: TreeSize) -> impl Iterator<Item = &SignedCheckpoint> {
+    fn heads_at(&self, size: TreeSize) -> impl Iterator<Item = &SignedCheckpoint> {
         self.by_signer
             .values()
             .filter_map(move |heads| heads.get(&size))

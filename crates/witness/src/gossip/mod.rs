@@ -77,21 +77,21 @@ impl Gossip {
             .iter()
             .flat_map(|node| [node.log.clone(), node.cosigner.clone()])
             .collect();
-        let heard = self.heads.hear(&keys, own, head)?;
+        let result = self.heads.hear(&keys, own, head)?;
         self.distrust_equivocators(nodes);
-        if heard.own == Some(Comparison::Differs) {
+        if result.own == Some(Comparison::Differs) {
             self.agreement.dispute();
-            for node in self.of_peers(nodes, &heard.signers) {
+            for node in self.peers_with_keys(nodes, &result.signers) {
                 self.agreement.note(node, Comparison::Differs, now);
             }
         }
-        Some(heard)
+        Some(result)
     }
 
     /// Records a contradiction that the caller found. If a head differs from this node's own, a
     /// larger published one may show which node signed for both trees.
-    pub fn convict(&mut self, nodes: &[NodeKeys], found: &Contradiction) {
-        self.heads.convict(found);
+    pub fn convict(&mut self, nodes: &[NodeKeys], evidence: &Contradiction) {
+        self.heads.convict(evidence);
         self.distrust_equivocators(nodes);
     }
 
@@ -115,7 +115,7 @@ impl Gossip {
         now: Duration,
     ) -> StateComparison {
         let states = self.states.compare(peer, equal, now);
-        let found = match (head, states) {
+        let result = match (head, states) {
             (Some(Comparison::Differs), _) | (_, StateComparison::Differs(_)) => {
                 Some(Comparison::Differs)
             }
@@ -124,8 +124,8 @@ impl Gossip {
             // Equal trees do not resolve an open difference between the states.
             (head, StateComparison::Nothing) => head.filter(|_| self.states.open(peer).is_empty()),
         };
-        if let Some(found) = found {
-            self.agreement.note(peer, found, now);
+        if let Some(result) = result {
+            self.agreement.note(peer, result, now);
         }
         states
     }
@@ -156,20 +156,20 @@ impl Gossip {
     }
 
     fn distrust_equivocators(&mut self, nodes: &[NodeKeys]) {
-        for node in self.of_peers(nodes, self.heads.equivocators()) {
+        for node in self.peers_with_keys(nodes, self.heads.equivocators()) {
             self.agreement.distrust(node);
         }
     }
 
     /// The peers that these keys identify. A log key that several nodes have identifies none.
-    fn of_peers(&self, nodes: &[NodeKeys], keys: &BTreeSet<VerifierKey>) -> Vec<u64> {
-        let own_log = |node: &NodeKeys| {
+    fn peers_with_keys(&self, nodes: &[NodeKeys], keys: &BTreeSet<VerifierKey>) -> Vec<u64> {
+        let has_unique_log = |node: &NodeKeys| {
             let holders = nodes.iter().filter(|other| other.log == node.log);
             holders.count() == 1 && keys.contains(&node.log)
         };
         nodes
             .iter()
-            .filter(|node| keys.contains(&node.cosigner) || own_log(node))
+            .filter(|node| keys.contains(&node.cosigner) || has_unique_log(node))
             .map(|node| node.ordinal)
             .filter(|ordinal| *ordinal != self.ordinal)
             .collect()

@@ -68,33 +68,33 @@ impl States {
         now: Duration,
     ) -> StateComparison {
         let open = self.open.entry(peer).or_default();
-        for (place, _) in equal.iter().filter(|(_, equal)| **equal) {
+        for (position, _) in equal.iter().filter(|(_, equal)| **equal) {
             // Each digest covers the one before it, so equal digests here mean equal digests at every place before.
-            open.retain(|other, _| is_after(*other, *place));
+            open.retain(|other, _| is_after(*other, *position));
         }
         let differing = || {
             equal
                 .iter()
                 .filter(|(_, equal)| !**equal)
-                .map(|(at, _)| *at)
+                .map(|(position, _)| *position)
         };
-        let confirmed = differing().find(|place| {
-            let first = open.get(place);
+        let confirmed = differing().find(|position| {
+            let first = open.get(position);
             first.is_some_and(|first| now.saturating_sub(*first) >= CONFIRMED_AFTER)
         });
-        for place in differing() {
-            open.entry(place).or_insert(now);
+        for position in differing() {
+            open.entry(position).or_insert(now);
         }
         while open.len() > OPEN_PLACES {
             let oldest = open.iter().min_by_key(|(_, first)| **first);
-            let Some(oldest) = oldest.map(|(place, _)| *place) else {
+            let Some(oldest) = oldest.map(|(position, _)| *position) else {
                 break;
             };
             open.remove(&oldest);
         }
         match (confirmed, differing().next()) {
-            (Some(place), _) => StateComparison::Differs(place),
-            (None, Some(place)) => StateComparison::Unconfirmed(place),
+            (Some(position), _) => StateComparison::Differs(position),
+            (None, Some(position)) => StateComparison::Unconfirmed(position),
             (None, None) if equal.is_empty() => StateComparison::Nothing,
             (None, None) => StateComparison::Agrees,
         }
@@ -107,11 +107,11 @@ impl States {
     }
 }
 
-/// Whether equal digests at `equal` say nothing about `place`.
-fn is_after(place: Place, equal: Place) -> bool {
-    match (place, equal) {
-        (Place::Leaves(place), Place::Leaves(equal)) => place.get() > equal.get(),
-        (Place::Entry(place), Place::Entry(equal)) => place > equal,
+/// Whether equal digests at `equal` say nothing about `position`.
+fn is_after(position: Place, equal: Place) -> bool {
+    match (position, equal) {
+        (Place::Leaves(position), Place::Leaves(equal)) => position.get() > equal.get(),
+        (Place::Entry(position), Place::Entry(equal)) => position > equal,
         (Place::Leaves(_), Place::Entry(_)) | (Place::Entry(_), Place::Leaves(_)) => true,
     }
 }

@@ -10,7 +10,7 @@ use crate::count::Delegates;
 use crate::id::DistrictId;
 
 /// Words that change nothing.
-const IDLE: [&str; 7] = [
+const IGNORED_WORDS: [&str; 7] = [
     "congressional",
     "delegate",
     "delegates",
@@ -32,8 +32,10 @@ impl Delegation {
                      at large`, `2 party leaders`, `3 in each district` or `7 in district 1`"
                 )
             };
-            let plain = part.to_lowercase().replace("at-large", "at large");
-            let mut words = plain.split_whitespace().filter(|word| !IDLE.contains(word));
+            let folded = part.to_lowercase().replace("at-large", "at large");
+            let mut words = folded
+                .split_whitespace()
+                .filter(|word| !IGNORED_WORDS.contains(word));
             let seats = words.next().map(|word| word.trim_end_matches(".0"));
             let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;
             let mut give = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();

@@ -8,7 +8,7 @@ use crate::column::ColumnId;
 use crate::rules::Share;
 
 /// Words that change nothing.
-const IDLE: [&str; 17] = [
+const IGNORED_WORDS: [&str; 17] = [
     "a",
     "all",
     "cast",
@@ -52,11 +52,14 @@ impl Needs {
     /// Reads `majority`, `2/3`, `60%` or `more than half of ballots`. Unless the text says otherwise, the base is the
     /// votes, half must be exceeded, and any other share must be reached. `None` if a word is not understood.
     pub fn read(text: &str) -> Option<Self> {
-        let spell = |text: String, (from, to): &(&str, &str)| text.replace(from, to);
-        let text = SPELLINGS.iter().fold(text.to_lowercase(), spell);
+        let respell = |text: String, (from, to): &(&str, &str)| text.replace(from, to);
+        let text = SPELLINGS.iter().fold(text.to_lowercase(), respell);
         let text = text.replace('>', " > ").replace('≥', " ≥ ");
         let (mut is_inclusive, mut base, mut shares) = (None, Base::Votes, Vec::new());
-        for word in text.split_whitespace().filter(|word| !IDLE.contains(word)) {
+        for word in text
+            .split_whitespace()
+            .filter(|word| !IGNORED_WORDS.contains(word))
+        {
             match word {
                 ">" | "≥" => is_inclusive = Some(word == "≥"),
                 "ballots" => base = Base::Room(ColumnId::parse(word)?, None),
@@ -79,8 +82,8 @@ impl Needs {
 
 /// `2/3`, `60%`, or `0.6` as a spreadsheet stores a percentage. A rounded third is refused, because it is no third.
 fn share(word: &str) -> Option<Share> {
-    if let Some((above, below)) = word.split_once('/') {
-        return Share::new(above.parse().ok()?, below.parse().ok()?);
+    if let Some((numer, denom)) = word.split_once('/') {
+        return Share::new(numer.parse().ok()?, denom.parse().ok()?);
     }
     let percent = match (word.strip_suffix('%'), word.strip_prefix("0.")) {
         (Some(percent), _) => percent.parse().ok()?,

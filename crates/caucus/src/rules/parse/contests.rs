@@ -19,27 +19,27 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
     let first = lines.number();
     let mut outline = Outline::default();
     let mut contest_lines = Vec::new();
-    while let Some(rest) = lines.after("contest") {
+    while let Some(rest) = lines.peek_after("contest") {
         contest_lines.push(lines.number());
         let heading = heading(rest, &outline);
         let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
         lines.advance();
         let omitted = omitted(lines, form)?;
-        let method = method::read(lines, &form.of_contest(omitted))?;
+        let method = method::read(lines, &form.for_contest(omitted))?;
         let terms = Terms {
             omitted,
             method,
             delegation: delegation::read(lines)?,
         };
         outline.terms.insert(heading.id, terms);
-        let groups = groups_of(lines, form, heading.id, &outline)?;
+        let groups = read_groups(lines, form, heading.id, &outline)?;
         outline.contests.push((heading, groups));
     }
     if outline.contests.len() < 2 {
         let what = "expected a second `contest`; for one list of groups write no `contest` line";
         return Err(lines.error(what));
     }
-    while let Some(rest) = lines.after("sheet") {
+    while let Some(rest) = lines.peek_after("sheet") {
         let sheet = sheet(rest, form, &mut outline);
         let sheet = sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?;
         outline.sheets.push(sheet);
@@ -47,7 +47,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
     }
     if outline.sheets.is_empty() {
         let all = outline.contests.iter().map(|(_, groups)| groups.len());
-        fits(form, all).map_err(|what| LineError::new(first, what))?;
+        check_size(form, all).map_err(|what| LineError::new(first, what))?;
         return Ok(outline);
     }
     for (line, (contest, _)) in contest_lines.into_iter().zip(&outline.contests) {
@@ -72,15 +72,15 @@ fn omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineE
     })
 }
 
-fn heading(text: &str, before: &Outline) -> Result<ContestHeading, String> {
-    if before.contests.len() == MAX_CONTESTS {
+fn heading(text: &str, outline: &Outline) -> Result<ContestHeading, String> {
+    if outline.contests.len() == MAX_CONTESTS {
         return Err(format!("an election has at most {MAX_CONTESTS}"));
     }
     let mut words = text.splitn(2, ' ');
     let what = "an id of 1 to 16 lower-case letters, digits and `-`";
     let id = field(words.next(), what, ContestId::parse)?;
     let name = field(words.next(), "a name", parse_name)?;
-    for (other, _) in &before.contests {
+    for (other, _) in &outline.contests {
         if other.id == id {
             return Err(format!("`{id}` is listed twice"));
         }
@@ -91,18 +91,18 @@ fn heading(text: &str, before: &Outline) -> Result<ContestHeading, String> {
     Ok(ContestHeading { id, name })
 }
 
-fn groups_of(
+fn read_groups(
     lines: &mut Lines<'_>,
     form: &Form,
     contest: ContestId,
-    before: &Outline,
+    outline: &Outline,
 ) -> Result<Vec<Group>, LineError> {
     let first = lines.number();
     let groups = groups(lines)?;
-    form::fits(form, first, &groups)?;
-    let earlier = before.contests.iter().flat_map(|(_, groups)| groups);
-    for ((line, group), place) in (first..).zip(&groups).zip(earlier.count()..) {
-        let what = if place == MAX_ALL_GROUPS {
+    form::check_size(form, first, &groups)?;
+    let earlier = outline.contests.iter().flat_map(|(_, groups)| groups);
+    for ((line, group), index) in (first..).zip(&groups).zip(earlier.count()..) {
+        let what = if index == MAX_ALL_GROUPS {
             format!("all contests together have at most {MAX_ALL_GROUPS}")
         } else if contest.group(&group.id).is_none() {
             format!("`{contest}.{}` is longer than {TOKEN_MAX} bytes", group.id)
@@ -118,47 +118,47 @@ fn groups_of(
 fn sheet(
     text: &str,
     form: &Form,
-    before: &mut Outline,
+    outline: &mut Outline,
 ) -> Result<(SheetId, Vec<ContestId>), String> {
-    if before.sheets.len() == MAX_SHEETS {
+    if outline.sheets.len() == MAX_SHEETS {
         return Err(format!("an election has at most {MAX_SHEETS}"));
     }
     let mut words = text.split(' ');
     let id = field(words.next(), "a sheet's id", SheetId::parse)?;
-    if before.sheets.last().is_some_and(|(last, _)| *last >= id) {
+    if outline.sheets.last().is_some_and(|(last, _)| *last >= id) {
         return Err("the lines must ascend, each once".into());
     }
     // One pass over the contests also checks the order, and that none is listed twice.
-    let mut later = before.contests.iter();
+    let mut remaining = outline.contests.iter();
     let mut listed = Vec::new();
     let mut bracket = None;
-    for written in words {
-        let opened = written.strip_prefix('(').filter(|_| bracket.is_none());
-        let word = opened.unwrap_or(written);
+    for token in words {
+        let opened = token.strip_prefix('(').filter(|_| bracket.is_none());
+        let word = opened.unwrap_or(token);
         let closed = word
             .strip_suffix(')')
             .filter(|_| opened.is_some() || bracket.is_some());
         let word = closed.unwrap_or(word);
-        let found = later.find(|(contest, _)| contest.id.as_str() == word);
-        let found = found.ok_or_else(|| {
+        let entry = remaining.find(|(contest, _)| contest.id.as_str() == word);
+        let entry = entry.ok_or_else(|| {
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
         })?;
-        let contest = found.0.id;
+        let contest = entry.0.id;
         if let Some(first) = bracket.or_else(|| opened.map(|_| contest)) {
-            let needs = before.terms.get(&contest).and_then(|it| it.method.needs());
+            let needs = outline.terms.get(&contest).and_then(|it| it.method.needs());
             if needs.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"
                 ));
             }
-            before
+            outline
                 .splits
                 .entry(contest)
                 .or_default()
                 .insert(id.clone(), first);
             bracket = closed.is_none().then_some(first);
         }
-        listed.push(found);
+        listed.push(entry);
     }
     if bracket.is_some() {
         return Err("a bracket is not closed".into());
@@ -166,16 +166,16 @@ fn sheet(
     if listed.is_empty() {
         return Err("a contest is missing".into());
     }
-    fits(form, listed.iter().map(|(_, groups)| groups.len()))?;
+    check_size(form, listed.iter().map(|(_, groups)| groups.len()))?;
     Ok((id, listed.iter().map(|(contest, _)| contest.id).collect()))
 }
 
 /// Checks that a sheet whose contests have so many groups has at most [`MAX_CELLS`] cells.
-fn fits(form: &Form, groups: impl Iterator<Item = usize>) -> Result<(), String> {
+fn check_size(form: &Form, groups: impl Iterator<Item = usize>) -> Result<(), String> {
     let cells = groups.fold(form.room.len(), |cells, groups| {
-        let of_groups = groups.saturating_mul(form.columns.len());
+        let group_cells = groups.saturating_mul(form.columns.len());
         cells
-            .saturating_add(of_groups)
+            .saturating_add(group_cells)
             .saturating_add(form.each.len())
     });
     if cells > MAX_CELLS {

@@ -1,6 +1,6 @@
 //! Reading the lines that say how a count divides national delegates.
 
-use super::{districts, elected, method, one, optional};
+use super::{districts, method, optional, parse_elected, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::lines::{LineError, Lines};
 use crate::rules::{Base, DelegateRounding, Delegation, Method, Rules};
@@ -8,25 +8,25 @@ use crate::sde::Sde;
 
 /// Reads the `delegates` lines, if they come next.
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<Delegation>, LineError> {
-    if lines.after("delegates").is_none() {
+    if lines.peek_after("delegates").is_none() {
         return Ok(None);
     }
     let (count, share) = (
         "a number of delegates",
         "`more-than` or `at-least`, and a share",
     );
-    let of_votes = |text: &str| method::threshold(text, Base::Votes);
+    let parse_share = |text: &str| method::threshold(text, Base::Votes);
     let rounding = "`largest-fraction` or `up-from-top`";
     Ok(Some(Delegation {
         districts: districts(lines, "delegates district")?,
-        at_large: one(lines, "delegates at-large", count, Delegates::parse)?,
+        at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
         leaders: optional(lines, "delegates leaders", count, |text| {
-            elected(Some(text)).ok()
+            parse_elected(Some(text)).ok()
         })?
         .unwrap_or_default(),
-        threshold: optional(lines, "delegates qualify", share, of_votes)?,
-        takes_all: optional(lines, "delegates all", share, of_votes)?,
-        rounding: one(
+        threshold: optional(lines, "delegates qualify", share, parse_share)?,
+        takes_all: optional(lines, "delegates all", share, parse_share)?,
+        rounding: required(
             lines,
             "delegates rounding",
             rounding,

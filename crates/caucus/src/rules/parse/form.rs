@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Group, field, one, thresholds};
+use super::{Group, field, required, thresholds};
 use crate::column::{Column, ColumnId};
 use crate::form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
 use crate::lines::{LineError, Lines, parse_name};
@@ -14,7 +14,7 @@ use crate::rules::{AwardRules, Reads, Variant};
 const MAX_CHECKS: usize = 16;
 
 /// Ids that other files of this project use, and the column that identifies a sheet of Iowa 2020.
-const TAKEN: [&str; 22] = [
+const RESERVED_IDS: [&str; 22] = [
     "attendees",
     "channel",
     "election",
@@ -43,7 +43,7 @@ const TAKEN: [&str; 22] = [
 pub(super) fn is_next(lines: &Lines<'_>) -> bool {
     ["room", "each", "column"]
         .iter()
-        .any(|word| lines.after(word).is_some())
+        .any(|word| lines.peek_after(word).is_some())
 }
 
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
@@ -54,14 +54,14 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     if columns.is_empty() {
         return Err(lines.error("expected `column …`"));
     }
-    let of_groups = |id: ColumnId| columns.iter().any(|column| column.id == id);
-    let result = one(lines, "result", "a sum of columns", |text| {
-        sum(text, of_groups)
+    let is_group_column = |id: ColumnId| columns.iter().any(|column| column.id == id);
+    let result = required(lines, "result", "a sum of columns", |text| {
+        sum(text, is_group_column)
     })?;
     let mut checks = Vec::new();
     while let Some((weight, rest)) = Weight::ALL
         .into_iter()
-        .find_map(|weight| Some((weight, lines.after(weight.as_str())?)))
+        .find_map(|weight| Some((weight, lines.peek_after(weight.as_str())?)))
     {
         if checks.len() == MAX_CHECKS {
             return Err(lines.error(alloc::format!("at most {MAX_CHECKS} checks")));
@@ -89,7 +89,7 @@ fn columns(
     ids: &mut BTreeSet<ColumnId>,
 ) -> Result<Vec<Column>, LineError> {
     let mut columns = Vec::new();
-    while let Some(rest) = lines.after(word) {
+    while let Some(rest) = lines.peek_after(word) {
         let fault = |what: String| lines.error(alloc::format!("`{word}`: {what}"));
         if columns.len() == limit {
             return Err(lines.error(alloc::format!("at most {limit} `{word}` lines")));
@@ -98,7 +98,7 @@ fn columns(
         let what = "an id of 1 to 16 lower-case letters, digits and `-`";
         let id = field(words.next(), what, ColumnId::parse).map_err(fault)?;
         let name = field(words.next(), "a name", parse_name).map_err(fault)?;
-        if TAKEN.contains(&id.as_str()) {
+        if RESERVED_IDS.contains(&id.as_str()) {
             return Err(fault(alloc::format!(
                 "`{id}` is reserved; choose another id"
             )));
@@ -130,30 +130,30 @@ fn check(weight: Weight, text: &str, known: impl Fn(ColumnId) -> bool + Copy) ->
 fn sum(text: &str, known: impl Fn(ColumnId) -> bool) -> Option<Sum> {
     let ids = text.split(" + ").map(ColumnId::parse);
     let ids: Vec<ColumnId> = ids.collect::<Option<_>>()?;
-    let once = ids.iter().collect::<BTreeSet<_>>().len() == ids.len();
-    (once && ids.iter().all(|id| known(*id))).then_some(Sum(ids))
+    let is_unique = ids.iter().collect::<BTreeSet<_>>().len() == ids.len();
+    (is_unique && ids.iter().all(|id| known(*id))).then_some(Sum(ids))
 }
 
 pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, LineError> {
-    let variant = one(lines, "award", "`nevada-2020`", |text| {
+    let variant = required(lines, "award", "`nevada-2020`", |text| {
         Variant::parse(text).filter(|variant| *variant == Variant::Nevada2020)
     })?;
     if form.result.0.len() != 1 {
         return Err(lines.error("the result of an award is one column, its delegates"));
     }
-    let of_groups = |id: ColumnId| form.columns.iter().any(|column| column.id == id);
+    let is_group_column = |id: ColumnId| form.columns.iter().any(|column| column.id == id);
     let reads = Reads {
-        attendees: one(
+        attendees: required(
             lines,
             "uses attendees",
             "a sum of the columns above",
             |text| sum(text, |id| form.column(id).is_some()),
         )?,
-        first: one(lines, "uses first", "a sum of `column` lines", |text| {
-            sum(text, of_groups)
+        first: required(lines, "uses first", "a sum of `column` lines", |text| {
+            sum(text, is_group_column)
         })?,
-        last: one(lines, "uses final", "a sum of `column` lines", |text| {
-            sum(text, of_groups)
+        last: required(lines, "uses final", "a sum of `column` lines", |text| {
+            sum(text, is_group_column)
         })?,
     };
     let (viability, rounding, half) = thresholds(lines)?;
@@ -170,7 +170,7 @@ pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, Li
 
 /// Checks that a sheet with these groups has at most [`MAX_CELLS`] cells, and that no group has the id `-`, which means
 /// the room in a note.
-pub(super) fn fits(form: &Form, first: u32, groups: &[Group]) -> Result<(), LineError> {
+pub(super) fn check_size(form: &Form, first: u32, groups: &[Group]) -> Result<(), LineError> {
     for (line, group) in (first..).zip(groups) {
         if group.id.as_str() == "-" {
             return Err(LineError::new(line, "`group`: `-` stands for the room"));

@@ -8,7 +8,7 @@ use crate::lines::{LineError, Lines};
 use crate::rules::{Base, Method, Needs, Share};
 
 /// The method above the groups of a file without contests. An award can only be partial.
-pub(super) fn of_only_count(
+pub(super) fn read_top_level(
     lines: &mut Lines<'_>,
     form: &Form,
     has_award: bool,
@@ -17,7 +17,7 @@ pub(super) fn of_only_count(
         return Ok(Method::default().with_partial(is_partial(lines)));
     }
     let method = read(lines, form)?;
-    if method != Method::default() && lines.after("contest").is_some() {
+    if method != Method::default() && lines.peek_after("contest").is_some() {
         return Err(lines.error("write `seats`, `needs` and `partial` below their `contest` line"));
     }
     Ok(method)

@@ -20,7 +20,7 @@ const GENESIS_LINE: u32 = 3;
 const VERSION_LINE: u32 = 6;
 
 /// How many keys each role needs: as many as its acts need signers.
-const NEEDED: [(Role, usize); 6] = [
+const MIN_KEYS: [(Role, usize); 6] = [
     (Role::Admin, 2),
     (Role::Authority, 1),
     (Role::Operator, 2),
@@ -31,7 +31,7 @@ const NEEDED: [(Role, usize); 6] = [
 
 /// The line on which each list begins, for error messages.
 #[derive(Debug, Default)]
-pub(super) struct Marks {
+pub(super) struct LineNumbers {
     pub(super) keys: u32,
     pub(super) nodes: u32,
     pub(super) spares: u32,
@@ -39,14 +39,14 @@ pub(super) struct Marks {
     pub(super) opens: u32,
 }
 
-pub(super) fn sound(manifest: &Manifest, marks: &Marks) -> Result<(), Malformed> {
-    first_version(manifest)?;
-    let mut seen = UsedNames::default();
-    people(manifest, marks, &mut seen)?;
-    machines(manifest, marks, &mut seen)?;
+pub(super) fn validate(manifest: &Manifest, starts: &LineNumbers) -> Result<(), Malformed> {
+    check_version(manifest)?;
+    let mut used = UsedNames::default();
+    check_people(manifest, starts, &mut used)?;
+    check_machines(manifest, starts, &mut used)?;
     if manifest.opens > manifest.closes {
         return Err(Malformed::new(
-            line_at(marks.opens, 1),
+            line_at(starts.opens, 1),
             "it closes before it opens",
         ));
     }
@@ -54,7 +54,7 @@ pub(super) fn sound(manifest: &Manifest, marks: &Marks) -> Result<(), Malformed>
 }
 
 /// Version 1 has neither genesis nor predecessor; every other version has both.
-fn first_version(manifest: &Manifest) -> Result<(), Malformed> {
+fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
     let first = manifest.version == 1;
     if first != manifest.header.genesis.is_none() {
         return Err(Malformed::new(
@@ -66,10 +66,10 @@ fn first_version(manifest: &Manifest) -> Result<(), Malformed> {
         let line = line_at(VERSION_LINE, 1);
         return Err(Malformed::new(line, "only version 1 has `previous -`"));
     }
-    let follows = manifest.effect == Effect::OnceActivated
+    let is_later = manifest.effect == Effect::OnceActivated
         || manifest.recovered.is_some()
         || !manifest.lost.is_empty();
-    if first && follows {
+    if first && is_later {
         let what = "version 1 is no successor and recovers nothing";
         return Err(Malformed::new(VERSION_LINE, what));
     }
@@ -86,22 +86,26 @@ fn first_version(manifest: &Manifest) -> Result<(), Malformed> {
     }
 }
 
-fn people(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<(), Malformed> {
-    let own = format!("{}/", manifest.origin);
-    for (below, person) in manifest.keys.iter().enumerate() {
-        let line = line_at(marks.keys, below);
+fn check_people(
+    manifest: &Manifest,
+    starts: &LineNumbers,
+    used: &mut UsedNames,
+) -> Result<(), Malformed> {
+    let node_prefix = format!("{}/", manifest.origin);
+    for (offset, person) in manifest.keys.iter().enumerate() {
+        let line = line_at(starts.keys, offset);
         let name = person.key.name();
-        if name == manifest.origin.key_name() || name.as_str().starts_with(&own) {
+        if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(Malformed::new(line, "a person's key has a node's name"));
         }
-        seen.name(line, &person.key)?;
-        seen.key(line, &person.key)?;
+        used.name(line, &person.key)?;
+        used.key(line, &person.key)?;
     }
     let names: BTreeSet<_> = manifest
         .keys_of(Role::Authority)
         .map(VerifierKey::name)
         .collect();
-    let authority_line = marks.keys.saturating_sub(1);
+    let authority_line = starts.keys.saturating_sub(1);
     if !manifest.authority.names.iter().eq(names.iter().copied()) {
         let what = "the names are not those of the keys of role authority";
         return Err(Malformed::new(authority_line, what));
@@ -113,18 +117,22 @@ fn people(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<()
             "the threshold is above the number of names",
         ));
     }
-    for (role, needed) in NEEDED {
+    for (role, needed) in MIN_KEYS {
         if manifest.keys_of(role).count() < needed {
             let what = format!("role {role} needs at least {needed} keys");
-            return Err(Malformed::new(marks.keys, what));
+            return Err(Malformed::new(starts.keys, what));
         }
     }
     Ok(())
 }
 
-fn machines(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<(), Malformed> {
+fn check_machines(
+    manifest: &Manifest,
+    starts: &LineNumbers,
+    used: &mut UsedNames,
+) -> Result<(), Malformed> {
     if manifest.nodes.is_empty() {
-        return Err(Malformed::new(marks.nodes, "at least one node"));
+        return Err(Malformed::new(starts.nodes, "at least one node"));
     }
     // A receipt has one line of the log and may have one of each cosigner. Verifiers read at most
     // `MAX_SIGNATURES` lines.
@@ -136,47 +144,47 @@ fn machines(manifest: &Manifest, marks: &Marks, seen: &mut UsedNames) -> Result<
     if lines > MAX_SIGNATURES {
         let what =
             format!("more nodes and witnesses than a checkpoint has lines ({MAX_SIGNATURES})");
-        return Err(Malformed::new(marks.nodes, what));
+        return Err(Malformed::new(starts.nodes, what));
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
-        seen.key(marks.nodes, key)?;
+        used.key(starts.nodes, key)?;
     }
     for (first, list) in [
-        (marks.nodes, &manifest.nodes),
-        (marks.spares, &manifest.spares),
+        (starts.nodes, &manifest.nodes),
+        (starts.spares, &manifest.spares),
     ] {
-        for (below, node) in list.iter().enumerate() {
-            machine(manifest, line_at(first, below), node, seen)?;
+        for (offset, node) in list.iter().enumerate() {
+            check_machine(manifest, line_at(first, offset), node, used)?;
         }
     }
-    let own = format!("{}/", manifest.origin);
-    for (below, witness) in manifest.witnesses.iter().enumerate() {
-        let line = line_at(marks.witnesses, below);
-        seen.id(line, &witness.id)?;
-        seen.name(line, &witness.key)?;
-        seen.key(line, &witness.key)?;
+    let node_prefix = format!("{}/", manifest.origin);
+    for (offset, witness) in manifest.witnesses.iter().enumerate() {
+        let line = line_at(starts.witnesses, offset);
+        used.id(line, &witness.id)?;
+        used.name(line, &witness.key)?;
+        used.key(line, &witness.key)?;
         let name = witness.key.name();
-        if name == manifest.origin.key_name() || name.as_str().starts_with(&own) {
+        if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(Malformed::new(line, "an outside witness has a node's name"));
         }
     }
     Ok(())
 }
 
-fn machine(
+fn check_machine(
     manifest: &Manifest,
     line: u32,
     node: &NodeLine,
-    seen: &mut UsedNames,
+    used: &mut UsedNames,
 ) -> Result<(), Malformed> {
-    if !seen.ordinals.insert(node.ordinal) {
+    if !used.ordinals.insert(node.ordinal) {
         return Err(Malformed::new(
             line,
             format!("ordinal {} is listed twice", node.ordinal),
         ));
     }
-    seen.id(line, &node.id)?;
+    used.id(line, &node.id)?;
     if node.log.name() != manifest.origin.key_name() {
         let what = format!("the log key must be named `{}`", manifest.origin);
         return Err(Malformed::new(line, what));
@@ -189,11 +197,11 @@ fn machine(
         ));
     }
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
-    seen.name(line, &node.cosigner)?;
+    used.name(line, &node.cosigner)?;
     if manifest.log_key().is_none() {
-        seen.key(line, &node.log)?;
+        used.key(line, &node.log)?;
     }
-    seen.key(line, &node.cosigner)
+    used.key(line, &node.cosigner)
 }
 
 /// The ordinals, ids, names and keys of earlier lines.

@@ -7,7 +7,7 @@ use caucus::parse_number;
 use merkle::{Hash, TreeSize};
 use note::{Algorithm, KeyName, Origin, UnixSeconds, VerifierKey, b64};
 
-use super::check::{self, Marks};
+use super::check::{self, LineNumbers};
 use super::{
     Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
     PersonKey, Recovered, WitnessLine,
@@ -18,7 +18,7 @@ use crate::lines::{self, Lines, Malformed};
 
 /// The lists of a manifest have no limit of their own, because the number of lines of the whole text is
 /// limited.
-const ANY: usize = usize::MAX;
+const NO_LIMIT: usize = usize::MAX;
 
 impl Manifest {
     pub(crate) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
@@ -34,15 +34,15 @@ impl Manifest {
         let kind = lines.value("kind", "<live|rehearsal>", ElectionKind::parse)?;
         let origin = lines.value("origin", "<origin>", origin)?;
         let recovered = lines.optional("recovered", "<origin> <size> <root>", recovered)?;
-        let lost = lines.list("lost", "<hash>", ANY, |text| {
+        let lost = lines.list("lost", "<hash>", NO_LIMIT, |text| {
             Some((text, lines::hash(text)?))
         })?;
         let parties = Parties::read(lines)?;
         let opens_line = lines.number();
         let files = ManifestTail::read(lines)?;
-        let marks = Marks {
+        let starts = LineNumbers {
             opens: opens_line,
-            ..parties.marks
+            ..parties.starts
         };
         let manifest = Self {
             header,
@@ -66,7 +66,7 @@ impl Manifest {
             roster: files.roster,
             rules: files.rules,
         };
-        check::sound(&manifest, &marks)?;
+        check::validate(&manifest, &starts)?;
         Ok(manifest)
     }
 
@@ -154,28 +154,28 @@ struct Parties {
     nodes: Vec<NodeLine>,
     spares: Vec<NodeLine>,
     witnesses: Vec<WitnessLine>,
-    marks: Marks,
+    starts: LineNumbers,
 }
 
 impl Parties {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
-        let mut marks = Marks::default();
+        let mut starts = LineNumbers::default();
         let authority = lines.value("authority", "<threshold> <names, ascending>", authority)?;
-        marks.keys = lines.number();
-        let keys = lines.list("key", "<role> <verifier key>", ANY, person)?;
-        marks.nodes = lines.number();
-        let nodes = lines.list("node", NODE_SHAPE, ANY, node)?;
-        marks.spares = lines.number();
-        let spares = lines.list("spare", NODE_SHAPE, ANY, node)?;
-        marks.witnesses = lines.number();
-        let witnesses = lines.list("witness", "<id> <verifier key>", ANY, witness)?;
+        starts.keys = lines.number();
+        let keys = lines.list("key", "<role> <verifier key>", NO_LIMIT, person)?;
+        starts.nodes = lines.number();
+        let nodes = lines.list("node", NODE_SHAPE, NO_LIMIT, node)?;
+        starts.spares = lines.number();
+        let spares = lines.list("spare", NODE_SHAPE, NO_LIMIT, node)?;
+        starts.witnesses = lines.number();
+        let witnesses = lines.list("witness", "<id> <verifier key>", NO_LIMIT, witness)?;
         Ok(Self {
             authority,
             keys,
             nodes,
             spares,
             witnesses,
-            marks,
+            starts,
         })
     }
 }
@@ -197,11 +197,13 @@ impl ManifestTail {
         Ok(Self {
             opens: lines.value("opens", "<seconds>", seconds)?,
             closes: lines.value("closes", "<seconds>", seconds)?,
-            receipt_policy: lines
-                .value("policy", "receipt <hash>", |text| named(text, "receipt"))?,
-            final_policy: lines.value("policy", "final <hash>", |text| named(text, "final"))?,
-            roll: lines.value("roll", "<count> <hash>", counted)?,
-            roster: lines.value("roster", "<count> <hash>", counted)?,
+            receipt_policy: lines.value("policy", "receipt <hash>", |text| {
+                named_hash(text, "receipt")
+            })?,
+            final_policy: lines
+                .value("policy", "final <hash>", |text| named_hash(text, "final"))?,
+            roll: lines.value("roll", "<count> <hash>", counted_file)?,
+            roster: lines.value("roster", "<count> <hash>", counted_file)?,
             rules: lines.value("rules", "<hash>", lines::hash)?,
         })
     }
@@ -273,12 +275,12 @@ fn cosigner_key(text: &str) -> Option<VerifierKey> {
         .filter(|key| key.algorithm() == Algorithm::CosignatureV1)
 }
 
-fn named(text: &str, name: &str) -> Option<Hash> {
+fn named_hash(text: &str, name: &str) -> Option<Hash> {
     let [word, hash] = lines::fields(text)?;
     (word == name).then(|| lines::hash(hash))?
 }
 
-fn counted(text: &str) -> Option<CountedFile> {
+fn counted_file(text: &str) -> Option<CountedFile> {
     let [count, hash] = lines::fields(text)?;
     Some(CountedFile {
         count: parse_number(count)?,

@@ -155,13 +155,13 @@ pub struct NodeId(String);
 impl NodeId {
     /// Reads a name.
     pub fn parse(text: &str) -> Option<Self> {
-        let sound = (1..=32).contains(&text.len())
+        let is_valid = (1..=32).contains(&text.len())
             && !text.starts_with('-')
             && text
                 .bytes()
                 .all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-'))
             && !matches!(text, "none" | "nodes" | "outside" | "final");
-        sound.then(|| Self(text.into()))
+        is_valid.then(|| Self(text.into()))
     }
 
     /// The name.
@@ -239,12 +239,12 @@ impl Manifest {
 
     /// The keys that may sign for the log, in the order of the nodes, each once.
     pub fn log_keys(&self) -> impl Iterator<Item = &VerifierKey> {
-        let all = if self.log_key().is_some() {
+        let count = if self.log_key().is_some() {
             1
         } else {
             self.nodes.len()
         };
-        self.nodes.iter().map(|node| &node.log).take(all)
+        self.nodes.iter().map(|node| &node.log).take(count)
     }
 
     /// The node with this ordinal. Spares are not searched.
@@ -261,8 +261,8 @@ impl Manifest {
     /// of the node lines, so that two such quorums share f + 1 nodes. f is the number of nodes that may lie:
     /// 1 if there are three or more nodes, otherwise 0.
     pub fn final_quorum(&self) -> usize {
-        let may_lie = usize::from(self.nodes.len() >= 3);
-        (self.nodes.len().saturating_add(may_lie) >> 1).saturating_add(1)
+        let faulty = usize::from(self.nodes.len() >= 3);
+        (self.nodes.len().saturating_add(faulty) >> 1).saturating_add(1)
     }
 
     /// Whether enough keys of this version's authority signed `note`, and no other key did.

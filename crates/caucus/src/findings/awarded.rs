@@ -4,10 +4,10 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, SheetFacts, cells, whole};
+use super::{Row, SheetFacts, cells, column_finding};
 use crate::column::ColumnId;
 use crate::count::{Delegates, People};
-use crate::delegates::{Award, settled};
+use crate::delegates::{Award, settle_ties};
 use crate::finding::{Finding, FindingCode, NOT_RECORDED};
 use crate::id::GroupId;
 use crate::roster::Kind;
@@ -15,79 +15,87 @@ use crate::tie::Tie;
 use crate::viability::Threshold;
 
 impl SheetFacts<'_> {
-    pub(super) fn sums(&self, found: &mut Vec<Finding>) {
-        let code = match self.given.cmp(&self.elect) {
+    pub(super) fn check_sums(&self, findings: &mut Vec<Finding>) {
+        let code = match self.awarded.cmp(&self.elect) {
             core::cmp::Ordering::Greater => FindingCode::OverAwarded,
             core::cmp::Ordering::Less => FindingCode::UnderAwarded,
             core::cmp::Ordering::Equal => return,
         };
-        let figures = alloc::format!("{} given, {} to elect", self.given, self.elect);
-        found.push(whole(code, ColumnId::DELEGATES, figures));
+        let figures = alloc::format!("{} given, {} to elect", self.awarded, self.elect);
+        findings.push(column_finding(code, ColumnId::DELEGATES, figures));
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
-    pub(super) fn split(&self, people: People, found: &mut Vec<Finding>) {
-        let before = found.len();
-        let viable = self.viable(people, |row| row.last);
+    pub(super) fn check_split(&self, people: People, findings: &mut Vec<Finding>) {
+        let before = findings.len();
+        let viable = self.count_viable(people, |row| row.last);
         for row in &self.rows {
-            let mut note = |code| {
-                let places = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
-                let Row { last, given, .. } = row;
-                let figures = alloc::format!("final {last}, needed {people}, {given} delegates");
-                found.push(Finding::new(code, places, figures));
+            let mut report = |code| {
+                let involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+                let Row { last, awarded, .. } = row;
+                let figures = alloc::format!("final {last}, needed {people}, {awarded} delegates");
+                findings.push(Finding::new(code, involved, figures));
             };
-            let awarded = row.given > Delegates::ZERO;
-            if awarded && row.last < people {
-                note(FindingCode::NonviableAwarded);
+            let has_delegate = row.awarded > Delegates::ZERO;
+            if has_delegate && row.last < people {
+                report(FindingCode::NonviableAwarded);
                 // If no group reached the threshold, its rounding is not the cause.
-                if viable > 0 && self.one_short(row.last) {
-                    note(FindingCode::ThresholdRoundedDown);
+                if viable > 0 && self.is_one_short(row.last) {
+                    report(FindingCode::ThresholdRoundedDown);
                 }
                 if row.last == People::ZERO {
-                    note(FindingCode::AwardWithoutVotes);
+                    report(FindingCode::AwardWithoutVotes);
                 }
             }
-            if viable <= self.elect.get() && row.last >= people && !awarded {
-                note(FindingCode::ViableUnrewarded);
+            if viable <= self.elect.get() && row.last >= people && !has_delegate {
+                report(FindingCode::ViableUnrewarded);
             }
         }
-        let right_groups = found.len() == before;
-        self.inverted(people, found);
-        if self.award.permits(&self.read.reported) {
+        let right_groups = findings.len() == before;
+        self.check_inversions(people, findings);
+        if self.award.permits(&self.counts.reported) {
             return;
         }
-        if right_groups && self.given == self.elect {
+        if right_groups && self.awarded == self.elect {
             let code = FindingCode::Distribution;
-            found.push(whole(code, ColumnId::DELEGATES, self.expected()));
+            findings.push(column_finding(
+                code,
+                ColumnId::DELEGATES,
+                self.award_comparison(),
+            ));
         }
         let code = match &self.unit.kind {
             Kind::Precinct { .. } => FindingCode::Allocation,
             Kind::Satellite { .. } => FindingCode::SatelliteAllocation,
         };
-        found.push(whole(code, ColumnId::DELEGATES, self.expected()));
+        findings.push(column_finding(
+            code,
+            ColumnId::DELEGATES,
+            self.award_comparison(),
+        ));
     }
 
     /// Whether this size is the threshold's share rounded down, and that is not enough.
-    fn one_short(&self, size: People) -> bool {
+    fn is_one_short(&self, size: People) -> bool {
         let Threshold::AtLeast { people, share } = self.threshold else {
             return false;
         };
-        let room = u128::from(self.read.attendees.get());
+        let room = u128::from(self.counts.attendees.get());
         let exact = room.saturating_mul(u128::from(share.numerator()));
-        let down = exact.checked_div(u128::from(share.denominator()));
-        size < people && size > People::ZERO && down == Some(u128::from(size.get()))
+        let floor = exact.checked_div(u128::from(share.denominator()));
+        size < people && size > People::ZERO && floor == Some(u128::from(size.get()))
     }
 
     /// A larger viable group has fewer delegates than a smaller viable one. No game of chance can lead to this.
-    fn inverted(&self, people: People, found: &mut Vec<Finding>) {
+    fn check_inversions(&self, people: People, findings: &mut Vec<Finding>) {
         let viable = || self.rows.iter().filter(move |row| row.last >= people);
         for larger in viable() {
-            let favoured = |row: &&Row<'_>| row.last < larger.last && row.given > larger.given;
+            let favoured = |row: &&Row<'_>| row.last < larger.last && row.awarded > larger.awarded;
             let Some(smaller) = viable().find(favoured) else {
                 continue;
             };
-            let mut places = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], larger.group);
-            places.extend(cells(
+            let mut involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], larger.group);
+            involved.extend(cells(
                 &[ColumnId::FINAL, ColumnId::DELEGATES],
                 smaller.group,
             ));
@@ -95,22 +103,22 @@ impl SheetFacts<'_> {
                 "{} of {} people has {}, {} of {} people has {}",
                 larger.group,
                 larger.last,
-                larger.given,
+                larger.awarded,
                 smaller.group,
                 smaller.last,
-                smaller.given
+                smaller.awarded
             );
-            found.push(Finding::new(FindingCode::OrderInversion, places, figures));
+            findings.push(Finding::new(FindingCode::OrderInversion, involved, figures));
         }
     }
 
     /// The reported award and that of the rules, as text.
-    fn expected(&self) -> String {
-        let reported = list(self.read.reported.iter());
+    fn award_comparison(&self) -> String {
+        let reported = format_counts(self.counts.reported.iter());
         let pairs = |by: &BTreeMap<GroupId, Delegates>| {
-            list(by.iter().map(|(group, count)| (group, *count)))
+            format_counts(by.iter().map(|(group, count)| (group, *count)))
         };
-        let rules = match settled(self.award.clone(), self.read) {
+        let rules = match settle_ties(self.award.clone(), self.counts) {
             Award::Settled { by, .. } => pairs(&by),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
@@ -126,34 +134,34 @@ impl SheetFacts<'_> {
     }
 
     /// R8: the room decides, so a delegate for another group than the largest is only a warning.
-    pub(super) fn single(&self, found: &mut Vec<Finding>) {
-        if self.given > self.elect {
-            self.sums(found);
+    pub(super) fn check_single(&self, findings: &mut Vec<Finding>) {
+        if self.awarded > self.elect {
+            self.check_sums(findings);
         }
         let most = self.rows.iter().map(|row| row.last).max();
         let most = most.unwrap_or_default();
-        for row in self.rows.iter().filter(|row| row.given > Delegates::ZERO) {
-            let mut note = |code| {
-                let places = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+        for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
+            let mut report = |code| {
+                let involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
                 let figures = alloc::format!("final {}, the largest has {most}", row.last);
-                found.push(Finding::new(code, places, figures));
+                findings.push(Finding::new(code, involved, figures));
             };
             if row.last == People::ZERO {
-                note(FindingCode::AwardWithoutVotes);
+                report(FindingCode::AwardWithoutVotes);
             }
             if row.last < most {
-                note(FindingCode::SingleDelegateNotTop);
+                report(FindingCode::SingleDelegateNotTop);
             }
         }
     }
 
     /// R7a: a game of chance decides. The finding is also made if the sheet records the game, and then includes the
     /// record.
-    pub(super) fn chance(&self, found: &mut Vec<Finding>) {
+    pub(super) fn check_chance(&self, findings: &mut Vec<Finding>) {
         let (groups, prize, recorded) = match &self.award {
             Award::TieToBreak(tie) => {
                 let prize = alloc::format!("{} ({})", tie.prizes, tie.kind);
-                let recorded = match settled(self.award.clone(), self.read) {
+                let recorded = match settle_ties(self.award.clone(), self.counts) {
                     Award::Settled { .. } => true,
                     Award::TieToBreak(_)
                     | Award::OneDelegate { .. }
@@ -165,7 +173,7 @@ impl SheetFacts<'_> {
             // The room may settle an equal vote in any way, but the sheet should record how it did.
             Award::OneDelegate { largest } if largest.len() > 1 => {
                 let prize = String::from("the only delegate");
-                (largest, prize, !self.read.ties.is_empty())
+                (largest, prize, !self.counts.ties.is_empty())
             }
             Award::OneDelegate { .. }
             | Award::Settled { .. }
@@ -173,27 +181,27 @@ impl SheetFacts<'_> {
             | Award::Nothing => return,
         };
         let recorded = if recorded {
-            self.settled_for()
+            self.ties_text()
         } else {
             String::from(NOT_RECORDED)
         };
-        let places = groups
+        let involved = groups
             .iter()
             .flat_map(|group| cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group));
         let figures = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
-        found.push(Finding::new(code, places.collect(), figures));
+        findings.push(Finding::new(code, involved.collect(), figures));
     }
 
-    fn settled_for(&self) -> String {
-        let one = |tie: &Tie| alloc::format!("{} by {}", tie.settled_for(), tie.by());
-        let all: Vec<String> = self.read.ties.iter().map(one).collect();
+    fn ties_text(&self) -> String {
+        let describe = |tie: &Tie| alloc::format!("{} by {}", tie.settled_for(), tie.by());
+        let all: Vec<String> = self.counts.ties.iter().map(describe).collect();
         alloc::format!("settled for {}", all.join(", "))
     }
 }
 
 /// The groups that have any: `biden 2, sanders 1`.
-fn list<'a>(pairs: impl Iterator<Item = (&'a GroupId, Delegates)>) -> String {
+fn format_counts<'a>(pairs: impl Iterator<Item = (&'a GroupId, Delegates)>) -> String {
     let pairs: Vec<String> = pairs
         .filter(|(_, count)| *count > Delegates::ZERO)
         .map(|(group, count)| alloc::format!("{group} {count}"))

@@ -29,31 +29,31 @@ use crate::proof::UnverifiedReceipt;
 use crate::verify::{Reason, Verdict};
 
 /// Puts in force the versions whose leaf a receipt proves, and checks that all leaves are consistent.
-pub(super) fn settle(election: &mut Election, bundle: &Bundle) -> Result<(), BundleError> {
+pub(super) fn resolve(election: &mut Election, bundle: &Bundle) -> Result<(), BundleError> {
     let mut receipts: BTreeMap<Hash, Vec<UnverifiedReceipt>> = BTreeMap::new();
     for bundled in &bundle.manifests {
         if let Some(bytes) = &bundled.receipt {
             let receipt = UnverifiedReceipt::parse(bytes);
-            let receipt = receipt.map_err(|error| refused(format!("{error}")))?;
-            is_of(&receipt, &bundled.note, bundled.leaf)?;
-            let of_version = receipts.entry(bundled.note.text_hash()).or_default();
-            of_version.push(receipt);
+            let receipt = receipt.map_err(|error| receipt_error(format!("{error}")))?;
+            check_matches(&receipt, &bundled.note, bundled.leaf)?;
+            let list = receipts.entry(bundled.note.text_hash()).or_default();
+            list.push(receipt);
         }
     }
     // A version's receipt is verified with the versions before it, so these come first.
     let versions: Vec<Hash> = election.versions().iter().map(|it| it.hash).collect();
     for hash in versions {
         for receipt in receipts.remove(&hash).unwrap_or_default() {
-            if let Some(leaf) = shown(election, hash, &receipt)? {
-                election.place(&hash, Some(leaf));
+            if let Some(leaf) = proven_leaf(election, hash, &receipt)? {
+                election.set_leaf(&hash, Some(leaf));
             }
         }
     }
-    consistent(election)
+    check_consistent(election)
 }
 
 /// Checks that a receipt is for this manifest and for the leaf that the bundle states.
-fn is_of(
+fn check_matches(
     receipt: &UnverifiedReceipt,
     note: &SignedNote,
     stated: Option<LeafIndex>,
@@ -64,14 +64,14 @@ fn is_of(
     if same && stated.is_none_or(|stated| stated == receipt.index()) {
         return Ok(());
     }
-    Err(refused(format!(
+    Err(receipt_error(format!(
         "a manifest's receipt, for leaf {}, does not match the bundle",
         receipt.index()
     )))
 }
 
 /// The leaf of a version: proven by the receipt, or already known. `None` if it is neither.
-fn shown(
+fn proven_leaf(
     election: &mut Election,
     hash: Hash,
     receipt: &UnverifiedReceipt,
@@ -82,14 +82,14 @@ fn shown(
     };
     let (known, effect) = (version.leaf, version.manifest.effect);
     let before = version.manifest.previous;
-    let follows = before.and_then(|before| election.version_of(&before)?.leaf);
-    if known.is_none() && follows.is_none() {
+    let previous_leaf = before.and_then(|before| election.version_of(&before)?.leaf);
+    if known.is_none() && previous_leaf.is_none() {
         // The version before it is not in force, so this one is not either.
         return Ok(None);
     }
-    if holds(election, receipt)? {
+    if is_valid(election, receipt)? {
         return match known {
-            Some(known) if known != index => Err(refused(format!(
+            Some(known) if known != index => Err(receipt_error(format!(
                 "a manifest's receipt, for leaf {index}, does not match the bundle"
             ))),
             Some(_) | None => Ok(Some(index)),
@@ -98,24 +98,24 @@ fn shown(
     if known.is_some() || effect == Effect::OnceActivated {
         return Ok(known);
     }
-    election.place(&hash, Some(index));
-    let by_its_own = holds(election, receipt)?;
-    election.place(&hash, None);
-    Ok(by_its_own.then_some(index))
+    election.set_leaf(&hash, Some(index));
+    let is_self_proven = is_valid(election, receipt)?;
+    election.set_leaf(&hash, None);
+    Ok(is_self_proven.then_some(index))
 }
 
 /// Whether a receipt is valid under the versions in force so far. If only signatures are missing, it may
 /// become valid with a version that is not in force yet or not in this bundle. Every other failure is an
 /// error: the receipt was forged or changed.
-fn holds(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, BundleError> {
+fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, BundleError> {
     let verification = receipt.verify(election);
-    let others = || election.versions().iter().any(|it| it.leaf.is_none());
+    let has_pending = || election.versions().iter().any(|it| it.leaf.is_none());
     match &verification.verdict {
         Verdict::Recorded(_) => Ok(true),
         Verdict::NeedsNewerBundle { .. } | Verdict::Invalid(Reason::WrongLog) => Ok(false),
-        Verdict::NotYetWitnessed { .. } if others() => Ok(false),
+        Verdict::NotYetWitnessed { .. } if has_pending() => Ok(false),
         Verdict::RecordedUnread(_) | Verdict::NotYetWitnessed { .. } | Verdict::Invalid(_) => {
-            Err(refused(format!(
+            Err(receipt_error(format!(
                 "a manifest's receipt is not valid: {}",
                 verification.summary()
             )))
@@ -125,7 +125,7 @@ fn holds(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bundl
 
 /// Checks that the leaves of one log are consistent. A version comes after the one that it follows, no two
 /// versions have the same leaf, and no two versions in force follow the same one.
-fn consistent(election: &Election) -> Result<(), BundleError> {
+fn check_consistent(election: &Election) -> Result<(), BundleError> {
     let in_force = || election.versions().iter().filter(|it| it.leaf.is_some());
     for (position, version) in in_force().enumerate() {
         let before = version.manifest.previous;
@@ -165,6 +165,6 @@ fn does_not_follow(version: &Version, what: &str) -> BundleError {
     }
 }
 
-const fn refused(what: String) -> BundleError {
+const fn receipt_error(what: String) -> BundleError {
     BundleError::Receipt { what }
 }
