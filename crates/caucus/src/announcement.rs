@@ -53,7 +53,7 @@ impl OpenReason {
 impl Ranking {
     /// The words while the count runs.
     pub fn words_so_far(&self) -> Vec<Sentence> {
-        self.provisional_sentences(("passing", "Passing so far"), ("failing", "Failing so far"))
+        self.so_far_text(("passing", "Passing so far"), ("failing", "Failing so far"))
     }
 
     /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
@@ -79,7 +79,7 @@ impl Ranking {
             ("would_pass", "It would pass"),
             ("would_fail", "It would fail"),
         );
-        sentences.extend(self.provisional_sentences(pass, fail));
+        sentences.extend(self.so_far_text(pass, fail));
         let winners = self.winners();
         if self.elects() && !winners.is_in_doubt {
             let causes = self.obstacles(&winners).into_iter();
@@ -88,17 +88,13 @@ impl Ranking {
         sentences
     }
 
-    fn provisional_sentences(
-        &self,
-        pass: (&'static str, &str),
-        fail: (&'static str, &str),
-    ) -> Vec<Sentence> {
-        let mut sentences = self.lead_sentences(|line| {
+    fn so_far_text(&self, pass: (&'static str, &str), fail: (&'static str, &str)) -> Vec<Sentence> {
+        let mut sentences = self.standings_text(|line| {
             let (kind, text) = if line.seat == Seat::In { pass } else { fail };
             let title = self.in_favour().map(|_| Sentence::plain(kind, text));
             title
                 .into_iter()
-                .chain(self.threshold_sentence(line, false))
+                .chain(self.needs_text(line, false))
                 .collect()
         });
         let units = self.being_checked().iter();
@@ -161,15 +157,12 @@ impl Ranking {
             };
             return [title]
                 .into_iter()
-                .chain(self.threshold_sentence(answer, true))
+                .chain(self.needs_text(answer, true))
                 .collect();
         }
         if self.division.is_some() {
             let has_votes = !self.first().0.is_empty();
-            let lead = has_votes.then(|| {
-                self.margin_sentence()
-                    .unwrap_or_else(|| self.lead_sentence())
-            });
+            let lead = has_votes.then(|| self.margin_text().unwrap_or_else(|| self.lead_text()));
             return self
                 .words_of_delegates(true)
                 .into_iter()
@@ -177,7 +170,7 @@ impl Ranking {
                 .collect();
         }
         if !self.elects() {
-            return self.most_votes_sentences();
+            return self.most_votes_text();
         }
         let elected = self.among(&winners.elected);
         let names = self.join_names(elected.clone(), "and");
@@ -188,13 +181,13 @@ impl Ranking {
         };
         let mut sentences = vec![Sentence::new(kind, elected, String::new(), text)];
         if winners.elected.len() == usize::from(self.method().seats()) {
-            sentences.extend(self.margin_sentence());
+            sentences.extend(self.margin_text());
             sentences.extend(
                 self.tested_line()
-                    .and_then(|line| self.threshold_sentence(line, true)),
+                    .and_then(|line| self.needs_text(line, true)),
             );
         } else {
-            sentences.extend(self.unfilled_sentences(&winners));
+            sentences.extend(self.unfilled_text(&winners));
         }
         sentences
     }
@@ -215,12 +208,10 @@ impl Ranking {
         sentences
     }
 
-    fn most_votes_sentences(&self) -> Vec<Sentence> {
+    fn most_votes_text(&self) -> Vec<Sentence> {
         let mut sentences = self.words_so_far();
         if let Some(title) = self.most_votes_title() {
-            let margin = self
-                .margin_sentence()
-                .filter(|_| self.method().seats() == 1);
+            let margin = self.margin_text().filter(|_| self.method().seats() == 1);
             sentences.splice(..1, [title].into_iter().chain(margin));
         }
         sentences
@@ -242,12 +233,12 @@ impl Ranking {
     }
 
     /// The distance between the last seat and the next candidate.
-    fn margin_sentence(&self) -> Option<Sentence> {
+    fn margin_text(&self) -> Option<Sentence> {
         let seats = usize::from(self.method().seats());
         let Some(pair @ [last, next]) = self.candidates().get(seats.saturating_sub(1)..=seats)
         else {
             return (seats == 1)
-                .then(|| self.lead_sentence())
+                .then(|| self.lead_text())
                 .filter(|_| self.candidates().len() == 1);
         };
         let margin = last
@@ -271,7 +262,7 @@ impl Ranking {
     }
 
     /// Why seats are left, and what the party must do about them.
-    fn unfilled_sentences(&self, winners: &Winners) -> Vec<Sentence> {
+    fn unfilled_text(&self, winners: &Winners) -> Vec<Sentence> {
         let seats = usize::from(self.method().seats());
         let left = seats.saturating_sub(winners.elected.len());
         let mut causes = self.obstacles(winners);
@@ -280,7 +271,7 @@ impl Ranking {
             let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
             causes.push(
                 short
-                    .and_then(|line| self.threshold_sentence(line, true))
+                    .and_then(|line| self.needs_text(line, true))
                     .unwrap_or_else(none),
             );
             let text = "The party must settle how to fill the open seats";
@@ -345,7 +336,7 @@ impl Ranking {
     }
 
     /// A line's votes beside those that the threshold demands.
-    fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
+    fn needs_text(&self, line: &Line, is_final: bool) -> Option<Sentence> {
         let (needs, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));

@@ -52,13 +52,11 @@ impl Prints {
     /// A sheet's prints.
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         // Delegates follow from people, so they add no information.
-        let award_column = rules
+        let result = rules
             .award()
             .and_then(|_| rules.form().result().columns().next());
         let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns
-            .filter(|column| Some(*column) != award_column)
-            .collect();
+        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != result).collect();
         let mut all = String::new();
         let mut prints = Self::default();
         let mut first_people = None;
@@ -151,13 +149,11 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 impl Finding {
     /// Other precincts have the same counts in every column.
     pub fn duplicate_row(rules: &Rules, partners: &[UnitId]) -> Self {
-        let award_column = rules
+        let result = rules
             .award()
             .and_then(|_| rules.form().result().columns().next());
         let columns = rules.form().columns().iter().map(|column| column.id);
-        let columns: Vec<ColumnId> = columns
-            .filter(|column| Some(*column) != award_column)
-            .collect();
+        let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != result).collect();
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
         let suffix = match rules.award() {
             Some(_) => " alignment",

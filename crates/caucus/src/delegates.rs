@@ -263,11 +263,11 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
 
 /// The groups with the largest final count, if it is above zero.
 fn largest(counts: &Alignments) -> Vec<GroupId> {
-    let most = counts.last.iter().map(|(_, size)| size).max();
+    let max = counts.last.iter().map(|(_, size)| size).max();
     counts
         .last
         .iter()
-        .filter(|(_, size)| Some(*size) == most && *size > People::ZERO)
+        .filter(|(_, size)| Some(*size) == max && *size > People::ZERO)
         .map(|(group, _)| group.clone())
         .collect()
 }

@@ -169,7 +169,7 @@ fn cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
         .collect()
 }
 
-fn column_finding(code: FindingCode, column: ColumnId, figures: String) -> Finding {
+fn on_column(code: FindingCode, column: ColumnId, figures: String) -> Finding {
     Finding::new(code, alloc::vec![Cell::total(column)], figures)
 }
 
@@ -190,7 +190,7 @@ impl SheetFacts<'_> {
                 self.last,
                 self.awarded
             );
-            findings.push(column_finding(code, column, figures));
+            findings.push(on_column(code, column, figures));
         };
         match (first, last, awarded) {
             (false, false, false) if self.counts.attendees > People::ZERO => {
@@ -210,7 +210,7 @@ impl SheetFacts<'_> {
         let (first, last) = (self.first, self.last);
         let mut compare = |code, column, total: People| {
             let figures = alloc::format!("{column} {total}, attendees {attendees}");
-            findings.push(column_finding(code, column, figures));
+            findings.push(on_column(code, column, figures));
         };
         if first > attendees {
             compare(FindingCode::FirstAboveAttendance, ColumnId::FIRST, first);
@@ -227,7 +227,7 @@ impl SheetFacts<'_> {
         }
         let report = |code| {
             let figures = alloc::format!("first {first}, final {last}");
-            column_finding(code, ColumnId::FINAL, figures)
+            on_column(code, ColumnId::FINAL, figures)
         };
         if last > first {
             findings.push(report(FindingCode::FinalAboveFirst));
@@ -303,6 +303,6 @@ impl SheetFacts<'_> {
             return;
         };
         let figures = alloc::format!("{viable} viable, {} delegates, needed {people}", self.elect);
-        findings.push(column_finding(code, ColumnId::FINAL, figures));
+        findings.push(on_column(code, ColumnId::FINAL, figures));
     }
 }

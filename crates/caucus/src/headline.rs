@@ -31,13 +31,13 @@ impl Ranking {
     /// more votes than a candidate with a seat, and about national delegates.
     pub fn headline(&self) -> Vec<Sentence> {
         let mut sentences =
-            self.lead_sentences(|line| Vec::from_iter(self.threshold_verdict(line)));
+            self.standings_text(|line| Vec::from_iter(self.threshold_verdict(line)));
         sentences.extend(self.words_of_delegates(false));
         sentences
     }
 
     /// The headline, with these sentences about the line that the threshold tests.
-    pub(crate) fn lead_sentences(
+    pub(crate) fn standings_text(
         &self,
         threshold_text: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
@@ -80,8 +80,8 @@ impl Ranking {
             Sentence::new("write_ins_ahead", behind, String::new(), text)
         });
         let mut sentences = match self.method().seats() {
-            1 => vec![self.lead_sentence()],
-            seats => self.seat_sentences(seats.into(), seated),
+            1 => vec![self.lead_text()],
+            seats => self.seats_text(seats.into(), seated),
         };
         sentences.extend(self.tested_line().into_iter().flat_map(threshold_text));
         sentences.extend(write_ins);
@@ -113,13 +113,13 @@ impl Ranking {
     }
 
     /// Who has the seats, and how close the last one is.
-    fn seat_sentences(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
+    fn seats_text(&self, seats: usize, seated: &[Line]) -> Vec<Sentence> {
         let all = self.candidates();
         if all.len() <= seats {
             let text = format!("{} are the only candidates", self.join_names(all, "and"));
             let several = || Sentence::new("all_unopposed", all, String::new(), text);
             return vec![if all.len() == 1 {
-                self.lead_sentence()
+                self.lead_text()
             } else {
                 several()
             }];
@@ -200,7 +200,7 @@ impl Ranking {
     }
 
     /// The sentence about first place, which is not empty.
-    pub(crate) fn lead_sentence(&self) -> Sentence {
+    pub(crate) fn lead_text(&self) -> Sentence {
         let (first, margin) = self.first();
         let ahead = self.join_names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();

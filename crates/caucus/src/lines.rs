@@ -136,9 +136,9 @@ const NAME_MAX: usize = 120;
 /// (NFC).
 pub fn parse_name(text: &str) -> Option<String> {
     let visible = text.chars().all(is_visible);
-    let fits = (1..=NAME_MAX).contains(&text.chars().count());
+    let valid = (1..=NAME_MAX).contains(&text.chars().count());
     let spaced = text.starts_with(' ') || text.ends_with(' ');
-    (visible && fits && !spaced).then(|| text.to_string())
+    (visible && valid && !spaced).then(|| text.to_string())
 }
 
 /// Whether a name may contain a character. These are not allowed: control characters, characters that change the

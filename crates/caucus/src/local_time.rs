@@ -10,7 +10,7 @@ impl LocalTime {
     /// Reads a time of this form.
     pub fn parse(text: &str) -> Option<Self> {
         let pattern = "dddd-dd-ddTdd:dd*dd:dd".bytes();
-        let fits = text.len() == pattern.len()
+        let valid = text.len() == pattern.len()
             && text
                 .bytes()
                 .zip(pattern)
@@ -27,7 +27,7 @@ impl LocalTime {
             Some(4 | 6 | 9 | 11) => 30,
             Some(_) | None => 31,
         };
-        let exists = fits
+        let exists = valid
             && is_within(5, 1, 12)
             && is_within(8, 1, days)
             && is_within(11, 0, 23)

@@ -103,7 +103,7 @@ impl Allocation {
 
 /// The national delegates that these results give. `None` if the rules allocate none.
 pub fn national(rules: &Rules, results: &Results) -> Option<NationalDelegates> {
-    Some(Division::of(rules, results)?.delegates())
+    Some(Division::new(rules, results)?.delegates())
 }
 
 /// A rule for delegates with the votes that it divides.
@@ -116,7 +116,7 @@ pub(crate) struct Division {
 }
 
 impl Division {
-    pub(crate) fn of(rules: &Rules, results: &Results) -> Option<Self> {
+    pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
         let from_award = rules.national().map(|it| Delegation {
             districts: it.districts.clone(),
             at_large: it.at_large,
@@ -308,28 +308,31 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], left: Delegates) ->
     let mut left = left;
     let mut ceiling: Option<Sde> = None;
     while left > Delegates::ZERO {
-        let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
+        let is_lower = |excess: &Sde| ceiling.as_ref().is_none_or(|ceiling| excess < ceiling);
         let largest = shares
             .iter()
-            .map(|(_, _, rest)| rest)
-            .filter(|rest| is_lower(rest))
+            .map(|(_, _, excess)| excess)
+            .filter(|excess| is_lower(excess))
             .max();
         let Some(largest) = largest.cloned() else {
             break;
         };
-        let first = shares.iter().filter(|(_, _, rest)| *rest == largest);
+        let first = shares.iter().filter(|(_, _, excess)| *excess == largest);
         let groups: Vec<GroupId> = first.map(|(group, ..)| (*group).clone()).collect();
         let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
-        let Some(rest) = left.get().checked_sub(count) else {
+        let Some(excess) = left.get().checked_sub(count) else {
             return OpenSeats::Tied {
                 groups,
                 seats: left,
             };
         };
-        for (_, seats, _) in shares.iter_mut().filter(|(_, _, rest)| *rest == largest) {
+        for (_, seats, _) in shares
+            .iter_mut()
+            .filter(|(_, _, excess)| *excess == largest)
+        {
             *seats = seats.checked_add(one).unwrap_or(*seats);
         }
-        left = Delegates::of_sum(rest);
+        left = Delegates::of_sum(excess);
         ceiling = Some(largest);
     }
     OpenSeats::None

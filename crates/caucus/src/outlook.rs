@@ -260,7 +260,7 @@ impl<'a> OutlookInput<'a> {
             match &state.unit.kind {
                 Kind::Precinct { county, .. } => {
                     if let (Some((_, _, open)), Some(unit)) =
-                        (counties.get_mut(county), OpenUnit::of(rules, state))
+                        (counties.get_mut(county), OpenUnit::new(rules, state))
                     {
                         open.push(unit);
                     }
@@ -273,7 +273,7 @@ impl<'a> OutlookInput<'a> {
                         .max
                         .clone()
                         .max(max_pool_worth(rules, pool.pool, state));
-                    pool.units.extend(OpenUnit::of(rules, state));
+                    pool.units.extend(OpenUnit::new(rules, state));
                 }
             }
         }

@@ -147,7 +147,7 @@ impl Ranking {
     ) -> Option<Self> {
         let mut ranking =
             Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
-        if let Some(division) = part.delegation().and_then(|_| Division::of(part, results)) {
+        if let Some(division) = part.delegation().and_then(|_| Division::new(part, results)) {
             let mut reduced = division.clone();
             for (unit, votes, _) in doubted.clone() {
                 reduced.remove(roster.district_of(part, unit), votes);
@@ -309,8 +309,8 @@ impl Ranking {
             [only] => only.total.clone(),
             [first, second, ..] => first.total.minus(&second.total).unwrap_or_default(),
         };
-        let most = self.candidates().first().map(|it| &it.total);
-        let is_first = |line: &Line| Some(&line.total) == most && line.total > Sde::zero();
+        let max = self.candidates().first().map(|it| &it.total);
+        let is_first = |line: &Line| Some(&line.total) == max && line.total > Sde::zero();
         (take_prefix(self.candidates(), is_first), margin)
     }
 

@@ -152,7 +152,7 @@ impl fmt::Display for Step {
                 write!(
                     f,
                     "{group} with {} is the smallest and must realign",
-                    format_people(*size)
+                    persons(*size)
                 )
             }
             Self::Rounded {
@@ -209,7 +209,7 @@ fn write_reduced(
     to: Delegates,
 ) -> fmt::Result {
     let comparison = if over.above < 0 { "less" } else { "more" };
-    let share = ShareDeviation(over);
+    let share = VsShare(over);
     write!(
         f,
         "{group} has {share}, and no group that may give one up has {comparison}: it gives one up and has {to}"
@@ -222,7 +222,7 @@ fn write_raised(
     under: Part,
     to: Delegates,
 ) -> fmt::Result {
-    let share = ShareDeviation(Part {
+    let share = VsShare(Part {
         above: under.above.saturating_neg(),
         below: under.below,
     });
@@ -271,7 +271,7 @@ fn write_needed(
     write!(
         f,
         "a group needs {share} of {}: {exact}",
-        format_people(attendees)
+        persons(attendees)
     )?;
     let whole = exact.whole() == u128::from(people.get());
     match rounding {
@@ -297,7 +297,7 @@ fn write_rounded(
     write!(
         f,
         "{group} has {}: {size} x {elect} / {below} = {share}",
-        format_people(People::of_sum(size))
+        persons(People::of_sum(size))
     )?;
     if share.remainder() == 0 && share.whole() == u128::from(to.get()) {
         return Ok(());
@@ -320,9 +320,9 @@ fn write_rounded(
 }
 
 /// How much a group has more or less than its share: `51/106 less than its share`.
-struct ShareDeviation(Part);
+struct VsShare(Part);
 
-impl fmt::Display for ShareDeviation {
+impl fmt::Display for VsShare {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Part { above, below } = self.0;
         let part = above.unsigned_abs();
@@ -335,7 +335,7 @@ impl fmt::Display for ShareDeviation {
 }
 
 /// `1 person`, `16 people`.
-pub(crate) fn format_people(people: People) -> String {
+pub(crate) fn persons(people: People) -> String {
     crate::counted_as(people.get(), "person", "people")
 }
 

@@ -14,12 +14,12 @@ impl Telephone {
     pub fn parse(text: &str) -> Option<Self> {
         let digits = text.bytes().filter(u8::is_ascii_digit).count();
         let is_allowed = |byte: u8| byte.is_ascii_digit() || b" +()-./".contains(&byte);
-        let fits = (3..=15).contains(&digits)
+        let valid = (3..=15).contains(&digits)
             && text.len() <= Self::MAX_BYTES
             && text.bytes().all(is_allowed)
             && !text.starts_with(' ')
             && text.ends_with(|last: char| last.is_ascii_digit());
-        fits.then(|| Self(text.to_string()))
+        valid.then(|| Self(text.to_string()))
     }
 
     /// The number as it was written.

@@ -9,7 +9,7 @@ use crate::delegates::{Award, award, delegates_to_elect};
 use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
 use crate::rules::Rules;
-use crate::steps::{Step, format_people, join_groups};
+use crate::steps::{Step, join_groups, persons};
 use crate::viability::{Viability, threshold};
 use crate::worksheet::Worksheet;
 
@@ -72,10 +72,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
 fn opening_line(unit: &Unit, attendees: People, elect: Delegates) -> String {
     let sentence = |subject: &str| {
         let delegates = counted(elect.get(), "delegate");
-        alloc::format!(
-            "{} signed in, and {subject}{delegates}",
-            format_people(attendees)
-        )
+        alloc::format!("{} signed in, and {subject}{delegates}", persons(attendees))
     };
     match &unit.kind {
         Kind::Precinct { .. } => sentence("the precinct elects "),
@@ -104,16 +101,10 @@ fn push_steps(
         for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
             match needed.viability(size) {
                 Viability::NotViable => {
-                    lines.push(alloc::format!(
-                        "{group} has {}: not enough",
-                        format_people(size)
-                    ));
+                    lines.push(alloc::format!("{group} has {}: not enough", persons(size)));
                 }
                 Viability::Viable if too_many => {
-                    lines.push(alloc::format!(
-                        "{group} has {}: enough",
-                        format_people(size)
-                    ));
+                    lines.push(alloc::format!("{group} has {}: enough", persons(size)));
                 }
                 Viability::Viable => {}
             }

@@ -300,7 +300,7 @@ impl RawWorksheet {
 
 impl RawTie {
     fn check(&self, rules: &Rules) -> Result<Tie, String> {
-        let parse_group = |text: &String| {
+        let to_id = |text: &String| {
             let group = rules
                 .groups()
                 .iter()
@@ -309,23 +309,15 @@ impl RawTie {
                 .map(|group| group.id.clone())
                 .ok_or_else(|| alloc::format!("there is no group `{text}`"))
         };
-        let groups: BTreeSet<GroupId> = self
-            .groups
-            .iter()
-            .map(parse_group)
-            .collect::<Result<_, _>>()?;
-        let settled_for = parse_group(&self.settled_for)?;
+        let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
+        let settled_for = to_id(&self.settled_for)?;
         let chances = rules.award().map_or(&[][..], AwardRules::chances);
         if !chances.contains(&self.by) {
             let chances: Vec<&str> = chances.iter().map(|chance| chance.as_str()).collect();
             return Err(match chances.as_slice() {
                 [] => "a count has no ties to settle".to_string(),
-                allowed => {
-                    alloc::format!(
-                        "it is settled by {}, not by {}",
-                        allowed.join(" or "),
-                        self.by
-                    )
+                all => {
+                    alloc::format!("it is settled by {}, not by {}", all.join(" or "), self.by)
                 }
             });
         }

@@ -66,7 +66,7 @@ impl Handouts<'_> {
             .plan
             .units
             .iter()
-            .filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)))
+            .filter_map(|entry| Some((entry.player.as_ref()?, entry)))
             .collect();
         if calls.is_empty() {
             return Ok(());
@@ -74,7 +74,7 @@ impl Handouts<'_> {
         calls.sort_by_key(|(player, _)| *player);
         let pages = calls
             .iter()
-            .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
+            .flat_map(|(player, entry)| self.callers_page(player, entry));
         drill.print(CALLERS, &document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
@@ -121,7 +121,7 @@ impl Handouts<'_> {
             let planted = plan
                 .units
                 .iter()
-                .filter(|unit_plan| unit_plan.mistake == Some(kind))
+                .filter(|entry| entry.mistake == Some(kind))
                 .count();
             (planted > 0).then(|| {
                 [
@@ -152,12 +152,12 @@ impl Handouts<'_> {
     }
 
     fn answers(&self) -> Vec<Block> {
-        let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
-            let mistake = words::task(Task::Planted(unit_plan.mistake?)).to_owned();
+        let rows = self.drill.saved.plan.units.iter().filter_map(|entry| {
+            let mistake = words::task(Task::Planted(entry.mistake?)).to_owned();
             Some([
-                clock(Duration::from_millis(unit_plan.at_ms)),
-                unit_label(self.roster, &unit_plan.unit),
-                unit_plan.unit.id.to_string(),
+                clock(Duration::from_millis(entry.at_ms)),
+                unit_label(self.roster, &entry.unit),
+                entry.unit.id.to_string(),
                 mistake,
             ])
         });
@@ -174,9 +174,9 @@ impl Handouts<'_> {
         ]
     }
 
-    fn callers_page(&self, player: &Player, unit_plan: &UnitPlan) -> Vec<Block> {
-        let at = clock(Duration::from_millis(unit_plan.at_ms));
-        let story = match unit_plan.channel {
+    fn callers_page(&self, player: &Player, entry: &UnitPlan) -> Vec<Block> {
+        let at = clock(Duration::from_millis(entry.at_ms));
+        let story = match entry.channel {
             Channel::Call => {
                 format!("At {at} from the start, the drill asks headquarters to call you.")
             }
@@ -190,10 +190,10 @@ impl Handouts<'_> {
                 "At {at} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
             ),
         };
-        let codes = self.codes.get(&unit_plan.unit.id).into_iter().flatten();
+        let codes = self.codes.get(&entry.unit.id).into_iter().flatten();
         let mut blocks = vec![
-            Block::Title(unit_label(self.roster, &unit_plan.unit)),
-            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, unit_plan.unit.id)),
+            Block::Title(unit_label(self.roster, &entry.unit)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, entry.unit.id)),
             Block::Paragraph(
                 "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
                  unused telephone code and the figures. If a second operator calls, read her the same."
@@ -206,10 +206,7 @@ impl Handouts<'_> {
                 pdf::in_threes(&code.to_string())
             ))
         }));
-        blocks.extend(figures(
-            self.rules.of_unit(&unit_plan.unit),
-            &unit_plan.paper,
-        ));
+        blocks.extend(figures(self.rules.of_unit(&entry.unit), &entry.paper));
         blocks
     }
 }
@@ -261,9 +258,9 @@ fn candidates(part: &Rules, paper: &Worksheet) -> Block {
 fn chairs_list(calls: &[(&Player, &UnitPlan)]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::new());
     table.write_record(["id", "chair", "phone"])?;
-    for (player, unit_plan) in calls {
+    for (player, entry) in calls {
         table.write_record([
-            unit_plan.unit.id.as_str(),
+            entry.unit.id.as_str(),
             &format!("Drill: {}", player.name),
             &player.phone,
         ])?;

@@ -128,21 +128,14 @@ fn table_scene(pixels: &[u8], degrees: i16) -> Vec<u8> {
     } else {
         (SHORT_SIDE, LONG_SIDE)
     };
-    let (sheet_width, sheet_height, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
+    let (page_w, page_h, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
     let mut scene = Content::new();
     scene
         .set_fill_rgb(0.41, 0.32, 0.24)
         .rect(0.0, 0.0, width, height)
         .fill_nonzero()
         .transform([cos, -sin, sin, cos, width / 2.0, height / 2.0])
-        .transform([
-            sheet_width,
-            0.0,
-            0.0,
-            sheet_height,
-            -sheet_width / 2.0,
-            -sheet_height / 2.0,
-        ])
+        .transform([page_w, 0.0, 0.0, page_h, -page_w / 2.0, -page_h / 2.0])
         .x_object(name);
     let [catalog, pages, page, content, sheet] = [1, 2, 3, 4, 5].map(Ref::new);
     let mut pdf = Pdf::new();

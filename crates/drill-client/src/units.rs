@@ -64,13 +64,11 @@ impl RunUnits {
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
-        let (mut units, already_played, earlier) =
+        let (mut units, taken, earlier) =
             (Self::default(), played::read(chairs), journal.left_out());
         for (id, keys) in planned {
             let is_played = if journal.0.is_empty() {
-                view.head(&id)?.is_none()
-                    && are_in_force(view, &keys)?
-                    && !already_played.contains(&id)
+                view.head(&id)?.is_none() && are_in_force(view, &keys)? && !taken.contains(&id)
             } else {
                 !earlier.contains(id.as_str())
             };

@@ -6,14 +6,12 @@ pub(crate) mod unit {
     use serde::de::Error as _;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
-    pub(crate) fn serialize<S: Serializer>(unit: &Unit, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(&unit.to_line())
+    pub(crate) fn serialize<S: Serializer>(unit: &Unit, ser: S) -> Result<S::Ok, S::Error> {
+        ser.serialize_str(&unit.to_line())
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Unit, D::Error> {
-        Unit::parse_line(&String::deserialize(deserializer)?).map_err(D::Error::custom)
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(de: D) -> Result<Unit, D::Error> {
+        Unit::parse_line(&String::deserialize(de)?).map_err(D::Error::custom)
     }
 }
 
@@ -25,11 +23,8 @@ pub(crate) mod sheet {
     use serde::de::Error as _;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
-    pub(crate) fn serialize<S: Serializer>(
-        sheet: &Worksheet,
-        serializer: S,
-    ) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(
+    pub(crate) fn serialize<S: Serializer>(sheet: &Worksheet, ser: S) -> Result<S::Ok, S::Error> {
+        ser.collect_map(
             sheet
                 .cells()
                 .iter()
@@ -37,10 +32,8 @@ pub(crate) mod sheet {
         )
     }
 
-    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
-        deserializer: D,
-    ) -> Result<Worksheet, D::Error> {
-        let by_name = BTreeMap::<String, u64>::deserialize(deserializer)?;
+    pub(crate) fn deserialize<'de, D: Deserializer<'de>>(de: D) -> Result<Worksheet, D::Error> {
+        let by_name = BTreeMap::<String, u64>::deserialize(de)?;
         let cells: Option<Vec<_>> = by_name
             .iter()
             .map(|(name, number)| Some((cell(name)?, *number)))

@@ -51,10 +51,10 @@ impl Plan {
     /// All steps, in the order of their times.
     pub fn steps(&self) -> Vec<Step<'_>> {
         let mut steps = Vec::new();
-        for unit_plan in &self.units {
-            let (unit, first) = (&unit_plan.unit.id, Duration::from_millis(unit_plan.at_ms));
+        for entry in &self.units {
+            let (unit, first) = (&entry.unit.id, Duration::from_millis(entry.at_ms));
             steps.extend(
-                self.actions(unit_plan)
+                self.actions(entry)
                     .into_iter()
                     .map(|(delay, action)| (first + delay, unit, action)),
             );
@@ -73,21 +73,20 @@ impl Plan {
     }
 
     /// A unit's actions, each with its delay. In an hour's drill, a secretary takes 2 minutes and a correction 15.
-    fn actions<'p>(&self, unit_plan: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
+    fn actions<'p>(&self, entry: &'p UnitPlan) -> Vec<(Duration, Action<'p>)> {
         let mut actions = Vec::new();
-        match &unit_plan.channel {
+        match &entry.channel {
             Channel::Page {
                 typed,
                 second_entry,
             } => {
                 actions.push((Duration::ZERO, Action::Report(typed)));
                 actions.extend(
-                    second_entry
-                        .then(|| (self.length() / 30, Action::SecondEntry(&unit_plan.paper))),
+                    second_entry.then(|| (self.length() / 30, Action::SecondEntry(&entry.paper))),
                 );
             }
             Channel::Call => actions.extend(
-                unit_plan
+                entry
                     .player
                     .as_ref()
                     .map(|player| (Duration::ZERO, Action::Call(player))),
@@ -96,12 +95,12 @@ impl Plan {
             Channel::Photograph => {}
         }
         actions.extend(
-            unit_plan
+            entry
                 .photograph
                 .map(|_| (Duration::ZERO, Action::Photograph)),
         );
-        if unit_plan.mistake == Some(Mistake::Correction) {
-            actions.push((self.length() / 4, Action::Report(&unit_plan.paper)));
+        if entry.mistake == Some(Mistake::Correction) {
+            actions.push((self.length() / 4, Action::Report(&entry.paper)));
         }
         actions
     }

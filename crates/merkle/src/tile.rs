@@ -50,18 +50,14 @@ pub struct EntryBundle {
 impl Tile {
     /// The path of the tile, without a leading slash.
     pub fn path(&self) -> String {
-        format!(
-            "tile/{}/{}",
-            self.level,
-            format_position(self.index, self.width)
-        )
+        format!("tile/{}/{}", self.level, path_tail(self.index, self.width))
     }
 
     /// Reads exactly what [`Tile::path`] writes.
     pub fn parse(path: &str) -> Option<Self> {
         let (level, rest) = path.strip_prefix("tile/")?.split_once('/')?;
         let level: u8 = level.parse().ok().filter(|level| *level <= MAX_LEVEL)?;
-        let (index, width) = parse_position(rest)?;
+        let (index, width) = parse_tail(rest)?;
         let tile = Self {
             level,
             index,
@@ -113,12 +109,12 @@ impl Tile {
 impl EntryBundle {
     /// The path of the bundle, without a leading slash.
     pub fn path(&self) -> String {
-        format!("tile/entries/{}", format_position(self.index, self.width))
+        format!("tile/entries/{}", path_tail(self.index, self.width))
     }
 
     /// Reads exactly what [`EntryBundle::path`] writes.
     pub fn parse(path: &str) -> Option<Self> {
-        let (index, width) = parse_position(path.strip_prefix("tile/entries/")?)?;
+        let (index, width) = parse_tail(path.strip_prefix("tile/entries/")?)?;
         let bundle = Self { index, width };
         (bundle.path() == path).then_some(bundle)
     }
@@ -196,7 +192,7 @@ fn range(index: u64, width: u16) -> Range<u64> {
 
 /// The number in groups of three digits, with an `x` before all but the last, and the width of a partial
 /// tile.
-fn format_position(index: u64, width: u16) -> String {
+fn path_tail(index: u64, width: u16) -> String {
     let digits = index.to_string();
     let missing = digits
         .len()
@@ -221,7 +217,7 @@ fn format_position(index: u64, width: u16) -> String {
     path
 }
 
-fn parse_position(text: &str) -> Option<(u64, u16)> {
+fn parse_tail(text: &str) -> Option<(u64, u16)> {
     let (number, width) = match text.split_once(".p/") {
         None => (text, TILE_WIDTH),
         Some((number, width)) => {

@@ -121,11 +121,8 @@ impl Witness {
         cosigners.sort();
         cosigners.dedup();
         let cosigns = |key: &VerifierKey| key.algorithm() == Algorithm::CosignatureV1;
-        let distinct: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
-        if quorum > distinct.len()
-            || distinct.len() < cosigners.len()
-            || !cosigners.iter().all(cosigns)
-        {
+        let keys: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
+        if quorum > keys.len() || keys.len() < cosigners.len() || !cosigners.iter().all(cosigns) {
             return Err(NoWitness::Cosigners);
         }
         Ok(Self {
@@ -211,30 +208,23 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
     if request.old > checkpoint.size {
         return Err(Decline::Shrinks);
     }
-    let previous = last.copied().unwrap_or(LastSeen {
+    let prior = last.copied().unwrap_or(LastSeen {
         size: TreeSize::ZERO,
         root: EMPTY_ROOT,
     });
-    if request.old != previous.size {
-        return Err(Decline::Conflict {
-            seen: previous.size,
-        });
+    if request.old != prior.size {
+        return Err(Decline::Conflict { seen: prior.size });
     }
-    if checkpoint.size == previous.size && checkpoint.root != previous.root {
+    if checkpoint.size == prior.size && checkpoint.root != prior.root {
         return Err(Decline::OtherRoot);
     }
-    let consistent = if previous.size == TreeSize::ZERO {
+    let consistent = if prior.size == TreeSize::ZERO {
         // Every tree extends the empty one, so there is nothing to prove.
         request.proof.hashes.is_empty()
     } else {
         request
             .proof
-            .verify(
-                previous.size,
-                checkpoint.size,
-                &previous.root,
-                &checkpoint.root,
-            )
+            .verify(prior.size, checkpoint.size, &prior.root, &checkpoint.root)
             .is_ok()
     };
     if consistent {

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, SheetFacts, cells, column_finding};
+use super::{Row, SheetFacts, cells, on_column};
 use crate::column::ColumnId;
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
@@ -22,7 +22,7 @@ impl SheetFacts<'_> {
             core::cmp::Ordering::Equal => return,
         };
         let figures = alloc::format!("{} given, {} to elect", self.awarded, self.elect);
-        findings.push(column_finding(code, ColumnId::DELEGATES, figures));
+        findings.push(on_column(code, ColumnId::DELEGATES, figures));
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
@@ -58,21 +58,13 @@ impl SheetFacts<'_> {
         }
         if right_groups && self.awarded == self.elect {
             let code = FindingCode::Distribution;
-            findings.push(column_finding(
-                code,
-                ColumnId::DELEGATES,
-                self.award_comparison(),
-            ));
+            findings.push(on_column(code, ColumnId::DELEGATES, self.award_diff()));
         }
         let code = match &self.unit.kind {
             Kind::Precinct { .. } => FindingCode::Allocation,
             Kind::Satellite { .. } => FindingCode::SatelliteAllocation,
         };
-        findings.push(column_finding(
-            code,
-            ColumnId::DELEGATES,
-            self.award_comparison(),
-        ));
+        findings.push(on_column(code, ColumnId::DELEGATES, self.award_diff()));
     }
 
     /// Whether this size is the threshold's share rounded down, and that is not enough.
@@ -113,7 +105,7 @@ impl SheetFacts<'_> {
     }
 
     /// The reported award and that of the rules, as text.
-    fn award_comparison(&self) -> String {
+    fn award_diff(&self) -> String {
         let reported = format_counts(self.counts.reported.iter());
         let pairs = |by: &BTreeMap<GroupId, Delegates>| {
             format_counts(by.iter().map(|(group, count)| (group, *count)))
@@ -138,18 +130,18 @@ impl SheetFacts<'_> {
         if self.awarded > self.elect {
             self.check_sums(findings);
         }
-        let most = self.rows.iter().map(|row| row.last).max();
-        let most = most.unwrap_or_default();
+        let max = self.rows.iter().map(|row| row.last).max();
+        let max = max.unwrap_or_default();
         for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
             let mut report = |code| {
                 let involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
-                let figures = alloc::format!("final {}, the largest has {most}", row.last);
+                let figures = alloc::format!("final {}, the largest has {max}", row.last);
                 findings.push(Finding::new(code, involved, figures));
             };
             if row.last == People::ZERO {
                 report(FindingCode::AwardWithoutVotes);
             }
-            if row.last < most {
+            if row.last < max {
                 report(FindingCode::SingleDelegateNotTop);
             }
         }

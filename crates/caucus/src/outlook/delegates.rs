@@ -23,7 +23,7 @@ pub(super) fn can_change(
 ) -> bool {
     let Some(mut fixed) = rules
         .delegation()
-        .and_then(|_| Division::of(rules, results))
+        .and_then(|_| Division::new(rules, results))
         .filter(|_| !open.is_empty())
     else {
         return false;

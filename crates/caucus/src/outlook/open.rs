@@ -37,7 +37,7 @@ pub(super) struct OpenPool<'a> {
 
 impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
-    pub(super) fn of(rules: &Rules, state: &UnitState<'a>) -> Option<Self> {
+    pub(super) fn new(rules: &Rules, state: &UnitState<'a>) -> Option<Self> {
         let UnitState {
             unit,
             worksheet,

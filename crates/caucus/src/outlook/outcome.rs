@@ -47,7 +47,7 @@ pub fn can_change(
     if rules.award().is_none() {
         let open: Vec<_> = units
             .iter()
-            .filter_map(|it| OpenUnit::of(rules, it))
+            .filter_map(|it| OpenUnit::new(rules, it))
             .collect();
         return Ok(bounds::can_change(rules, ranking, &Vec::from_iter(&open)));
     }
@@ -66,7 +66,7 @@ pub fn delegates_can_change(
     units: &[UnitState<'_>],
 ) -> bool {
     let units = units.iter().filter(|_| rules.delegation().is_some());
-    let open: Vec<_> = units.filter_map(|it| OpenUnit::of(rules, it)).collect();
+    let open: Vec<_> = units.filter_map(|it| OpenUnit::new(rules, it)).collect();
     delegates::can_change((rules, roster), results, &Vec::from_iter(&open))
 }
 

@@ -122,17 +122,17 @@ impl Score {
         };
         let papers: Vec<_> = units
             .iter()
-            .map(|it| (&it.unit_plan.unit, &it.unit_plan.paper))
+            .map(|it| (&it.plan.unit, &it.plan.paper))
             .collect();
         let reports: Vec<_> = units
             .iter()
-            .filter_map(|it| Some((&it.unit_plan.unit, it.record.current()?)))
+            .filter_map(|it| Some((&it.plan.unit, it.record.current()?)))
             .collect();
         let to_play = plan
             .steps()
             .into_iter()
             .filter(|step| !left_out.contains(step.unit.as_str()));
-        let ids = plan.units.iter().map(|unit_plan| &unit_plan.unit.id);
+        let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged = units.iter().filter(|unit| unit.escaped_review());
         let first = records.rules.parts().next().unwrap_or(&records.rules);
         let mut score = Self {
@@ -153,12 +153,10 @@ impl Score {
                 .cloned()
                 .collect(),
             outages: journal.outages(),
-            unflagged_contradictions: unflagged
-                .map(|it| it.unit_plan.unit.id.to_string())
-                .collect(),
+            unflagged_contradictions: unflagged.map(|it| it.plan.unit.id.to_string()).collect(),
             totals,
             kinds: by_task(&units),
-            flagged_without_mistake: count(|it| it.unit_plan.mistake.is_none() && it.was_flagged()),
+            flagged_without_mistake: count(|it| it.plan.mistake.is_none() && it.was_flagged()),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(PlayedUnit::miss).collect(),
             true_leaders: leaders(records, first, &papers),
@@ -204,16 +202,16 @@ fn played_units<'a>(
             .entry(step.unit.as_str())
             .or_insert((time, step.leaf));
     }
-    let played_units = plan.units.iter().filter_map(|unit_plan| {
-        let (started_at, report) = *first_steps.get(unit_plan.unit.id.as_str())?;
+    let units = plan.units.iter().filter_map(|it| {
+        let (started_at, report) = *first_steps.get(it.unit.id.as_str())?;
         Some(PlayedUnit {
-            unit_plan,
-            record: records.units.get(&unit_plan.unit.id)?,
+            plan: it,
+            record: records.units.get(&it.unit.id)?,
             started_at,
             report,
         })
     });
-    played_units.collect()
+    units.collect()
 }
 
 fn by_task(units: &[PlayedUnit<'_>]) -> Vec<TaskScore> {

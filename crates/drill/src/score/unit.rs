@@ -51,7 +51,7 @@ pub enum MissState {
 
 /// A unit whose part has begun.
 pub(super) struct PlayedUnit<'a> {
-    pub(super) unit_plan: &'a UnitPlan,
+    pub(super) plan: &'a UnitPlan,
     pub(super) record: &'a UnitRecord,
     /// When its first step was done, in Unix seconds.
     pub(super) started_at: u64,
@@ -61,10 +61,10 @@ pub(super) struct PlayedUnit<'a> {
 
 impl PlayedUnit<'_> {
     pub(super) fn task(&self) -> Option<Task> {
-        self.unit_plan
+        self.plan
             .mistake
             .map(Task::Planted)
-            .or(match self.unit_plan.channel {
+            .or(match self.plan.channel {
                 Channel::Call => Some(Task::Call),
                 Channel::Photograph => Some(Task::Photograph),
                 Channel::Page { .. } | Channel::Nothing => None,
@@ -82,7 +82,7 @@ impl PlayedUnit<'_> {
     /// Whether a contradiction was recorded without starting a review. A later review does not excuse that.
     pub(super) fn escaped_review(&self) -> bool {
         let mut versions = self.record.versions.iter();
-        self.unit_plan.mistake == Some(Mistake::Contradiction)
+        self.plan.mistake == Some(Mistake::Contradiction)
             && versions.any(|version| Some(version.leaf) == self.report && !is_in_review(version))
     }
 
@@ -114,8 +114,8 @@ impl PlayedUnit<'_> {
             Some(_) => MissState::Unnoticed,
         };
         Some(Miss {
-            unit: self.unit_plan.unit.id.to_string(),
-            name: self.unit_plan.unit.name.clone(),
+            unit: self.plan.unit.id.to_string(),
+            name: self.plan.unit.name.clone(),
             kind: self.task(),
             state,
             cells: cells.unwrap_or_default(),
@@ -124,10 +124,7 @@ impl PlayedUnit<'_> {
 
     fn wrong_cells(&self, sheet: &Worksheet) -> Vec<(Cell, u64, u64)> {
         let wrong = sheet.cells().iter().filter_map(|(cell, number)| {
-            let paper = self
-                .unit_plan
-                .paper
-                .number(cell.column, cell.group.as_ref());
+            let paper = self.plan.paper.number(cell.column, cell.group.as_ref());
             (paper != *number).then(|| (cell.clone(), *number, paper))
         });
         wrong.collect()

@@ -88,19 +88,19 @@ impl<'r> Race<'r> {
             .iter_mut()
             .filter_map(|(_, sheet)| Some((sheet.part(rules)?, sheet)));
         for ((part, sheet), lean) in parts.zip([0, 1, 2].into_iter().cycle()) {
-            let [current, other] = pair.map(|group| sheet.number(column, Some(group)));
+            let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             base += rules.base_of(&part);
-            tested += sheet.of_group(rules.form().result(), pair[0]) - current;
+            tested += sheet.of_group(rules.form().result(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted = needs.of(base).saturating_sub(tested) + (current + other) * lean / 12;
+            let wanted = needs.of(base).saturating_sub(tested) + (votes + other) * lean / 12;
             let moved = wanted
-                .saturating_sub((current + other) / 12)
-                .min(current + other);
+                .saturating_sub((votes + other) / 12)
+                .min(votes + other);
             tested += moved;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
             *sheet = sheet
                 .clone()
-                .with(cells.zip([moved, current + other - moved]));
+                .with(cells.zip([moved, votes + other - moved]));
         }
     }
 }

@@ -14,7 +14,7 @@ use crate::random::Random;
 pub type Strengths = BTreeMap<GroupId, u64>;
 
 /// In two rooms of five, people leave between the two counts: one in twelve of those who may leave.
-const ROOMS_WITH_LEAVERS_PER_MILLE: u64 = 400;
+const LEAVER_ROOMS_PER_MILLE: u64 = 400;
 const LEAVERS_PER_MILLE: u64 = 80;
 
 /// A sheet that follows the rules, with every game of chance played and recorded.
@@ -130,7 +130,7 @@ impl Room {
         threshold: Threshold,
         max_groups: Option<Delegates>,
     ) {
-        let has_leavers = random.chance(ROOMS_WITH_LEAVERS_PER_MILLE);
+        let leaving = random.chance(LEAVER_ROOMS_PER_MILLE);
         let viable = self.viable(threshold);
         if viable.is_empty() {
             self.merge_until_viable(threshold);
@@ -142,7 +142,7 @@ impl Room {
             .filter(|group| !viable.contains(group))
             .cloned()
             .collect();
-        self.move_people(random, &movers, &viable, has_leavers);
+        self.move_people(random, &movers, &viable, leaving);
         let mut remaining = viable;
         while u64::try_from(remaining.len())
             .is_ok_and(|groups| max_groups.is_some_and(|max_groups| groups > max_groups.get()))
@@ -157,7 +157,7 @@ impl Room {
                 return;
             };
             remaining.retain(|group| *group != loser);
-            self.move_people(random, &[loser], &remaining, has_leavers);
+            self.move_people(random, &[loser], &remaining, leaving);
         }
     }
 
@@ -170,12 +170,12 @@ impl Room {
         random: &mut Random,
         from: &[GroupId],
         into: &[GroupId],
-        has_leavers: bool,
+        leaving: bool,
     ) {
         for group in from {
             let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
             for _ in 0..size {
-                if !(has_leavers && random.chance(LEAVERS_PER_MILLE)) {
+                if !(leaving && random.chance(LEAVERS_PER_MILLE)) {
                     self.join(random, into);
                 }
             }

@@ -128,53 +128,49 @@ impl Columns {
 
     fn apply(&mut self, slip: Slip, random: &mut Random) {
         match slip {
-            Slip::PeopleJoined => update(
-                pick_cell(&mut self.last, random, |count| count > 0),
-                |count| count + random.between(1, 9),
-            ),
-            Slip::GroupShrank => update(
-                pick_cell(&mut self.last, random, |count| count > 1),
-                |count| count - random.between(1, count.min(6)),
-            ),
+            Slip::PeopleJoined => edit(pick(&mut self.last, random, |count| count > 0), |count| {
+                count + random.between(1, 9)
+            }),
+            Slip::GroupShrank => edit(pick(&mut self.last, random, |count| count > 1), |count| {
+                count - random.between(1, count.min(6))
+            }),
             Slip::NotViablePaid => {
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                edit(
+                    pick(&mut self.awarded, random, |count| count > 0),
                     |count| count - 1,
                 );
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count == 0),
+                edit(
+                    pick(&mut self.awarded, random, |count| count == 0),
                     |count| count + 1,
                 );
             }
             Slip::OneTooMany => {
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                edit(
+                    pick(&mut self.awarded, random, |count| count > 0),
                     |count| count + 1,
                 );
             }
             Slip::OneTooFew => {
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                edit(
+                    pick(&mut self.awarded, random, |count| count > 0),
                     |count| count - 1,
                 );
             }
             Slip::WrongSplit => {
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count > 1),
+                edit(
+                    pick(&mut self.awarded, random, |count| count > 1),
                     |count| count - 1,
                 );
-                update(
-                    pick_cell(&mut self.awarded, random, |count| count > 0),
+                edit(
+                    pick(&mut self.awarded, random, |count| count > 0),
                     |count| count + 1,
                 );
             }
             Slip::WrongRow => {
-                let moved =
-                    pick_cell(&mut self.last, random, |count| count > 0).map(std::mem::take);
-                update(
-                    pick_cell(&mut self.last, random, |count| count == 0),
-                    |count| count + moved.unwrap_or_default(),
-                );
+                let moved = pick(&mut self.last, random, |count| count > 0).map(std::mem::take);
+                edit(pick(&mut self.last, random, |count| count == 0), |count| {
+                    count + moved.unwrap_or_default()
+                });
             }
             Slip::FirstColumnMissing => self.first.fill(0),
             Slip::DelegatesMissing => self.awarded.fill(0),
@@ -184,7 +180,7 @@ impl Columns {
 }
 
 /// A random cell of a column, among those that fit.
-fn pick_cell<'a>(
+fn pick<'a>(
     column: &'a mut [u64],
     random: &mut Random,
     fits: impl Fn(u64) -> bool,
@@ -196,7 +192,7 @@ fn pick_cell<'a>(
     column.get_mut(*row)
 }
 
-fn update(cell: Option<&mut u64>, to: impl FnOnce(u64) -> u64) {
+fn edit(cell: Option<&mut u64>, to: impl FnOnce(u64) -> u64) {
     if let Some(cell) = cell {
         *cell = to(*cell);
     }

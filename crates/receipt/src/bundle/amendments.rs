@@ -26,15 +26,13 @@ impl Bundle {
 
     /// The receipts of the amendments that a recovery has lost, in the order of their log.
     pub fn lost_amendments(&self, election: &Election) -> Vec<Receipt> {
-        proven_receipts(election, self, true)
-            .into_values()
-            .collect()
+        verified(election, self, true).into_values().collect()
     }
 }
 
 /// Applies, in the order of the log, the amendments that the authority has signed and that no recovery has lost.
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
-    for receipt in proven_receipts(election, bundle, false).values() {
+    for receipt in verified(election, bundle, false).values() {
         if let Leaf::Amend(amend) = receipt.leaf() {
             amend.edits.iter().for_each(|edit| election.edit(edit));
         }
@@ -42,11 +40,7 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
 }
 
 /// The valid receipts of either the lost amendments or the others, by their leaves.
-fn proven_receipts(
-    election: &Election,
-    bundle: &Bundle,
-    are_lost: bool,
-) -> BTreeMap<LeafIndex, Receipt> {
+fn verified(election: &Election, bundle: &Bundle, are_lost: bool) -> BTreeMap<LeafIndex, Receipt> {
     let receipts = bundle
         .files
         .values()

@@ -121,9 +121,9 @@ impl StatedReason {
 
     /// Checks length and characters.
     pub fn parse(text: &str) -> Option<Self> {
-        let fits = (1..=Self::MAX_LEN).contains(&text.len());
+        let valid = (1..=Self::MAX_LEN).contains(&text.len());
         let printable = text.bytes().all(|byte| matches!(byte, 0x20..=0x7e));
-        (fits && printable).then(|| Self(text.into()))
+        (valid && printable).then(|| Self(text.into()))
     }
 
     /// The text.

@@ -477,8 +477,8 @@ fn check_signature_order(note: &SignedNote) -> Result<(), Malformed> {
         None => Ok(()),
         Some(position) => {
             // The text's lines and an empty line come before the first signature.
-            let above = note.text().matches('\n').count().saturating_add(1);
-            let line = line_at(2, above.saturating_add(position));
+            let offset = note.text().matches('\n').count().saturating_add(1);
+            let line = line_at(2, offset.saturating_add(position));
             Err(Malformed::new(line, "signature lines ascend by name"))
         }
     }

@@ -32,7 +32,7 @@ impl Policy {
     /// Receipt level: a majority of the nodes.
     pub fn receipt_for(manifest: &Manifest) -> Self {
         let nodes = nodes(manifest, manifest.receipt_quorum());
-        Self::from_manifest(manifest, [nodes].into(), NODES)
+        Self::new(manifest, [nodes].into(), NODES)
     }
 
     /// Final level: [`Manifest::final_quorum`] of the nodes and one outside witness. `None` if the manifest
@@ -56,11 +56,7 @@ impl Policy {
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
         let nodes = nodes(manifest, manifest.final_quorum());
-        Some(Self::from_manifest(
-            manifest,
-            [nodes, outside, both].into(),
-            FINAL,
-        ))
+        Some(Self::new(manifest, [nodes, outside, both].into(), FINAL))
     }
 
     /// The policy file whose hash the manifest names as `policy final`.
@@ -88,7 +84,7 @@ impl Policy {
         text == Self::final_file(manifest) || text == unfinished
     }
 
-    fn from_manifest(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
+    fn new(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
         let nodes = manifest.nodes.iter().map(|node| (&node.id, &node.cosigner));
         let outside = manifest
             .witnesses
@@ -113,7 +109,7 @@ impl Policy {
 
 /// The keys and the strong quorum of the nodes, which begin a final-level policy file.
 fn nodes_section(manifest: &Manifest) -> String {
-    let partial = Policy::from_manifest(manifest, Vec::new(), NODES);
+    let partial = Policy::new(manifest, Vec::new(), NODES);
     let mut text = String::new();
     // Writing to a `String` cannot fail.
     let _ = partial.write_keys(&mut text);

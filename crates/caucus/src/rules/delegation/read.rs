@@ -10,7 +10,7 @@ use crate::count::Delegates;
 use crate::id::DistrictId;
 
 /// Words that change nothing.
-const IGNORED_WORDS: [&str; 7] = [
+const IGNORED: [&str; 7] = [
     "congressional",
     "delegate",
     "delegates",
@@ -35,7 +35,7 @@ impl Delegation {
             let folded = part.to_lowercase().replace("at-large", "at large");
             let mut words = folded
                 .split_whitespace()
-                .filter(|word| !IGNORED_WORDS.contains(word));
+                .filter(|word| !IGNORED.contains(word));
             let seats = words.next().map(|word| word.trim_end_matches(".0"));
             let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;
             let mut give = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();

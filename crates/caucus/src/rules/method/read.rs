@@ -8,7 +8,7 @@ use crate::column::ColumnId;
 use crate::rules::Share;
 
 /// Words that change nothing.
-const IGNORED_WORDS: [&str; 17] = [
+const IGNORED: [&str; 17] = [
     "a",
     "all",
     "cast",
@@ -58,7 +58,7 @@ impl Needs {
         let (mut is_inclusive, mut base, mut shares) = (None, Base::Votes, Vec::new());
         for word in text
             .split_whitespace()
-            .filter(|word| !IGNORED_WORDS.contains(word))
+            .filter(|word| !IGNORED.contains(word))
         {
             match word {
                 ">" | "≥" => is_inclusive = Some(word == "≥"),
