@@ -392,14 +392,14 @@ impl Config {
         if keep_entries == 0 {
             return Some("`raft.keep_entries` must be at least 1");
         }
-        let places = [
+        let limits = [
             submissions_in_flight,
             strangers_in_flight,
             reads_in_flight,
             watchers,
             connections,
         ];
-        if places.contains(&0) {
+        if limits.contains(&0) {
             return Some("a limit of zero in `[limits]` would refuse everything");
         }
         if self.operations.token_file.is_some() && !self.operations.tls {

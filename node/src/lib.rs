@@ -63,10 +63,10 @@ use crate::operations::path_test::PathTests;
 use crate::orders::seen_orders::SeenOrders;
 use crate::process::blocking;
 use crate::process::clock::Clock;
-use crate::process::disk_turns::DiskTurns;
+use crate::process::disk_turns::DiskPermits;
 use crate::process::fatal_error::FatalError;
 use crate::process::lock;
-use crate::process::start_error::in_full;
+use crate::process::start_error::error_chain;
 use crate::process::throttle::Throttle;
 use crate::submission::{AwaitedReceipts, NextBatch, RefillGate};
 
@@ -124,10 +124,10 @@ pub(crate) struct Core {
     pub(crate) peer_records: PeerRecords,
     pub(crate) refill: RefillGate,
     /// When this process started, in Unix milliseconds: tells its runs apart.
-    pub(crate) run: u64,
+    pub(crate) run_id: u64,
     pub(crate) request_ids: RequestIds,
     /// How long operators can still return to the previous release after an upgrade.
-    pub(crate) way_back: Duration,
+    pub(crate) rollback_window: Duration,
     /// How far apart the machines are: the configured heartbeat as a multiple of the default one, and at least 1.
     pub(crate) distance: u64,
     /// The rule level that a release must know to use this data directory, as far as this run has written it to disk.
@@ -137,7 +137,7 @@ pub(crate) struct Core {
     /// Commands that wait to be proposed.
     pub(crate) next_batch: NextBatch,
     /// Callers that wait for a receipt.
-    pub(crate) awaited: AwaitedReceipts,
+    pub(crate) awaited_receipts: AwaitedReceipts,
     pub(crate) last_minute: LastMinute,
     pub(crate) path_tests: PathTests,
     /// Limits how often bundles are examined.
@@ -149,16 +149,16 @@ pub(crate) struct Core {
     /// Whether other members expect an earlier data directory of this node.
     pub(crate) lost_directory: Arc<AtomicBool>,
     /// Lets one request to cosign at a time wait for the disk.
-    pub(crate) signing: DiskTurns,
+    pub(crate) signing_permit: DiskPermits,
     /// Limits the threads that read and write photographs.
-    pub(crate) image_turns: DiskTurns,
+    pub(crate) image_permits: DiskPermits,
     /// Limits concurrent reads for the public.
     public_reads: Semaphore,
     /// Limits concurrent reads for chairs and desks, so that many public readers cannot delay them.
     chair_reads: Semaphore,
     started: Instant,
     gossip: Mutex<Gossip>,
-    observed: Mutex<Observations>,
+    observations: Mutex<Observations>,
     /// Whether a manifest of this node's own origin has been active. It never becomes false again.
     own_origin: AtomicBool,
     /// Whether the election is known to have no embargo, or none any more. It never becomes false again.
@@ -169,7 +169,7 @@ pub(crate) struct Core {
 
 /// Concurrent reads for each kind of caller: a quarter of the threads that may block (`READERS` in `main.rs`), and at
 /// most two for each core of a small machine.
-const READS: usize = 4;
+const CONCURRENT_READS: usize = 4;
 
 /// Threads for photographs. Other nodes send them on the runtime of consensus, which has eight threads that may block.
 const IMAGE_THREADS: usize = 3;
@@ -193,7 +193,7 @@ pub(crate) enum ReadError {
     Fault(#[from] Fault),
     /// The reading thread panicked, or the node is shutting down.
     #[error("the read was interrupted")]
-    CutShort,
+    Interrupted,
 }
 
 impl Core {
@@ -209,14 +209,14 @@ impl Core {
         let folder = disk.directory.root().join("evidence");
         let evidence = Evidence::new(folder, metrics.split_view_evidence.clone());
         let gossip = Gossip::new(whoami.ordinal, whoami.origin.clone());
-        let run = clock.millis().get();
+        let run_id = clock.millis().get();
         Self {
             publisher: config.publisher.clone(),
             desks: config.desks.clone(),
             pages: [config.api.pages.clone(), config.plain_pages()].concat(),
             plain_pages: config.plain_pages(),
-            run,
-            request_ids: RequestIds::new(&whoami.id, run),
+            run_id,
+            request_ids: RequestIds::new(&whoami.id, run_id),
             clock,
             admission: Admission::new(config.limits, Arc::clone(&metrics)),
             metrics,
@@ -228,12 +228,12 @@ impl Core {
             peers,
             peer_records: PeerRecords::default(),
             refill: RefillGate::default(),
-            way_back: Duration::from_secs(config.upgrade.way_back_seconds),
+            rollback_window: Duration::from_secs(config.upgrade.way_back_seconds),
             distance: (config.raft.heartbeat_ms / config::Raft::default().heartbeat_ms).max(1),
             required_level: AtomicU32::new(0),
             orders: SeenOrders::default(),
             next_batch: NextBatch::default(),
-            awaited: AwaitedReceipts::default(),
+            awaited_receipts: AwaitedReceipts::default(),
             last_minute: LastMinute::default(),
             path_tests: PathTests::default(),
             bundles: Throttle::new(),
@@ -241,13 +241,13 @@ impl Core {
             fatal: Arc::clone(&disk.fatal),
             lost_directory: Arc::default(),
             disk,
-            signing: DiskTurns::new(1),
-            image_turns: DiskTurns::new(IMAGE_THREADS),
-            public_reads: Semaphore::new(READS),
-            chair_reads: Semaphore::new(READS),
+            signing_permit: DiskPermits::new(1),
+            image_permits: DiskPermits::new(IMAGE_THREADS),
+            public_reads: Semaphore::new(CONCURRENT_READS),
+            chair_reads: Semaphore::new(CONCURRENT_READS),
             started: Instant::now(),
             gossip: Mutex::new(gossip),
-            observed: Mutex::default(),
+            observations: Mutex::default(),
             own_origin: AtomicBool::new(false),
             is_public: AtomicBool::new(false),
             completions: Completions::default(),
@@ -257,12 +257,12 @@ impl Core {
 
     /// Ends the node because a small file could not be made durable. After a failed fsync, the kernel does not say
     /// what it did with the pages. A failure of the log also ends the node.
-    pub(crate) fn disk_failed(&self, error: &dyn std::error::Error) {
-        self.fatal.set(StartError::Disk(in_full(error)));
+    pub(crate) fn fail_on_disk_error(&self, error: &dyn std::error::Error) {
+        self.fatal.set(StartError::Disk(error_chain(error)));
     }
 
     /// Why consensus has stopped. A disk failure is reported as such, because the operator must act on it.
-    pub(crate) fn why_stopped(&self, error: &replica::Error) -> StartError {
+    pub(crate) fn stop_reason(&self, error: &replica::Error) -> StartError {
         if let Some(reason) = self.disk.log.stopped() {
             return StartError::Disk(reason);
         }
@@ -273,9 +273,9 @@ impl Core {
     }
 
     /// Returns once consensus, the state machine and the database have each answered.
-    pub(crate) async fn answer(self: &Arc<Self>) -> Result<(), StartError> {
-        let answered = self.replica.answer().await;
-        answered.map_err(|error| self.why_stopped(&error))?;
+    pub(crate) async fn ping(self: &Arc<Self>) -> Result<(), StartError> {
+        let result = self.replica.answer().await;
+        result.map_err(|error| self.stop_reason(&error))?;
         let read = self.read(|_, view| view.tree_size()).await;
         read.map(drop)
             .map_err(|error| StartError::Replica(error.to_string()))
@@ -330,14 +330,16 @@ impl Core {
         let core = Arc::clone(self);
         Box::pin(async move {
             // The semaphores are never closed, so every waiting caller gets a turn. Admission limits how many wait.
-            let _turn = match reader {
+            let _permit = match reader {
                 ReadFor::Node => None,
                 ReadFor::Chair => core.chair_reads.acquire().await.ok(),
                 ReadFor::Public => core.public_reads.acquire().await.ok(),
             };
             let reader = Arc::clone(&core);
             let reading = blocking::run(move || reader.read_here(work));
-            let read = reading.await.map_err(|_cut_short| ReadError::CutShort)?;
+            let read = reading
+                .await
+                .map_err(|_interrupted| ReadError::Interrupted)?;
             read.map_err(ReadError::Fault)
         })
     }
@@ -396,7 +398,7 @@ impl Core {
 
     /// Whether this log is meant to give receipts now: it has begun, and no recovery has replaced it.
     pub(crate) fn gives_receipts(&self) -> bool {
-        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retired.is()
+        self.has_begun().is_ok_and(|has_begun| has_begun) && !self.disk.retired.is_retired()
     }
 
     /// The number of leaves that this node has applied.
@@ -408,7 +410,7 @@ impl Core {
     pub(crate) fn join(&self) -> Result<(), tonic::Status> {
         self.disk.admitted.join().map_err(|error| {
             tracing::error!(%error, "the admission could not be saved");
-            self.disk_failed(&error);
+            self.fail_on_disk_error(&error);
             tonic::Status::internal("the admission could not be saved on this node's disk")
         })
     }
@@ -418,7 +420,7 @@ impl Core {
         let accepted = self.replica.last_log_index();
         let accepted = accepted.map_or(0, |index| index.saturating_add(1));
         let (flushed, now) = (self.disk.log.flushed_end(), self.uptime());
-        let since = self.observed().unflushed.look(accepted, flushed, now);
+        let since = self.observations().unflushed.update(accepted, flushed, now);
         let log = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
         log.max(self.disk.cosigner.flushing_for())
     }
@@ -430,7 +432,7 @@ impl Core {
     }
 
     /// The other members, with their addresses.
-    pub(crate) fn others(&self) -> Vec<(u64, replica::PeerNode)> {
+    pub(crate) fn other_members(&self) -> Vec<(u64, replica::PeerNode)> {
         let own = self.whoami.ordinal;
         self.replica.read_status(|status| {
             let nodes = status.members.nodes.iter();
@@ -448,7 +450,7 @@ impl Core {
     }
 
     /// This node's standing among `nodes` nodes, as the gossip shows it.
-    pub(crate) fn stand(&self, nodes: usize) -> Stand {
+    pub(crate) fn agreement(&self, nodes: usize) -> Stand {
         let now = self.started.elapsed();
         self.gossip().stand(nodes, now)
     }
@@ -459,16 +461,18 @@ impl Core {
     }
 
     /// Records the highest rule level that a peer knows.
-    pub(crate) fn hear_rule_level(&self, peer: u64, level: u32) {
+    pub(crate) fn record_rule_level(&self, peer: u64, level: u32) {
         let (level, now) = (RuleLevel::new(level), self.uptime());
-        self.observed().hear_rule_level(peer, level, now);
+        self.observations().record_rule_level(peer, level, now);
     }
 
     /// Records a peer's clock, received now.
-    pub(crate) fn hear_clock(&self, peer: u64, clock: UnixSeconds) {
-        let (own, now) = (self.clock.since_epoch(), self.uptime());
-        self.observed().clocks.hear(peer, clock, own, now);
-        let lead = i128::from(clock.get()).saturating_sub(own.as_secs().into());
+    pub(crate) fn record_clock(&self, peer: u64, clock: UnixSeconds) {
+        let (own_time, now) = (self.clock.since_epoch(), self.uptime());
+        self.observations()
+            .clocks
+            .record(peer, clock, own_time, now);
+        let lead = i128::from(clock.get()).saturating_sub(own_time.as_secs().into());
         let lead = i64::try_from(lead).unwrap_or(i64::MAX);
         if let Some(name) = self.name_of(peer) {
             self.metrics.peer_clock_skew.set(&name, lead);
@@ -476,15 +480,15 @@ impl Core {
     }
 
     /// The current time on the peers heard lately, estimated from their last messages.
-    pub(crate) fn heard_clocks(&self) -> Vec<UnixSeconds> {
-        let observed = self.observed();
-        let times = observed.clocks.times(self.uptime());
+    pub(crate) fn peer_clocks(&self) -> Vec<UnixSeconds> {
+        let observations = self.observations();
+        let times = observations.clocks.times(self.uptime());
         times.map(|time| UnixSeconds::new(time.as_secs())).collect()
     }
 
     /// What this node has observed lately. Do not keep the lock during slow work.
-    pub(crate) fn observed(&self) -> MutexGuard<'_, Observations> {
-        lock(&self.observed)
+    pub(crate) fn observations(&self) -> MutexGuard<'_, Observations> {
+        lock(&self.observations)
     }
 
     /// Time since the start of the process. Observations use it as their clock.
@@ -503,8 +507,8 @@ impl Core {
     /// Whether a leader is known and has proven lately that it leads. The leader that consensus names may be dead if
     /// no other node can be elected, and a leader without a majority still believes that it leads.
     pub(crate) fn has_leader(&self) -> bool {
-        let known = self.replica.read_status(|status| status.leader.is_some());
-        known && self.observed().is_led(self.uptime())
+        let is_known = self.replica.read_status(|status| status.leader.is_some());
+        is_known && self.observations().has_leader(self.uptime())
     }
 
     /// Whether this node believes that it is the leader.
@@ -533,7 +537,7 @@ impl Core {
             }
             Err(error) => {
                 tracing::error!(reason, %error, "this node has stopped cosigning, but could not save the reason");
-                self.disk_failed(&error);
+                self.fail_on_disk_error(&error);
             }
         }
     }

@@ -8,7 +8,7 @@ use std::process::{Command, ExitCode};
 
 use clap::Parser;
 use node::config::Config;
-use node::process::installation::KeptBuilds;
+use node::process::installation::SavedBuilds;
 use node::start::service_manager;
 use node::{Node, Parts, StartError};
 use printable::journal::{self, Priority};
@@ -60,7 +60,7 @@ A message on standard error says what to do.";
 
 /// Applies unless the configuration overrides it. The consensus library logs every heartbeat that a dead node does
 /// not answer; this program logs the failure once.
-const QUIET: &str = "openraft=error";
+const BASE_LOG_FILTER: &str = "openraft=error";
 
 /// Threads that serve calls. Small machines have two cores, and each thread costs memory.
 const WORKERS: usize = 2;
@@ -70,7 +70,7 @@ const READERS: usize = 16;
 
 /// How long the last threads may take to end. The process waits for them: a thread that still reads the database
 /// during process exit aborts the process.
-const LAST_WORK: std::time::Duration = std::time::Duration::from_secs(5);
+const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 fn main() -> ExitCode {
     let options = match Options::try_parse() {
@@ -91,9 +91,9 @@ fn main() -> ExitCode {
             if let StartError::BuildNotAllowed { build, allowed } = &error {
                 run_allowed_build(build, allowed);
             }
-            say(Priority::Error, &error.to_string());
+            print_error(Priority::Error, &error.to_string());
             if !options.check {
-                service_manager::tell_status(&error.to_string());
+                service_manager::notify_status(&error.to_string());
             }
             ExitCode::from(error.exit_code())
         }
@@ -103,36 +103,36 @@ fn main() -> ExitCode {
 /// Tells a kept program how many programs ran before it in this process. Two are enough for a freeze that is lifted
 /// while the node starts. The limit ends a loop between programs that exclude each other.
 const PROGRAMS_BEFORE: &str = "TALLY_NODE_PROGRAMS_BEFORE";
-const MOST_PROGRAMS: u32 = 2;
+const MAX_PROGRAMS: u32 = 2;
 
 /// Replaces this process with the kept program of an allowed build. Returns if there is none.
-fn run_allowed_build(own: &str, allowed: &[String]) {
+fn run_allowed_build(installed: &str, allowed: &[String]) {
     let before = std::env::var(PROGRAMS_BEFORE).ok();
     let before: u32 = before.and_then(|count| count.parse().ok()).unwrap_or(0);
-    let kept = KeptBuilds::of_this_program().and_then(|kept| kept.program_of(allowed));
-    let Some(program) = kept.filter(|_| before < MOST_PROGRAMS) else {
+    let saved = SavedBuilds::for_this_program().and_then(|saved| saved.program_of(allowed));
+    let Some(program) = saved.filter(|_| before < MAX_PROGRAMS) else {
         return;
     };
-    let news = format!(
-        "the cluster is frozen at {}, so this node runs `{}` instead of the installed build {own}",
+    let message = format!(
+        "the cluster is frozen at {}, so this node runs `{}` instead of the installed build {installed}",
         allowed.join(" and "),
         program.display()
     );
-    say(Priority::Warning, &news);
-    service_manager::tell_of_other_program(&news);
-    let failed = Command::new(&program)
+    print_error(Priority::Warning, &message);
+    service_manager::notify_exec(&message);
+    let exec_error = Command::new(&program)
         .arg0("tally-node")
         .args(std::env::args_os().skip(1))
         .env(PROGRAMS_BEFORE, before.saturating_add(1).to_string())
         .exec();
-    say(
+    print_error(
         Priority::Error,
-        &format!("cannot run `{}`: {failed}", program.display()),
+        &format!("cannot run `{}`: {exec_error}", program.display()),
     );
 }
 
 /// Writes one line to standard error, which may be the journal. The process must end even if that is not read.
-fn say(priority: Priority, text: &str) {
+fn print_error(priority: Priority, text: &str) {
     let stderr = std::io::stderr();
     let prefix = if journal::is_journal(&stderr) {
         priority.prefix()
@@ -163,31 +163,31 @@ fn run(options: &Options) -> Result<(), StartError> {
         .max_blocking_threads(READERS)
         .enable_all()
         .build()
-        .map_err(|error| failed("start the runtime", error))?;
+        .map_err(|error| system_error("start the runtime", error))?;
     let traces = runtime.block_on(async { traces(&config) })?;
     let stdout = QueuedOutput::start(std::io::stdout());
-    let stdout = stdout.map_err(|error| failed("start logging", error))?;
+    let stdout = stdout.map_err(|error| system_error("start logging", error))?;
     let format = config.log.format.into();
     let levels = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
-        .map_err(|error| failed("start logging", std::io::Error::other(error)))?;
+        .map_err(|error| system_error("start logging", std::io::Error::other(error)))?;
     let reload = || set_level(&levels, &options.config);
-    let ended = runtime.block_on(live(config, reload));
+    let result = runtime.block_on(run_node(config, reload));
     if let Some(traces) = traces {
         traces.end();
     }
-    runtime.shutdown_timeout(LAST_WORK);
+    runtime.shutdown_timeout(SHUTDOWN_TIMEOUT);
     stdout.finish();
-    ended
+    result
 }
 
-async fn live(config: Config, reload_level: impl Fn()) -> Result<(), StartError> {
-    let on = |kind| signal(kind).map_err(|error| failed("listen for signals", error));
-    let mut terminate = on(SignalKind::terminate())?;
-    let mut interrupt = on(SignalKind::interrupt())?;
-    let mut reload = on(SignalKind::hangup())?;
-    service_manager::tell_status("opening the data directory");
-    let node = Node::start(config, Parts::of_this_machine()?).await?;
-    service_manager::tell_ready();
+async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), StartError> {
+    let listen = |kind| signal(kind).map_err(|error| system_error("listen for signals", error));
+    let mut terminate = listen(SignalKind::terminate())?;
+    let mut interrupt = listen(SignalKind::interrupt())?;
+    let mut reload = listen(SignalKind::hangup())?;
+    service_manager::notify_status("opening the data directory");
+    let node = Node::start(config, Parts::for_this_machine()?).await?;
+    service_manager::notify_ready();
     let mut reporting = Box::pin(service_manager::report(&node));
     let failed = loop {
         tokio::select! {
@@ -203,7 +203,7 @@ async fn live(config: Config, reload_level: impl Fn()) -> Result<(), StartError>
         }
     };
     drop(reporting);
-    service_manager::tell_stopping();
+    service_manager::notify_stopping();
     if let Some(error) = failed {
         node.abandon().await;
         return Err(error);
@@ -217,11 +217,11 @@ fn traces(config: &Config) -> Result<Option<Traces>, StartError> {
     let collector = config.log.collector.as_ref();
     let traces = collector.map(|url| Traces::start(url.as_str(), &config.id, node::VERSION));
     let traces = traces.transpose();
-    traces.map_err(|error| failed("set up tracing", std::io::Error::other(error)))
+    traces.map_err(|error| system_error("set up tracing", std::io::Error::other(error)))
 }
 
 fn filter(config: &Config) -> String {
-    format!("{QUIET},{}", config.log.level)
+    format!("{BASE_LOG_FILTER},{}", config.log.level)
 }
 
 /// Applies the log level from the configuration file. Other changes in the file need a restart.
@@ -243,6 +243,6 @@ async fn next(signal: &mut Signal) {
     }
 }
 
-fn failed(action: &'static str, source: std::io::Error) -> StartError {
+fn system_error(action: &'static str, source: std::io::Error) -> StartError {
     StartError::System { action, source }
 }

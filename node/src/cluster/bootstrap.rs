@@ -19,7 +19,7 @@ use tonic::Status;
 
 use crate::Core;
 use crate::consensus::peer_calls::Support;
-use crate::directory::admitted::NotAdmitted;
+use crate::directory::admitted::AdmitError;
 
 /// The members of a new cluster.
 #[derive(Debug, Clone)]
@@ -27,17 +27,17 @@ pub(crate) struct InitialMembers(BTreeMap<u64, PeerNode>);
 
 impl InitialMembers {
     /// Checks the members: exactly the manifest's nodes, each once, each with its data directory.
-    pub(crate) fn of(manifest: &Manifest, members: Vec<Member>) -> Result<Self, Status> {
+    pub(crate) fn new(manifest: &Manifest, members: Vec<Member>) -> Result<Self, Status> {
         let expected: BTreeSet<(u64, String)> = manifest
             .nodes
             .iter()
             .map(|line| (line.ordinal, line.id.to_string()))
             .collect();
-        let given: BTreeSet<(u64, String)> = members
+        let actual: BTreeSet<(u64, String)> = members
             .iter()
             .map(|member| (member.ordinal, member.name.clone()))
             .collect();
-        if expected != given || given.len() != members.len() {
+        if expected != actual || actual.len() != members.len() {
             return Err(Status::invalid_argument(
                 "the members must be the nodes of the manifest, each once",
             ));
@@ -56,8 +56,8 @@ impl InitialMembers {
                      node's status; node {ordinal}'s is `{incarnation}`"
                 )));
             }
-            let is_word = |word: &str| word.bytes().all(|byte| byte.is_ascii_graphic());
-            if !is_word(&peer_address) || !is_word(&api_address) {
+            let is_graphic = |text: &str| text.bytes().all(|byte| byte.is_ascii_graphic());
+            if !is_graphic(&peer_address) || !is_graphic(&api_address) {
                 return Err(Status::invalid_argument(format!(
                     "an address of node {ordinal} is invalid"
                 )));
@@ -90,12 +90,12 @@ impl InitialMembers {
 
     /// Admits this node to a cluster of these members. They must name this data directory.
     pub(crate) fn admit(&self, core: &Core) -> Result<(), Status> {
-        let own = core.disk.incarnation.to_string();
+        let incarnation = core.disk.incarnation.to_string();
         match self.0.get(&core.whoami.ordinal) {
-            Some(node) if node.incarnation == own => {}
+            Some(node) if node.incarnation == incarnation => {}
             Some(node) => {
                 return Err(Status::failed_precondition(format!(
-                    "the member list has data directory {} for this node, and this is {own}: a node \
+                    "the member list has data directory {} for this node, and this is {incarnation}: a node \
                      that lost its directory must be replaced",
                     node.incarnation
                 )));
@@ -109,7 +109,7 @@ impl InitialMembers {
         core.disk
             .admitted
             .admit(self.hash())
-            .map_err(|error| not_admitted(core, &error))
+            .map_err(|error| admit_status(core, &error))
     }
 
     /// Founds the cluster, unless that was done before. Returns what every member supports, or what the first
@@ -122,25 +122,25 @@ impl InitialMembers {
         core.disk
             .admitted
             .agree(hash)
-            .map_err(|error| not_admitted(core, &error))?;
+            .map_err(|error| admit_status(core, &error))?;
         let others = self.0.iter();
         let others = others.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
-        let mut all = Support::OWN;
+        let mut support = Support::OWN;
         for (ordinal, node) in others {
-            let agreed = core.peers.agree(*ordinal, node, hash).await;
-            let knows = agreed.map_err(|why| {
+            let response = core.peers.agree(*ordinal, node, hash).await;
+            let peer_support = response.map_err(|why| {
                 Status::failed_precondition(format!(
                     "the cluster was not founded because node {ordinal} does not agree: {why}"
                 ))
             })?;
-            all.level = all.level.min(knows.level);
-            all.restores_amendments &= knows.restores_amendments;
+            support.level = support.level.min(peer_support.level);
+            support.restores_amendments &= peer_support.restores_amendments;
         }
         tracing::info!(members = self.0.len(), "founding the cluster");
-        core.disk.freeze.note_heard();
+        core.disk.freeze.mark_synced();
         let founded = core.replica.initialize(self.0.clone()).await;
         founded.map_err(|error| Status::failed_precondition(error.to_string()))?;
-        Ok(all)
+        Ok(support)
     }
 }
 
@@ -154,18 +154,18 @@ pub(crate) fn agree(core: &Core, members: Hash) -> Result<(), Status> {
     core.disk
         .admitted
         .agree(members)
-        .map_err(|error| not_admitted(core, &error))?;
+        .map_err(|error| admit_status(core, &error))?;
     // A cluster that begins now has no freeze yet.
-    core.disk.freeze.note_heard();
+    core.disk.freeze.mark_synced();
     Ok(())
 }
 
-fn not_admitted(core: &Core, error: &NotAdmitted) -> Status {
+fn admit_status(core: &Core, error: &AdmitError) -> Status {
     match error {
-        NotAdmitted::Otherwise(_) => Status::failed_precondition(error.to_string()),
-        NotAdmitted::Disk(cause) => {
+        AdmitError::WrongState(_) => Status::failed_precondition(error.to_string()),
+        AdmitError::Disk(cause) => {
             tracing::error!(error = %cause, "the admission could not be saved");
-            core.disk_failed(cause);
+            core.fail_on_disk_error(cause);
             Status::internal(error.to_string())
         }
     }
@@ -192,7 +192,7 @@ mod tests {
     fn every_part_of_a_member_counts_and_their_order_does_not() {
         let fixture = Fixture::small();
         let hash = |members| {
-            InitialMembers::of(&fixture.content, members)
+            InitialMembers::new(&fixture.content, members)
                 .unwrap()
                 .hash()
         };
@@ -225,7 +225,7 @@ mod tests {
         for change in changes {
             let mut other = members(&fixture);
             change(&mut other);
-            let refused = InitialMembers::of(&fixture.content, other).unwrap_err();
+            let refused = InitialMembers::new(&fixture.content, other).unwrap_err();
             assert_eq!(refused.code(), tonic::Code::InvalidArgument);
         }
     }

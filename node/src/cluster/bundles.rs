@@ -19,10 +19,10 @@ use tonic::Status;
 use crate::Core;
 
 /// The largest number of manifest versions in a bundle. Five nodes with four spares have 320 successors, two deep.
-const MOST_VERSIONS: usize = 1_024;
+const MAX_VERSIONS: usize = 1_024;
 
 /// Examines a caller's data when it is its turn.
-pub(crate) async fn examine<T, E>(
+pub(crate) async fn run_throttled<T, E>(
     core: &Arc<Core>,
     work: impl FnOnce(&Core) -> Result<T, E> + Send + 'static,
 ) -> Result<T, E>
@@ -30,40 +30,40 @@ where
     T: Send + 'static,
     E: From<Status> + Send + 'static,
 {
-    let core_too = Arc::clone(core);
-    core.bundles.run(move || work(&core_too)).await?
+    let task_core = Arc::clone(core);
+    core.bundles.run(move || work(&task_core)).await?
 }
 
 /// Removes repeated versions from a bundle. The bundle is refused if a version is neither the pinned one nor signed by
 /// the authority. This costs a hash and a signature check for each version.
-pub(crate) fn sift(bundle: &mut v1::Bundle, genesis: Hash) -> Result<(), Status> {
-    if bundle.manifests.len() > MOST_VERSIONS {
+pub(crate) fn dedup_and_verify(bundle: &mut v1::Bundle, genesis: Hash) -> Result<(), Status> {
+    if bundle.manifests.len() > MAX_VERSIONS {
         return Err(Status::invalid_argument(
             "the bundle has too many manifest versions",
         ));
     }
     let mut notes = BTreeMap::new();
-    let mut once = Vec::new();
+    let mut unique = Vec::new();
     for version in std::mem::take(&mut bundle.manifests) {
         let note = SignedNote::parse(&version.note)
             .map_err(|_| Status::invalid_argument("a manifest of the bundle is not a note"))?;
-        if let Entry::Vacant(place) = notes.entry(note.text_hash()) {
-            place.insert(note);
-            once.push(version);
+        if let Entry::Vacant(slot) = notes.entry(note.text_hash()) {
+            slot.insert(note);
+            unique.push(version);
         }
     }
-    bundle.manifests = once;
+    bundle.manifests = unique;
     let first = notes.remove(&genesis).ok_or_else(|| {
         Status::permission_denied(
             "the bundle does not belong to this node's election; see `election.fingerprint` in the \
              node's configuration",
         )
     })?;
-    all_signed(manifest(&first)?, notes.into_values().collect())
+    check_all_signed(parse_manifest(&first)?, notes.into_values().collect())
 }
 
 /// Checks that every version is signed by the authority of the first one, or by an authority that follows from it.
-fn all_signed(first: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Status> {
+fn check_all_signed(first: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Status> {
     let mut known = vec![first];
     // The number of authorities that the remaining versions were already checked against.
     let mut tried = 0;
@@ -75,17 +75,19 @@ fn all_signed(first: Manifest, mut unsigned: Vec<SignedNote>) -> Result<(), Stat
         });
         unsigned = rest;
         tried = known.len();
-        let Some(left) = unsigned.first() else {
+        let Some(unsigned_note) = unsigned.first() else {
             return Ok(());
         };
         for note in &signed {
-            let version = manifest(note)?;
+            let version = parse_manifest(note)?;
             if !known.iter().any(|other| same_authority(other, &version)) {
                 known.push(version);
             }
         }
         if known.len() == tried {
-            let why = known.last().and_then(|last| last.endorses(left).err());
+            let why = known
+                .last()
+                .and_then(|last| last.endorses(unsigned_note).err());
             let why = why.map(|why| format!(": {why}")).unwrap_or_default();
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"
@@ -102,7 +104,7 @@ fn same_authority(one: &Manifest, other: &Manifest) -> bool {
             .eq(other.keys_of(Role::Authority))
 }
 
-fn manifest(note: &SignedNote) -> Result<Manifest, Status> {
+fn parse_manifest(note: &SignedNote) -> Result<Manifest, Status> {
     let leaf = receipt::Leaf::parse(note).map_err(|malformed| {
         Status::invalid_argument(format!("a manifest of the bundle: {malformed}"))
     })?;
@@ -156,7 +158,8 @@ mod tests {
         let key = fixture.key(&Person::Of(Role::Admin, 1));
         let strange = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
         let strange = strange.unwrap();
-        let sifted = |notes: &[&SignedNote]| said(sift(&mut bundle(notes), fixture.genesis()));
+        let sifted =
+            |notes: &[&SignedNote]| said(dedup_and_verify(&mut bundle(notes), fixture.genesis()));
         assert_eq!(sifted(&[first, &second]), "");
         assert_eq!(sifted(&[&second, first]), "");
         assert!(sifted(&[&second, &strange]).contains("does not belong to this node's election"));
@@ -167,12 +170,13 @@ mod tests {
     #[test]
     fn a_version_that_comes_again_and_again_is_looked_at_once() {
         let fixture = Fixture::small();
-        let mut many = bundle(&vec![&fixture.manifest; MOST_VERSIONS]);
-        sift(&mut many, fixture.genesis()).unwrap();
+        let mut many = bundle(&vec![&fixture.manifest; MAX_VERSIONS]);
+        dedup_and_verify(&mut many, fixture.genesis()).unwrap();
         assert_eq!(many.manifests.len(), 1);
-        let mut too_many = bundle(&vec![&fixture.manifest; MOST_VERSIONS + 1]);
+        let mut too_many = bundle(&vec![&fixture.manifest; MAX_VERSIONS + 1]);
         assert!(
-            said(sift(&mut too_many, fixture.genesis())).contains("too many manifest versions")
+            said(dedup_and_verify(&mut too_many, fixture.genesis()))
+                .contains("too many manifest versions")
         );
     }
 
@@ -186,7 +190,8 @@ mod tests {
         let [one, _] = authority();
         let third = fixture.sign(&third.into(), std::slice::from_ref(&one));
         let second = fixture.sign(&second.into(), &authority());
-        let sifted = |notes: &[&SignedNote]| said(sift(&mut bundle(notes), fixture.genesis()));
+        let sifted =
+            |notes: &[&SignedNote]| said(dedup_and_verify(&mut bundle(notes), fixture.genesis()));
         assert_eq!(sifted(&[&third, &fixture.manifest, &second]), "");
         let early = sifted(&[&third, &fixture.manifest]);
         assert!(

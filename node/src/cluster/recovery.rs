@@ -36,9 +36,9 @@ pub(crate) struct Succession {
 }
 
 /// Opens the chain of versions in a bundle and checks it against the pinned manifest. This takes a while and should run
-/// in [`bundles::examine`].
+/// in [`bundles::run_throttled`].
 pub(crate) fn open(core: &Core, mut bundle: v1::Bundle) -> Result<(Bundle, Election), Status> {
-    bundles::sift(&mut bundle, core.whoami.genesis)?;
+    bundles::dedup_and_verify(&mut bundle, core.whoami.genesis)?;
     let bundle = proto::convert::bundle::from_wire(bundle)
         .ok_or_else(|| Status::invalid_argument("a manifest of the bundle is not a note"))?;
     let pinned = Fingerprint::of(core.whoami.genesis);
@@ -58,19 +58,19 @@ pub(crate) fn check(
     members: Vec<v1::Member>,
 ) -> Result<Succession, Status> {
     let (bundle, election) = open(core, bundle)?;
-    let own = &core.whoami.origin;
-    let found = election.versions().iter().find_map(|version| {
+    let origin = &core.whoami.origin;
+    let recovery = election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
         let recovered = manifest.recovered.clone()?;
-        (manifest.origin == *own).then_some((version, recovered))
+        (manifest.origin == *origin).then_some((version, recovered))
     });
-    let Some((version, recovered)) = found else {
+    let Some((version, recovered)) = recovery else {
         return Err(Status::failed_precondition(format!(
-            "no version of the bundle recovers a log under this node's origin `{own}`"
+            "no version of the bundle recovers a log under this node's origin `{origin}`"
         )));
     };
     let manifest = version.manifest().clone();
-    whoami::check_own_line(&core.whoami, &core.disk.public, &manifest)
+    whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     let note = bundle
         .manifests
@@ -82,7 +82,7 @@ pub(crate) fn check(
     Ok(Succession {
         amendments: amendments.map(|it| it.entry().to_vec()).collect(),
         has_safeguards: election.latest().rules().has_safeguards(),
-        members: InitialMembers::of(&manifest, members)?,
+        members: InitialMembers::new(&manifest, members)?,
         bundle,
         manifest,
         note,
@@ -92,7 +92,7 @@ pub(crate) fn check(
 
 impl Succession {
     /// Records the next recovered leaf at its index.
-    pub(crate) async fn take(
+    pub(crate) async fn import_leaf(
         &self,
         core: &Arc<Core>,
         index: LeafIndex,
@@ -104,35 +104,35 @@ impl Succession {
             ));
         }
         let expected = leaf_hash(&entry);
-        let other = |what: &str| {
+        let conflict = |what: &str| {
             Status::failed_precondition(format!(
                 "leaf {index} cannot be recovered unchanged: {what}"
             ))
         };
-        if let Some(found) = core.read(move |_, view| view.leaf(index)).await? {
-            return if leaf_hash(&found) == expected {
+        if let Some(existing) = core.read(move |_, view| view.leaf(index)).await? {
+            return if leaf_hash(&existing) == expected {
                 Ok(())
             } else {
-                Err(other("another leaf is already there"))
+                Err(conflict("another leaf is already there"))
             };
         }
         let (leaf, note) = Leaf::parse_entry(&entry)
-            .map_err(|malformed| other(&format!("it is not a valid leaf: {malformed}")))?;
+            .map_err(|malformed| conflict(&format!("it is not a valid leaf: {malformed}")))?;
         if note.is_none() {
-            return Err(other("no earlier leaf derives it"));
+            return Err(conflict("no earlier leaf derives it"));
         }
-        let at = core.stamp();
+        let at = core.command_time();
         let command = match leaf.manifest() {
             Some(manifest) => Command::manifest(at, entry, self.files_of(manifest)),
             None => Command::note(at, entry),
         };
         let outcome = submission::record_first(core, command, RuleLevel::FIRST).await?;
         if let Outcome::Refused { refusal, .. } = &outcome {
-            return Err(other(&refusal.to_string()));
+            return Err(conflict(&refusal.to_string()));
         }
-        let as_it_was = |leaf: LeafRef| leaf.index == index && leaf.hash == expected;
-        if !outcome.leaf().is_some_and(as_it_was) {
-            return Err(other("it became another leaf"));
+        let is_unchanged = |leaf: LeafRef| leaf.index == index && leaf.hash == expected;
+        if !outcome.leaf().is_some_and(is_unchanged) {
+            return Err(conflict("it became another leaf"));
         }
         wait_applied(core, index.size_with()).await;
         Ok(())
@@ -144,16 +144,23 @@ impl Succession {
     ///
     /// The lost amendments go into the same entry, so that no report comes between. A member of an earlier release
     /// would ignore them there, so they then follow one by one. No such member can read rules with safeguards.
-    pub(crate) async fn finish(&self, core: &Arc<Core>, all: Support) -> Result<Outcome, Status> {
+    pub(crate) async fn finish(
+        &self,
+        core: &Arc<Core>,
+        support: Support,
+    ) -> Result<Outcome, Status> {
         let mut files = self.files_of(&self.manifest);
-        let mut later = self.amendments.clone();
-        if all.restores_amendments || self.has_safeguards {
-            files.append(&mut later);
+        let mut amendments_left = self.amendments.clone();
+        if support.restores_amendments || self.has_safeguards {
+            files.append(&mut amendments_left);
         }
-        let command = Command::manifest(core.stamp(), self.note.clone(), files);
-        let outcome = submission::record_first(core, command, all.level).await?;
-        for note in later.into_iter().filter(|_| outcome.leaf().is_some()) {
-            let command = Command::note(core.stamp(), note);
+        let command = Command::manifest(core.command_time(), self.note.clone(), files);
+        let outcome = submission::record_first(core, command, support.level).await?;
+        for note in amendments_left
+            .into_iter()
+            .filter(|_| outcome.leaf().is_some())
+        {
+            let command = Command::note(core.command_time(), note);
             submission::record_first(core, command, RuleLevel::FIRST).await?;
         }
         Ok(outcome)

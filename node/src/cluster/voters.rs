@@ -9,7 +9,7 @@ use proto::members::next_voters;
 use receipt::OrderVerb;
 
 use crate::Core;
-use crate::orders::members::{change, members_of};
+use crate::orders::members::{change, cluster_status};
 use crate::orders::rules::ManifestMembers;
 use crate::process::tasks::every;
 
@@ -36,19 +36,19 @@ async fn follow_manifest(core: &Arc<Core>) {
         return;
     }
     let nodes = active.nodes().iter().map(|line| line.ordinal).collect();
-    let _alone = core.orders.obeying.lock().await;
-    let leader = members_of(core, None);
+    let _guard = core.orders.execution_lock.lock().await;
+    let leader = cluster_status(core, None);
     let Some(voters) = next_voters(&leader, &nodes) else {
         return;
     };
     // A newer version may already be active, because a new leader may not have applied all entries yet.
     let confirmed = core.replica.read_barrier().await.is_ok();
-    let lines = core.read(|_, view| ManifestMembers::of(view)).await;
-    let (true, Ok(Some(lines))) = (confirmed, lines) else {
+    let members = core.read(|_, view| ManifestMembers::read(view)).await;
+    let (true, Ok(Some(members))) = (confirmed, members) else {
         return;
     };
-    let (version, order) = (lines.version(), OrderVerb::Voters(voters));
-    match change(core, &lines, leader.membership_index, &order).await {
+    let (version, order) = (members.version(), OrderVerb::Voters(voters));
+    match change(core, &members, leader.membership_index, &order).await {
         Ok(()) => tracing::info!(%order, version, "the voters follow the manifest"),
         Err(why) => tracing::info!(%order, version, code = why.code, %why, "the voters stay"),
     }

@@ -58,14 +58,14 @@ impl TryFrom<String> for WitnessUrl {
         let Ok(url) = reqwest::Url::parse(&text) else {
             return Err("a witness's address is a URL such as `https://witness.example`");
         };
-        let here = url.host_str().is_some_and(|host| {
+        let is_local = url.host_str().is_some_and(|host| {
             let address = host.trim_start_matches('[').trim_end_matches(']');
             let parsed = address.parse::<std::net::IpAddr>();
             host == "localhost" || parsed.is_ok_and(|address| address.is_loopback())
         });
         match url.scheme() {
             "https" => Ok(Self(text.trim_end_matches('/').to_owned())),
-            "http" if here => Ok(Self(text.trim_end_matches('/').to_owned())),
+            "http" if is_local => Ok(Self(text.trim_end_matches('/').to_owned())),
             _ => Err("a witness needs `https`; plain `http` is allowed only on this machine"),
         }
     }
@@ -100,11 +100,11 @@ impl TryFrom<String> for HostPort {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let sound = text.len() <= MAX_HOST_PORT
+        let is_valid = text.len() <= MAX_HOST_PORT
             && text.rsplit_once(':').is_some_and(|(host, port)| {
                 !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port != 0)
             });
-        if sound {
+        if is_valid {
             Ok(Self(text))
         } else {
             Err("an address for others is `host:port`")

@@ -18,20 +18,20 @@ pub struct Proxies(Vec<IpNet>);
 
 impl Networks {
     /// Whether an address is in one of the networks.
-    pub fn have(&self, address: IpAddr) -> bool {
-        contain(&self.0, address)
+    pub fn contains(&self, address: IpAddr) -> bool {
+        any_contains(&self.0, address)
     }
 }
 
 impl Proxies {
     /// Whether an address belongs to one of the proxies.
-    pub fn have(&self, address: IpAddr) -> bool {
-        contain(&self.0, address)
+    pub fn contains(&self, address: IpAddr) -> bool {
+        any_contains(&self.0, address)
     }
 }
 
 /// An IPv4 address also matches in its IPv6-mapped form.
-fn contain(networks: &[IpNet], address: IpAddr) -> bool {
+fn any_contains(networks: &[IpNet], address: IpAddr) -> bool {
     let address = address.to_canonical();
     networks.iter().any(|network| network.contains(&address))
 }
@@ -92,7 +92,7 @@ mod tests {
             ("127.0.0.1", false),
         ] {
             assert_eq!(
-                networks.have(address.parse().unwrap()),
+                networks.contains(address.parse().unwrap()),
                 expected,
                 "{address}"
             );
@@ -111,7 +111,7 @@ mod tests {
             ("10.0.0.6", false),
             ("2001:db8::9", true),
         ] {
-            assert_eq!(proxies.have(address.parse().unwrap()), expected);
+            assert_eq!(proxies.contains(address.parse().unwrap()), expected);
         }
         let error = of(&["proxy.example"]).unwrap_err();
         assert!(

@@ -11,14 +11,14 @@ use tokio::time::timeout;
 use crate::Core;
 
 /// How long a read waits for the cluster. After that, pages show older figures with a notice.
-const PATIENCE: Duration = Duration::from_secs(1);
+const TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Returns once this node has applied everything that any node recorded before the call. The future is boxed for the
 /// same reason as in `Core::read_as`.
-pub(crate) fn pass(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
+pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>> {
     Box::pin(async {
-        match timeout(PATIENCE, cross(core)).await {
-            Ok(crossed) => crossed.inspect(|()| core.observed().confirm(core.uptime())),
+        match timeout(TIMEOUT, catch_up(core)).await {
+            Ok(result) => result.inspect(|()| core.observations().confirm(core.uptime())),
             Err(_elapsed) => Err(replica::Error::Unavailable {
                 what: "no leader confirmed the state within a second",
             }),
@@ -26,11 +26,11 @@ pub(crate) fn pass(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>
     })
 }
 
-async fn cross(core: &Arc<Core>) -> Result<(), replica::Error> {
+async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
     match core.replica.read_barrier().await {
         Err(replica::Error::NotLeader { hint: Some(leader) }) => {
             let index = core.peers.read_index(leader).await?;
-            core.observed().hear_leader(index, core.uptime());
+            core.observations().record_leader(index, core.uptime());
             let mut applied = core.replica.applied_watch();
             let reached = applied
                 .wait_for(|progress| progress.log_index >= Some(index))
@@ -39,10 +39,10 @@ async fn cross(core: &Arc<Core>) -> Result<(), replica::Error> {
                 what: "consensus has ended".to_owned(),
             })
         }
-        crossed => crossed.inspect(|()| {
+        result => result.inspect(|()| {
             let committed = core.replica.read_status(|status| status.committed);
             let committed = committed.unwrap_or_default();
-            core.observed().hear_leader(committed, core.uptime());
+            core.observations().record_leader(committed, core.uptime());
         }),
     }
 }

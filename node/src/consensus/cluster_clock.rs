@@ -27,7 +27,7 @@ const PRECISION: Duration = Duration::from_secs(2);
 
 impl Core {
     /// The time for a new command. If the cluster's time is unknown, it is 0, which leaves the log's time as it is.
-    pub(crate) fn stamp(&self) -> UnixMillis {
+    pub(crate) fn command_time(&self) -> UnixMillis {
         self.cluster_time().map(millis).unwrap_or_default()
     }
 
@@ -45,11 +45,11 @@ impl Core {
 
     /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
     pub(crate) fn cluster_time(&self) -> Option<Duration> {
-        let (own, uptime) = (self.clock.since_epoch(), self.uptime());
-        let agreed = self.observed().clocks.agreed(own, uptime);
-        agreed.or_else(|| {
+        let (own_time, uptime) = (self.clock.since_epoch(), self.uptime());
+        let cluster_time = self.observations().clocks.cluster_time(own_time, uptime);
+        cluster_time.or_else(|| {
             let members = self.replica.read_status(|it| it.members.nodes.len());
-            (members == 1).then_some(own)
+            (members == 1).then_some(own_time)
         })
     }
 }
@@ -61,19 +61,19 @@ fn millis(time: Duration) -> UnixMillis {
 /// The other nodes' clocks. `uptime` is always the time since the start of this process.
 #[derive(Debug, Default)]
 pub(crate) struct PeerClocks {
-    readings: BTreeMap<u64, Reading>,
+    readings: BTreeMap<u64, ClockSample>,
     /// The last time on which a peer and this node agreed. It decides between two clocks that differ later.
-    agreement: Option<Reading>,
+    agreement: Option<ClockSample>,
 }
 
 /// A time of day, and when this node learned it.
 #[derive(Debug, Clone, Copy)]
-struct Reading {
+struct ClockSample {
     time: Duration,
     uptime: Duration,
 }
 
-impl Reading {
+impl ClockSample {
     fn time_at(self, uptime: Duration) -> Duration {
         self.time.saturating_add(self.age(uptime))
     }
@@ -84,18 +84,24 @@ impl Reading {
 }
 
 impl PeerClocks {
-    /// Records the time that a peer has sent while this node's clock showed `own`.
-    pub(crate) fn hear(&mut self, peer: u64, sent: UnixSeconds, own: Duration, uptime: Duration) {
-        let time = Duration::from_secs(sent.get());
-        self.readings.insert(peer, Reading { time, uptime });
-        if time.abs_diff(own).as_secs() <= MAX_LEAD_SECONDS {
-            let time = time.min(own);
-            self.agreement = Some(Reading { time, uptime });
+    /// Records the time that a peer has sent while this node's clock showed `own_time`.
+    pub(crate) fn record(
+        &mut self,
+        peer: u64,
+        peer_time: UnixSeconds,
+        own_time: Duration,
+        uptime: Duration,
+    ) {
+        let time = Duration::from_secs(peer_time.get());
+        self.readings.insert(peer, ClockSample { time, uptime });
+        if time.abs_diff(own_time).as_secs() <= MAX_LEAD_SECONDS {
+            let time = time.min(own_time);
+            self.agreement = Some(ClockSample { time, uptime });
         }
     }
 
     /// How long ago a peer last sent its time.
-    pub(crate) fn silence_of(&self, peer: u64, uptime: Duration) -> Option<Duration> {
+    pub(crate) fn last_contact_age(&self, peer: u64, uptime: Duration) -> Option<Duration> {
         self.readings.get(&peer).map(|reading| reading.age(uptime))
     }
 
@@ -107,8 +113,8 @@ impl PeerClocks {
     }
 
     /// The cluster's time, by the table at the head of this file.
-    fn agreed(&self, own: Duration, uptime: Duration) -> Option<Duration> {
-        let mut times: Vec<Duration> = self.times(uptime).chain([own]).collect();
+    fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
+        let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
             times.extend(self.agreement.map(|reading| reading.time_at(uptime)));
         }
@@ -117,8 +123,8 @@ impl PeerClocks {
         }
         times.sort_unstable();
         let median = *times.get(times.len().saturating_sub(1) >> 1)?;
-        let is_right = own.abs_diff(median) <= PRECISION;
-        Some(if is_right { own } else { median })
+        let is_accurate = own_time.abs_diff(median) <= PRECISION;
+        Some(if is_accurate { own_time } else { median })
     }
 }
 
@@ -135,16 +141,21 @@ mod tests {
     }
 
     /// Each message is the second in which it arrives, the peer, the peer's error and this node's error. `expected` is
-    /// the error of the cluster's time in second 100, when this node's error is `own`.
+    /// the error of the cluster's time in second 100, when this node's error is `own_time`.
     #[track_caller]
-    fn check(messages: &[(u64, u64, i64, i64)], own: i64, expected: Option<i64>) {
+    fn check(messages: &[(u64, u64, i64, i64)], own_time: i64, expected: Option<i64>) {
         let mut clocks = PeerClocks::default();
-        for &(second, peer, error, own) in messages {
-            let sent = UnixSeconds::new(clock(second, error).as_secs());
-            clocks.hear(peer, sent, clock(second, own), Duration::from_secs(second));
+        for &(second, peer, error, own_time) in messages {
+            let peer_time = UnixSeconds::new(clock(second, error).as_secs());
+            clocks.record(
+                peer,
+                peer_time,
+                clock(second, own_time),
+                Duration::from_secs(second),
+            );
         }
         assert_eq!(
-            clocks.agreed(clock(100, own), Duration::from_secs(100)),
+            clocks.cluster_time(clock(100, own_time), Duration::from_secs(100)),
             expected.map(|error| clock(100, error))
         );
     }
@@ -206,10 +217,13 @@ mod tests {
 
     #[test]
     fn agreed_keeps_the_milliseconds_of_a_right_clock() {
-        let (mut clocks, own) = (PeerClocks::default(), Duration::from_millis(9_750));
+        let (mut clocks, own_time) = (PeerClocks::default(), Duration::from_millis(9_750));
         for peer in [2, 3] {
-            clocks.hear(peer, UnixSeconds::new(9), own, Duration::ZERO);
+            clocks.record(peer, UnixSeconds::new(9), own_time, Duration::ZERO);
         }
-        assert_eq!(clocks.agreed(own, Duration::ZERO), Some(own));
+        assert_eq!(
+            clocks.cluster_time(own_time, Duration::ZERO),
+            Some(own_time)
+        );
     }
 }

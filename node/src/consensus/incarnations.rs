@@ -11,11 +11,11 @@ use tokio::sync::watch;
 use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
-pub(crate) fn of_members(status: watch::Receiver<ReplicaStatus>) -> IncarnationOf {
+pub(crate) fn member_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationOf {
     let known = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
         let mut known = lock(&known);
-        known.learn(&status.borrow());
+        known.update(&status.borrow());
         known.incarnations.get(&ordinal).cloned()
     })
 }
@@ -28,7 +28,7 @@ struct KnownIncarnations {
 }
 
 impl KnownIncarnations {
-    fn learn(&mut self, status: &ReplicaStatus) {
+    fn update(&mut self, status: &ReplicaStatus) {
         let committed = status.committed.max(status.applied);
         if status.membership_index == self.at || status.membership_index > committed {
             return;
@@ -80,7 +80,7 @@ mod tests {
     #[test]
     fn only_what_is_committed_is_known_and_it_is_not_forgotten() {
         let (sender, receiver) = watch::channel(status(0, 0, &[(1, "a"), (2, "b")]));
-        let incarnation_of = of_members(receiver);
+        let incarnation_of = member_lookup(receiver);
         assert_eq!(incarnation_of(2).as_deref(), Some("b"));
         assert_eq!(incarnation_of(3), None);
         sender.send_replace(status(5, 4, &[(1, "a"), (2, "b"), (3, "c")]));

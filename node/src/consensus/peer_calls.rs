@@ -22,21 +22,21 @@ use tonic::{Request, Status};
 
 /// The deadline for the outcome of a forwarded note; after it, the outcome is unknown. It is slightly shorter than a
 /// proposal's own deadline, so that the caller gets an answer from its own node.
-const FORWARD: Duration = Duration::from_secs(4);
+const FORWARD_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The deadline for a request of a cosigning round. The other node flushes its signature before it answers. If its
 /// disk is slow and the majority needs it, a shorter deadline would discard every signature.
-const COSIGN: Duration = Duration::from_secs(3);
+const COSIGN_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The deadline for a node's agreement to a new cluster. It is the first call to that node, which also writes to its
 /// disk.
-const AGREE: Duration = Duration::from_secs(5);
+const AGREE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The deadline for an image of several megabytes, which is written to a disk.
-const IMAGE: Duration = Duration::from_secs(10);
+const IMAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The deadline for all other calls.
-const ASIDE: Duration = Duration::from_millis(800);
+const DEFAULT_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// What the release of a new cluster's member supports.
 #[derive(Debug, Clone, Copy)]
@@ -105,8 +105,8 @@ impl PeerCalls {
             Ok(command) => command,
             Err(error) => return ForwardAnswer::Lost(error.to_string()),
         };
-        let deadline = replica::deadline_for(command.len(), FORWARD);
-        let answer = self.ask(peer, deadline, |mut client| async move {
+        let deadline = replica::deadline_for(command.len(), FORWARD_TIMEOUT);
+        let answer = self.call_peer(peer, deadline, |mut client| async move {
             let mut request = Request::new(ForwardRequest { command, authentic });
             let parent = traces::parent().and_then(|parent| parent.parse().ok());
             if let Some(parent) = parent {
@@ -123,7 +123,7 @@ impl PeerCalls {
             },
             Ok(Some(forward_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
             Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
-            Err(lost) => ForwardAnswer::Lost(lost),
+            Err(error) => ForwardAnswer::Lost(error),
         }
     }
 
@@ -133,10 +133,10 @@ impl PeerCalls {
         peer: u64,
         command: Bytes,
     ) -> ForwardAnswer<headquarters::Answer> {
-        let asked = self.ask(peer, FORWARD, |mut client| async move {
+        let call = self.call_peer(peer, FORWARD_TIMEOUT, |mut client| async move {
             client.work(WorkRequest { command }).await
         });
-        match asked.await.map(|response| response.result) {
+        match call.await.map(|response| response.result) {
             Ok(Some(work_response::Result::Answer(bytes))) => {
                 match serde_json::from_slice(&bytes) {
                     Ok(answer) => ForwardAnswer::Answer(answer),
@@ -148,7 +148,7 @@ impl PeerCalls {
             Ok(Some(work_response::Result::NotLeader(_))) => ForwardAnswer::NotLeader,
             Ok(Some(work_response::Result::NotOpen(what))) => ForwardAnswer::NotOpen(what),
             Ok(None) => ForwardAnswer::Lost("the leader's answer is empty".to_owned()),
-            Err(lost) => ForwardAnswer::Lost(lost),
+            Err(error) => ForwardAnswer::Lost(error),
         }
     }
 
@@ -161,19 +161,19 @@ impl PeerCalls {
     ) -> Result<(), String> {
         let hash = hash.as_bytes().to_vec().into();
         let request = StoreImageRequest { hash, bytes };
-        let kept = self.ask(peer, IMAGE, |mut client| async move {
+        let call = self.call_peer(peer, IMAGE_TIMEOUT, |mut client| async move {
             client.store_image(request).await
         });
-        kept.await.map(drop)
+        call.await.map(drop)
     }
 
     /// Requests an image from `peer`; `None` if it does not have the image.
     pub(crate) async fn fetch_image(&self, peer: u64, hash: Hash) -> Result<Option<Bytes>, String> {
         let hash = hash.as_bytes().to_vec().into();
-        let asked = self.ask(peer, IMAGE, |mut client| async move {
+        let call = self.call_peer(peer, IMAGE_TIMEOUT, |mut client| async move {
             client.fetch_image(FetchImageRequest { hash }).await
         });
-        let bytes = asked.await?.bytes;
+        let bytes = call.await?.bytes;
         Ok(Some(bytes).filter(|bytes| !bytes.is_empty()))
     }
 
@@ -189,7 +189,7 @@ impl PeerCalls {
             root: checkpoint.root.as_bytes().to_vec().into(),
             checkpoint: signed.to_bytes().into(),
         };
-        self.ask(peer, COSIGN, |mut client| async move {
+        self.call_peer(peer, COSIGN_TIMEOUT, |mut client| async move {
             client.cosign(request).await
         })
         .await
@@ -198,10 +198,10 @@ impl PeerCalls {
     /// Sends `peer` a published checkpoint.
     pub(crate) async fn publish(&self, peer: u64, checkpoint: Bytes) -> Result<(), String> {
         let request = PublishRequest { checkpoint };
-        let given = self.ask(peer, ASIDE, |mut client| async move {
+        let call = self.call_peer(peer, DEFAULT_TIMEOUT, |mut client| async move {
             client.publish(request).await
         });
-        given.await.map(drop)
+        call.await.map(drop)
     }
 
     /// Exchanges gossip with `peer`.
@@ -210,7 +210,7 @@ impl PeerCalls {
         peer: u64,
         request: GossipRequest,
     ) -> Result<GossipResponse, String> {
-        self.ask(peer, ASIDE, |mut client| async move {
+        self.call_peer(peer, DEFAULT_TIMEOUT, |mut client| async move {
             client.gossip(request).await
         })
         .await
@@ -219,12 +219,12 @@ impl PeerCalls {
     /// The log position that this node must have applied, according to the leader. Concurrent callers share one
     /// request.
     pub(crate) async fn read_index(&self, leader: u64) -> Result<u64, replica::Error> {
-        let asking = async || self.ask_read_index(leader).await;
-        self.read_indexes.join(asking).await
+        let fetch = async || self.fetch_read_index(leader).await;
+        self.read_indexes.join(fetch).await
     }
 
-    async fn ask_read_index(&self, leader: u64) -> Result<u64, replica::Error> {
-        let answer = self.ask(leader, ASIDE, |mut client| async move {
+    async fn fetch_read_index(&self, leader: u64) -> Result<u64, replica::Error> {
+        let answer = self.call_peer(leader, DEFAULT_TIMEOUT, |mut client| async move {
             client.read_index(ReadIndexRequest {}).await
         });
         match answer.await.map(|response| response.result) {
@@ -255,17 +255,17 @@ impl PeerCalls {
         let request = AgreeRequest {
             members: members.as_bytes().to_vec().into(),
         };
-        let asked = self.ask_node(peer, node, AGREE, |mut client| async move {
+        let call = self.call_node(peer, node, AGREE_TIMEOUT, |mut client| async move {
             client.agree(request).await
         });
-        let agreed = asked.await?;
+        let response = call.await?;
         Ok(Support {
-            level: RuleLevel::new(agreed.rule_level),
-            restores_amendments: agreed.restores_amendments,
+            level: RuleLevel::new(response.rule_level),
+            restores_amendments: response.restores_amendments,
         })
     }
 
-    async fn ask<T, F>(
+    async fn call_peer<T, F>(
         &self,
         peer: u64,
         deadline: Duration,
@@ -276,10 +276,10 @@ impl PeerCalls {
     {
         let node = self.status.borrow().members.nodes.get(&peer).cloned();
         let node = node.ok_or_else(|| format!("node {peer} is not a member"))?;
-        self.ask_node(peer, &node, deadline, call).await
+        self.call_node(peer, &node, deadline, call).await
     }
 
-    async fn ask_node<T, F>(
+    async fn call_node<T, F>(
         &self,
         peer: u64,
         node: &PeerNode,

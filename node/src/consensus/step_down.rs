@@ -19,8 +19,8 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut has_failed = false;
     while !core.draining.is_cancelled() {
         if let Some(why) = obstacle(&core).filter(|_| core.leads()) {
-            let handed = core.replica.transfer_leadership().await;
-            match &handed {
+            let result = core.replica.transfer_leadership().await;
+            match &result {
                 Ok(()) => tracing::warn!("{why}; leadership was handed over"),
                 // A new leader may not have heard from the others yet, so it tries again at once.
                 Err(_) if !has_failed => {}
@@ -29,7 +29,7 @@ pub(crate) async fn run(core: Arc<Core>) {
                     tokio::time::sleep(PAUSE).await;
                 }
             }
-            has_failed = handed.is_err();
+            has_failed = result.is_err();
         }
         tick.tick().await;
     }
@@ -39,7 +39,7 @@ pub(crate) async fn run(core: Arc<Core>) {
 pub(crate) fn obstacle(core: &Core) -> Option<&'static str> {
     if core.admission.draining() {
         Some("this node is drained")
-    } else if core.admission.lacks_room() {
+    } else if core.admission.is_disk_full() {
         Some("the disk is nearly full")
     } else {
         let stop = core.disk.cosigner.stopped();

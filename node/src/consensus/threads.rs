@@ -9,7 +9,7 @@ use crate::process::start_error::StartError;
 
 /// The nice value of the first thread, relative to the node's other threads. It has little work, which must be done
 /// immediately.
-const AHEAD: i32 = -10;
+const NICE: i32 = -10;
 
 /// The runtime of consensus. A runtime must not be dropped on a thread of another runtime, so a failed start ends it in
 /// the background.
@@ -24,16 +24,16 @@ impl Consensus {
     /// priority over the node's other threads, because it would have to wait for them on a machine whose cores are all
     /// busy.
     pub(crate) fn start() -> Result<Self, StartError> {
-        let (first, unnamed) = (AtomicBool::new(true), AtomicBool::new(true));
+        let (is_first, is_unnamed) = (AtomicBool::new(true), AtomicBool::new(true));
         tokio::runtime::Builder::new_multi_thread()
             .worker_threads(1)
             .max_blocking_threads(8)
             .thread_name_fn(move || {
-                let worker = unnamed.swap(false, Ordering::Relaxed);
-                if worker { "consensus" } else { "apply" }.to_owned()
+                let is_worker = is_unnamed.swap(false, Ordering::Relaxed);
+                if is_worker { "consensus" } else { "apply" }.to_owned()
             })
             .on_thread_start(move || {
-                if first.swap(false, Ordering::Relaxed) && rustix::process::nice(AHEAD).is_err() {
+                if is_first.swap(false, Ordering::Relaxed) && rustix::process::nice(NICE).is_err() {
                     tracing::info!(
                         "consensus gets no priority; `LimitNICE=-10` of the service would allow it"
                     );
@@ -53,10 +53,10 @@ impl Consensus {
 
     /// Waits for the runtime's threads. If one still works in RocksDB when the process ends, the process aborts, and an
     /// orderly stop looks like a crash.
-    pub(crate) async fn end(mut self, patience: Duration) {
+    pub(crate) async fn end(mut self, max_wait: Duration) {
         if let Some(runtime) = self.runtime.take() {
-            let ending = move || runtime.shutdown_timeout(patience);
-            let _ended = tokio::task::spawn_blocking(ending).await;
+            let shutdown = move || runtime.shutdown_timeout(max_wait);
+            let _ended = tokio::task::spawn_blocking(shutdown).await;
         }
     }
 }

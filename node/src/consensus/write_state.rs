@@ -18,7 +18,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     loop {
         let state = Arc::clone(core.replica.state());
         if let Ok(Err(error)) = blocking::run(move || state.write()).await {
-            return core.disk_failed(&error);
+            return core.fail_on_disk_error(&error);
         }
         sleep(PAUSE).await;
         if applied.changed().await.is_err() {

@@ -45,7 +45,7 @@ impl ActiveManifests {
             return Ok(None);
         };
         let version = version.version;
-        if let Some((_, active)) = self.remembered().filter(|(newest, _)| *newest == version) {
+        if let Some((_, active)) = self.cached().filter(|(newest, _)| *newest == version) {
             return Ok(Some(active));
         }
         let Some(manifest) = view.manifest_at(size)? else {
@@ -57,7 +57,7 @@ impl ActiveManifests {
         Ok(Some(active))
     }
 
-    fn remembered(&self) -> Option<(u64, Arc<ActiveManifest>)> {
+    fn cached(&self) -> Option<(u64, Arc<ActiveManifest>)> {
         lock(&self.newest).clone()
     }
 }
@@ -101,13 +101,13 @@ impl ActiveManifest {
     }
 
     /// Whether a majority of the nodes has cosigned, and no line is invalid.
-    pub(crate) fn receipted(&self, signed: &SignedCheckpoint) -> bool {
+    pub(crate) fn has_quorum(&self, signed: &SignedCheckpoint) -> bool {
         signed.checkpoint().origin == self.manifest.origin
             && self.satisfies(&self.receipt_policy, signed)
     }
 
     /// Whether the checkpoint has a valid line of this key.
-    pub(crate) fn bears(&self, signed: &SignedCheckpoint, key: &VerifierKey) -> bool {
+    pub(crate) fn is_signed_by(&self, signed: &SignedCheckpoint, key: &VerifierKey) -> bool {
         let line = signed.line_of(key);
         line.is_some_and(|line| {
             self.verified
@@ -118,8 +118,8 @@ impl ActiveManifest {
     /// Verifies the nodes' lines now, so that later checks find them remembered.
     pub(crate) fn verify_ahead(&self, signed: &SignedCheckpoint) {
         for node in self.nodes() {
-            self.bears(signed, &node.log);
-            self.bears(signed, &node.cosigner);
+            self.is_signed_by(signed, &node.log);
+            self.is_signed_by(signed, &node.cosigner);
         }
     }
 
@@ -132,28 +132,28 @@ impl ActiveManifest {
 
     /// Removes the lines of keys that the manifest does not name. Otherwise a publishing node could add as many lines
     /// as fit, and every receipt with this checkpoint would contain them.
-    pub(crate) fn only_named(&self, signed: SignedCheckpoint) -> SignedCheckpoint {
+    pub(crate) fn retain_known_lines(&self, signed: SignedCheckpoint) -> SignedCheckpoint {
         let (logs, witnesses) = (self.receipt_policy.logs(), self.receipt_policy.witnesses());
-        let named = |line: &&SignatureLine| {
+        let is_known = |line: &&SignatureLine| {
             logs.iter().any(|log| log.key.claims(line))
                 || witnesses.iter().any(|witness| witness.key.claims(line))
         };
-        let mut lines = signed.lines().iter().filter(named).cloned();
+        let mut lines = signed.lines().iter().filter(is_known).cloned();
         let Some(first) = lines.next() else {
             return signed;
         };
-        let only = SignedCheckpoint::new(signed.checkpoint().clone(), first);
-        lines.fold(only, SignedCheckpoint::with_line)
+        let filtered = SignedCheckpoint::new(signed.checkpoint().clone(), first);
+        lines.fold(filtered, SignedCheckpoint::with_line)
     }
 
-    /// The grade of a checkpoint that is [`ActiveManifest::receipted`].
+    /// The grade of a checkpoint that is [`ActiveManifest::has_quorum`].
     pub(crate) fn grade(&self, signed: &SignedCheckpoint) -> Grade {
         let final_policy = self.final_policy.as_ref();
         if final_policy.is_some_and(|policy| self.satisfies(policy, signed)) {
             return Grade::Final;
         }
         let nodes = self.nodes().iter();
-        let cosigned = nodes.filter(|node| self.bears(signed, &node.cosigner));
+        let cosigned = nodes.filter(|node| self.is_signed_by(signed, &node.cosigner));
         if cosigned.count() >= self.manifest.final_quorum() {
             Grade::Strong
         } else {
@@ -186,7 +186,7 @@ mod tests {
         for count in 0..=ordinals.len() {
             let enough = count > ordinals.len() / 2;
             assert_eq!(
-                active.receipted(&signed(&ordinals[..count])),
+                active.has_quorum(&signed(&ordinals[..count])),
                 enough,
                 "{count}"
             );
@@ -197,7 +197,7 @@ mod tests {
             body: vec![7; 2_428],
         };
         let crowded = signed(&ordinals).with_line(stranger);
-        assert_eq!(active.only_named(crowded), signed(&ordinals));
+        assert_eq!(active.retain_known_lines(crowded), signed(&ordinals));
         // The lines of all nodes do not replace an outside witness.
         assert_eq!(active.grade(&signed(&ordinals)), Grade::Strong);
         assert_eq!(active.grade(&signed(&ordinals[..2])), Grade::Receipt);

@@ -29,13 +29,13 @@ use crate::process::lock;
 
 mod times;
 
-pub(crate) use times::cosigned_at;
+pub(crate) use times::cosign_time;
 
 /// The largest record content: a grade and the largest checkpoint.
 const MAX_RECORD: usize = 1 + note::Limits::CHECKPOINT.bytes;
 
 /// Bytes before a record's content.
-const HEAD: u64 = 12;
+const HEADER_BYTES: u64 = 12;
 
 /// Bytes of a record between its length and its checkpoint.
 const SUM_AND_GRADE: u8 = 9;
@@ -63,7 +63,7 @@ impl Grade {
         }
     }
 
-    fn of(byte: u8) -> Option<Self> {
+    fn from_byte(byte: u8) -> Option<Self> {
         [Grade::Receipt, Grade::Strong, Grade::Final]
             .into_iter()
             .find(|grade| grade.byte() == byte)
@@ -73,17 +73,17 @@ impl Grade {
 /// The file of published checkpoints with its index.
 #[derive(Debug)]
 pub(crate) struct Checkpoints {
-    shelf: Mutex<Shelf>,
+    store: Mutex<RecordFile>,
     newest: watch::Sender<Option<Arc<SignedCheckpoint>>>,
     /// A second handle of the file, for writing and flushing. The first is used only for reading.
     writer: File,
     /// Locked during a write.
-    writing: Mutex<()>,
+    write_lock: Mutex<()>,
     unflushed: Notify,
 }
 
 #[derive(Debug)]
-struct Shelf {
+struct RecordFile {
     file: File,
     /// The end of the records in the file.
     written: u64,
@@ -91,7 +91,7 @@ struct Shelf {
     unwritten: Vec<u8>,
     end: u64,
     /// The position of the newest record for each covered size.
-    places: BTreeMap<TreeSize, RecordPosition>,
+    positions: BTreeMap<TreeSize, RecordPosition>,
     /// The sizes whose checkpoint is final.
     finals: BTreeSet<TreeSize>,
     /// The newest size that the strong quorum has cosigned.
@@ -107,7 +107,7 @@ struct RecordPosition {
 
 /// The result of keeping a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum KeepResult {
+pub(crate) enum InsertResult {
     /// It has a new size or new lines.
     Added,
     /// It contained nothing new.
@@ -116,7 +116,7 @@ pub(crate) enum KeepResult {
 
 /// A checkpoint could not be kept.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum KeepError {
+pub(crate) enum InsertError {
     /// Another root was published for the same size.
     #[error("a checkpoint of size {size} with another root is published already")]
     Contradiction {
@@ -138,65 +138,65 @@ impl Checkpoints {
             .truncate(false)
             .open(path)?;
         let length = file.metadata()?.len();
-        let mut shelf = Shelf {
+        let mut store = RecordFile {
             file,
             written: 0,
             unwritten: Vec::new(),
             end: 0,
-            places: BTreeMap::new(),
+            positions: BTreeMap::new(),
             finals: BTreeSet::new(),
             strong: TreeSize::ZERO,
         };
-        shelf.scan(length)?;
-        shelf.written = shelf.end;
-        if shelf.end < length {
-            let bytes = length.saturating_sub(shelf.end);
+        store.scan(length)?;
+        store.written = store.end;
+        if store.end < length {
+            let bytes = length.saturating_sub(store.end);
             tracing::warn!(
                 bytes,
                 "removed an incomplete record from the published checkpoints"
             );
-            shelf.file.set_len(shelf.end)?;
-            shelf.file.sync_all()?;
+            store.file.set_len(store.end)?;
+            store.file.sync_all()?;
         }
-        let newest = shelf.newest()?.map(Arc::new);
+        let newest = store.newest()?.map(Arc::new);
         Ok(Self {
-            writer: shelf.file.try_clone()?,
-            writing: Mutex::new(()),
+            writer: store.file.try_clone()?,
+            write_lock: Mutex::new(()),
             unflushed: Notify::new(),
-            shelf: Mutex::new(shelf),
+            store: Mutex::new(store),
             newest: watch::Sender::new(newest),
         })
     }
 
     /// Keeps a checkpoint and notifies the watchers. It is merged with the known lines of an equal checkpoint, and the
     /// merged lines are graded.
-    pub(crate) fn keep(
+    pub(crate) fn insert(
         &self,
         signed: SignedCheckpoint,
         grade: impl FnOnce(&SignedCheckpoint) -> Grade,
-    ) -> Result<KeepResult, KeepError> {
+    ) -> Result<InsertResult, InsertError> {
         let size = signed.checkpoint().size;
-        let mut shelf = lock(&self.shelf);
-        let known = shelf.read(size)?;
-        let merged = match known {
+        let mut store = lock(&self.store);
+        let stored = store.read(size)?;
+        let merged = match stored {
             None => signed,
-            Some(known) if known.checkpoint() != signed.checkpoint() => {
-                return Err(KeepError::Contradiction { size });
+            Some(stored) if stored.checkpoint() != signed.checkpoint() => {
+                return Err(InsertError::Contradiction { size });
             }
-            Some(known) => {
-                let before = known.lines().len();
+            Some(stored) => {
+                let before = stored.lines().len();
                 let merged = signed
                     .lines()
                     .iter()
                     .cloned()
-                    .fold(known, SignedCheckpoint::with_line);
+                    .fold(stored, SignedCheckpoint::with_line);
                 if merged.lines().len() == before {
-                    return Ok(KeepResult::Known);
+                    return Ok(InsertResult::Known);
                 }
                 merged
             }
         };
-        shelf.append(&merged, grade(&merged))?;
+        store.append(&merged, grade(&merged))?;
         self.unflushed.notify_one();
         self.newest.send_if_modified(|newest| {
             let newer = newest
@@ -207,25 +207,25 @@ impl Checkpoints {
             }
             newer
         });
-        Ok(KeepResult::Added)
+        Ok(InsertResult::Added)
     }
 
     /// Returns when something was kept since the last call returned.
-    pub(crate) async fn kept(&self) {
+    pub(crate) async fn inserted(&self) {
         self.unflushed.notified().await;
     }
 
     /// Writes the kept checkpoints to the file, so that they survive the end of the process.
     pub(crate) fn write(&self) -> io::Result<()> {
-        let _alone = lock(&self.writing);
+        let _guard = lock(&self.write_lock);
         let (records, offset, end) = {
-            let shelf = lock(&self.shelf);
-            (shelf.unwritten.clone(), shelf.written, shelf.end)
+            let store = lock(&self.store);
+            (store.unwritten.clone(), store.written, store.end)
         };
         self.writer.write_all_at(&records, offset)?;
-        let mut shelf = lock(&self.shelf);
-        shelf.unwritten.drain(..records.len());
-        shelf.written = end;
+        let mut store = lock(&self.store);
+        store.unwritten.drain(..records.len());
+        store.written = end;
         Ok(())
     }
 
@@ -255,9 +255,9 @@ impl Checkpoints {
 
     /// The first published checkpoint whose tree contains this leaf.
     pub(crate) fn covering(&self, leaf: LeafIndex) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = lock(&self.shelf);
-        let first = shelf.covering(leaf);
-        first.map_or(Ok(None), |size| shelf.read(size))
+        let store = lock(&self.store);
+        let first = store.covering(leaf);
+        first.map_or(Ok(None), |size| store.read(size))
     }
 
     /// The size and bytes of the first checkpoint of this level whose tree contains the leaf. All receipts of a
@@ -267,35 +267,39 @@ impl Checkpoints {
         leaf: LeafIndex,
         level: ReceiptLevel,
     ) -> io::Result<Option<(TreeSize, Vec<u8>)>> {
-        let shelf = lock(&self.shelf);
+        let store = lock(&self.store);
         let first = match level {
-            ReceiptLevel::Receipt => shelf.covering(leaf),
-            ReceiptLevel::Final => shelf.finals.range(leaf.size_with()..).next().copied(),
+            ReceiptLevel::Receipt => store.covering(leaf),
+            ReceiptLevel::Final => store.finals.range(leaf.size_with()..).next().copied(),
         };
-        let Some((size, place)) = first.and_then(|size| shelf.places.get_key_value(&size)) else {
+        let Some((size, position)) = first.and_then(|size| store.positions.get_key_value(&size))
+        else {
             return Ok(None);
         };
-        Ok(Some((*size, shelf.checked(*place)?)))
+        Ok(Some((*size, store.verified_bytes(*position)?)))
     }
 
     /// The newest final checkpoint.
     pub(crate) fn newest_final(&self) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = lock(&self.shelf);
-        let newest = shelf.finals.last();
-        newest.map_or(Ok(None), |size| shelf.read(*size))
+        let store = lock(&self.store);
+        let newest = store.finals.last();
+        newest.map_or(Ok(None), |size| store.read(*size))
     }
 
     /// The size of the newest final checkpoint; zero before the first.
     pub(crate) fn newest_final_size(&self) -> TreeSize {
-        let shelf = lock(&self.shelf);
-        shelf.finals.last().copied().unwrap_or_default()
+        let store = lock(&self.store);
+        store.finals.last().copied().unwrap_or_default()
     }
 
     /// The newest checkpoint that the strong quorum has cosigned, if it is larger than `size`.
-    pub(crate) fn strong_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = lock(&self.shelf);
-        if shelf.strong > size {
-            shelf.read(shelf.strong)
+    pub(crate) fn newest_strong_above(
+        &self,
+        size: TreeSize,
+    ) -> io::Result<Option<SignedCheckpoint>> {
+        let store = lock(&self.store);
+        if store.strong > size {
+            store.read(store.strong)
         } else {
             Ok(None)
         }
@@ -304,21 +308,21 @@ impl Checkpoints {
     /// The newest checkpoint whose tree has at most `size` leaves. A checkpoint may arrive from a peer before this node
     /// has applied its last leaves.
     pub(crate) fn newest_within(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = lock(&self.shelf);
-        let newest = shelf.newest_within(size);
-        newest.map_or(Ok(None), |size| shelf.read(size))
+        let store = lock(&self.store);
+        let newest = store.newest_within(size);
+        newest.map_or(Ok(None), |size| store.read(size))
     }
 
     /// The size of that checkpoint; zero if there is none.
     pub(crate) fn newest_size_within(&self, size: TreeSize) -> TreeSize {
-        let shelf = lock(&self.shelf);
-        shelf.newest_within(size).unwrap_or_default()
+        let store = lock(&self.store);
+        store.newest_within(size).unwrap_or_default()
     }
 
     /// The published checkpoint of exactly this size.
-    pub(crate) fn of_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let shelf = lock(&self.shelf);
-        shelf.read(size)
+    pub(crate) fn at_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
+        let store = lock(&self.store);
+        store.read(size)
     }
 }
 
@@ -329,21 +333,23 @@ impl Drop for Checkpoints {
     }
 }
 
-impl Shelf {
+impl RecordFile {
     /// Finds the records of a file of `length` bytes, up to the first incomplete one. A node with a million reports has
     /// hundreds of thousands of records and reads them before it answers. So this only checks each record's sum and
     /// reads its size.
     fn scan(&mut self, length: u64) -> io::Result<()> {
         let mut reader = BufReader::with_capacity(READ_AHEAD, &self.file);
-        let (mut found, mut end) = (Vec::new(), 0_u64);
+        let (mut records, mut end) = (Vec::new(), 0_u64);
         let mut content = Vec::new();
         while let Some(record) = next_record(&mut reader, length.saturating_sub(end), &mut content)?
         {
-            end = end.saturating_add(HEAD).saturating_add(record.length);
-            found.push((record, end));
+            end = end
+                .saturating_add(HEADER_BYTES)
+                .saturating_add(record.length);
+            records.push((record, end));
         }
-        for (record, end) in found {
-            self.place(record.size, record.grade, record.length, end);
+        for (record, end) in records {
+            self.index_record(record.size, record.grade, record.length, end);
         }
         Ok(())
     }
@@ -357,24 +363,24 @@ impl Shelf {
             return Err(too_large());
         }
         self.unwritten.extend_from_slice(&length.to_be_bytes());
-        self.unwritten.extend_from_slice(&check(&content));
+        self.unwritten.extend_from_slice(&checksum(&content));
         self.unwritten.extend_from_slice(&content);
         let end = self
             .end
-            .saturating_add(HEAD)
+            .saturating_add(HEADER_BYTES)
             .saturating_add(u64::from(length));
-        self.place(signed.checkpoint().size, grade, u64::from(length), end);
+        self.index_record(signed.checkpoint().size, grade, u64::from(length), end);
         Ok(())
     }
 
     /// Indexes a record with `length` bytes of content that ends at `end`.
-    fn place(&mut self, size: TreeSize, grade: Grade, length: u64, end: u64) {
+    fn index_record(&mut self, size: TreeSize, grade: Grade, length: u64, end: u64) {
         let length = length.saturating_sub(1);
-        let place = RecordPosition {
+        let position = RecordPosition {
             offset: end.saturating_sub(length),
             length: usize::try_from(length).unwrap_or(usize::MAX),
         };
-        self.places.insert(size, place);
+        self.positions.insert(size, position);
         if grade == Grade::Final {
             self.finals.insert(size);
         }
@@ -385,48 +391,48 @@ impl Shelf {
     }
 
     fn covering(&self, leaf: LeafIndex) -> Option<TreeSize> {
-        let mut larger = self.places.range(leaf.size_with()..);
+        let mut larger = self.positions.range(leaf.size_with()..);
         larger.next().map(|(size, _)| *size)
     }
 
     fn newest_within(&self, size: TreeSize) -> Option<TreeSize> {
-        let mut within = self.places.range(..=size);
+        let mut within = self.positions.range(..=size);
         within.next_back().map(|(size, _)| *size)
     }
 
     fn newest(&self) -> io::Result<Option<SignedCheckpoint>> {
-        self.places
+        self.positions
             .last_key_value()
             .map_or(Ok(None), |(size, _)| self.read(*size))
     }
 
     fn read(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
-        let Some(place) = self.places.get(&size) else {
+        let Some(position) = self.positions.get(&size) else {
             return Ok(None);
         };
-        SignedCheckpoint::parse(&self.bytes(*place)?)
+        SignedCheckpoint::parse(&self.bytes(*position)?)
             .map(Some)
             .map_err(io::Error::other)
     }
 
     /// A checkpoint's bytes, if they still have their record's sum.
-    fn checked(&self, place: RecordPosition) -> io::Result<Vec<u8>> {
+    fn verified_bytes(&self, position: RecordPosition) -> io::Result<Vec<u8>> {
         let mut bytes = self.bytes(RecordPosition {
-            offset: place.offset.saturating_sub(SUM_AND_GRADE.into()),
-            length: place.length.saturating_add(SUM_AND_GRADE.into()),
+            offset: position.offset.saturating_sub(SUM_AND_GRADE.into()),
+            length: position.length.saturating_add(SUM_AND_GRADE.into()),
         })?;
         match bytes.split_first_chunk() {
-            Some((sum, content)) if check(content) == *sum => {
+            Some((sum, content)) if checksum(content) == *sum => {
                 Ok(bytes.split_off(SUM_AND_GRADE.into()))
             }
             Some(_) | None => Err(io::Error::other("a checkpoint's record is damaged")),
         }
     }
 
-    fn bytes(&self, place: RecordPosition) -> io::Result<Vec<u8>> {
-        let mut bytes = vec![0; place.length];
-        match place.offset.checked_sub(self.written) {
-            None => self.file.read_exact_at(&mut bytes, place.offset)?,
+    fn bytes(&self, position: RecordPosition) -> io::Result<Vec<u8>> {
+        let mut bytes = vec![0; position.length];
+        match position.offset.checked_sub(self.written) {
+            None => self.file.read_exact_at(&mut bytes, position.offset)?,
             Some(offset) => {
                 let mut unwritten = io::Cursor::new(&self.unwritten);
                 unwritten.set_position(offset);
@@ -452,31 +458,31 @@ fn next_record(
     remaining: u64,
     content: &mut Vec<u8>,
 ) -> io::Result<Option<CheckpointRecord>> {
-    if remaining < HEAD {
+    if remaining < HEADER_BYTES {
         return Ok(None);
     }
     let (mut length, mut sum) = ([0; 4], [0; 8]);
     reader.read_exact(&mut length)?;
     reader.read_exact(&mut sum)?;
     let length = u32::from_be_bytes(length);
-    let (Ok(taken), true) = (
+    let (Ok(content_len), true) = (
         usize::try_from(length),
-        u64::from(length) <= remaining.saturating_sub(HEAD),
+        u64::from(length) <= remaining.saturating_sub(HEADER_BYTES),
     ) else {
         return Ok(None);
     };
-    if taken > MAX_RECORD {
+    if content_len > MAX_RECORD {
         return Ok(None);
     }
-    content.resize(taken, 0);
+    content.resize(content_len, 0);
     reader.read_exact(content)?;
-    if check(content) != sum {
+    if checksum(content) != sum {
         return Ok(None);
     }
     let Some((grade, checkpoint)) = content.split_first() else {
         return Ok(None);
     };
-    let (Some(grade), Some(size)) = (Grade::of(*grade), size_of(checkpoint)) else {
+    let (Some(grade), Some(size)) = (Grade::from_byte(*grade), parse_size(checkpoint)) else {
         return Ok(None);
     };
     Ok(Some(CheckpointRecord {
@@ -487,16 +493,16 @@ fn next_record(
 }
 
 /// The size in the second line of a checkpoint.
-fn size_of(checkpoint: &[u8]) -> Option<TreeSize> {
+fn parse_size(checkpoint: &[u8]) -> Option<TreeSize> {
     let line = checkpoint.split(|byte| *byte == b'\n').nth(1)?;
     let size = std::str::from_utf8(line).ok()?.parse().ok()?;
     Some(TreeSize::new(size))
 }
 
-fn check(bytes: &[u8]) -> [u8; 8] {
+fn checksum(bytes: &[u8]) -> [u8; 8] {
     let mut sum = [0; 8];
-    for (kept, byte) in sum.iter_mut().zip(merkle::sha256(bytes).as_bytes()) {
-        *kept = *byte;
+    for (target, byte) in sum.iter_mut().zip(merkle::sha256(bytes).as_bytes()) {
+        *target = *byte;
     }
     sum
 }

@@ -15,7 +15,7 @@ use note::SignatureLine;
 use crate::process::lock;
 
 /// A node has callers for this long after it forwarded a note. A caller waits no longer for its receipt.
-const CALLER_WAITS: Duration = Duration::from_secs(10);
+const CALLER_WINDOW: Duration = Duration::from_secs(10);
 
 /// The leader's record of the other nodes, and a follower's request that it has not completed.
 #[derive(Debug, Default)]
@@ -24,7 +24,7 @@ pub(crate) struct Completions(Mutex<CompletionRecord>);
 #[derive(Debug, Default)]
 struct CompletionRecord {
     /// The tree of the last request that contained this node's line.
-    asked: TreeSize,
+    requested: TreeSize,
     /// The largest tree that each node has signed in answer to such a request, by the node's name.
     signed: BTreeMap<String, TreeSize>,
     /// When each node last forwarded a note, by its ordinal.
@@ -35,20 +35,20 @@ struct CompletionRecord {
 
 impl Completions {
     /// Records that the other nodes are asked about this tree, with this node's line.
-    pub(crate) fn ask(&self, size: TreeSize) {
-        self.record().asked = size;
+    pub(crate) fn record_request(&self, size: TreeSize) {
+        self.record().requested = size;
     }
 
     /// Records that a node has answered such a request with its line.
-    pub(crate) fn sign(&self, node: &str, size: TreeSize) {
+    pub(crate) fn record_signature(&self, node: &str, size: TreeSize) {
         let mut record = self.record();
         let signed = record.signed.entry(node.to_owned()).or_default();
         *signed = size.max(*signed);
     }
 
     /// Whether the other nodes were asked about this tree or a later one, with this node's line.
-    pub(crate) fn were_asked(&self, size: TreeSize) -> bool {
-        self.record().asked >= size
+    pub(crate) fn was_requested(&self, size: TreeSize) -> bool {
+        self.record().requested >= size
     }
 
     /// Whether a node has completed a checkpoint of at least this size.
@@ -61,14 +61,14 @@ impl Completions {
     }
 
     /// Records that a node has forwarded a note.
-    pub(crate) fn note_caller(&self, node: u64, now: Duration) {
+    pub(crate) fn record_caller(&self, node: u64, now: Duration) {
         self.record().forwarded.insert(node, now);
     }
 
     /// Whether a caller may be waiting for a receipt at a node.
     pub(crate) fn has_callers(&self, node: u64, now: Duration) -> bool {
         let forwarded = self.record().forwarded.get(&node).copied();
-        forwarded.is_some_and(|at| now.saturating_sub(at) <= CALLER_WAITS)
+        forwarded.is_some_and(|at| now.saturating_sub(at) <= CALLER_WINDOW)
     }
 
     /// Keeps a signed request in place of the one before. The leader may die before it sends the checkpoint.

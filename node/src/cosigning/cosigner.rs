@@ -119,7 +119,7 @@ impl<F: SealedFile> Cosigner<F> {
         let text = state.read_sealed()?;
         let last = match text.as_deref() {
             None if fresh => {
-                state.replace_sealed(NOTHING)?;
+                state.replace_sealed(EMPTY_STATE)?;
                 None
             }
             None => {
@@ -128,7 +128,7 @@ impl<F: SealedFile> Cosigner<F> {
                     advice: "put the file back if it was moved; otherwise replace this node, its cosigner key must not sign again",
                 });
             }
-            Some(NOTHING) => None,
+            Some(EMPTY_STATE) => None,
             // Reading this text has made it durable, so this tree head can be signed again without another write.
             Some(text) => {
                 let last = LastSigned::parse(text).map_err(|error| StartError::Identity {
@@ -158,16 +158,16 @@ impl<F: SealedFile> Cosigner<F> {
         self.key.verifier()
     }
 
-    /// Decides whether this node cosigns `asked`, and signs. `durable` is the size of the tree that this node's own
-    /// disk stores completely. `root_at` gives its own root at a size. `signs` is called before each signature, one at
+    /// Decides whether this node cosigns `tree`, and signs. `durable` is the size of the tree that this node's own
+    /// disk stores completely. `root_at` gives its own root at a size. `on_sign` is called before each signature, one at
     /// a time. Blocks for an fsync.
     pub fn consider(
         &self,
-        asked: Asked,
+        tree: Asked,
         durable: TreeSize,
         root_at: impl Fn(TreeSize) -> Result<Option<Hash>, Fault>,
         clocks: Clocks,
-        signs: impl FnOnce(&Event),
+        on_sign: impl FnOnce(&Event),
     ) -> Result<Answer, CosignError> {
         let files = lock(&self.files);
         if self.stopped().is_some() {
@@ -183,10 +183,10 @@ impl<F: SealedFile> Cosigner<F> {
         };
         let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
         let own = OwnRoots {
-            at_asked: own_root(asked.size)?,
+            at_asked: own_root(tree.size)?,
             at_last,
         };
-        match gate::consider(last.as_ref(), &asked, &own, &clocks) {
+        match gate::consider(last.as_ref(), &tree, &own, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
                 warn_of_clock(clock);
                 // Without this flush, a power failure could erase the record of this signature. If the log or the
@@ -199,7 +199,7 @@ impl<F: SealedFile> Cosigner<F> {
                 }
                 // From here on, the disk records the signature. If the process crashes before the signature leaves it,
                 // one round is lost, but there is never a second root for this size.
-                signs(&Event::cosigned(asked.size, &asked.root, durable));
+                on_sign(&Event::cosigned(tree.size, &tree.root, durable));
                 let mut memory = lock(&self.memory);
                 memory.last = Some(state);
                 Ok(Answer::Signed(self.line(&mut memory, &state)))
@@ -228,9 +228,10 @@ impl<F: SealedFile> Cosigner<F> {
     /// reason is new. Blocks for an fsync if it is.
     pub fn stop(&self, stop: CosigningStop) -> Result<bool, store::Error> {
         let mut memory = lock(&self.memory);
-        let outweighs = |known: &CosigningStop| known.kind.is_lifted() && !stop.kind.is_lifted();
-        let is_news = memory.stopped.as_ref().is_none_or(outweighs);
-        if !is_news {
+        let is_weaker =
+            |current: &CosigningStop| current.kind.is_liftable() && !stop.kind.is_liftable();
+        let is_new = memory.stopped.as_ref().is_none_or(is_weaker);
+        if !is_new {
             return Ok(false);
         }
         memory.stopped = Some(stop);
@@ -252,8 +253,10 @@ impl<F: SealedFile> Cosigner<F> {
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
         files.stop.remove_sealed()?;
         // A new reason that came during the removal stays. Its caller waits to write it.
-        let lifted = lock(&self.memory).stopped.take_if(|known| known == after);
-        Ok(lifted.is_some())
+        let removed = lock(&self.memory)
+            .stopped
+            .take_if(|current| current == after);
+        Ok(removed.is_some())
     }
 
     /// Why this node has stopped cosigning, if it has.
@@ -264,8 +267,8 @@ impl<F: SealedFile> Cosigner<F> {
 
     /// For how long a signature has been waiting for the disk; zero if none waits.
     pub fn flushing_for(&self) -> Duration {
-        let began = lock(&self.memory).flushing;
-        began.map_or(Duration::ZERO, |began| began.elapsed())
+        let start = lock(&self.memory).flushing;
+        start.map_or(Duration::ZERO, |start| start.elapsed())
     }
 
     /// The size of the tree that was signed last; zero before the first signature.
@@ -283,7 +286,11 @@ impl<F: SealedFile> Cosigner<F> {
 
     /// The signature line for `state`. It is computed only once.
     fn line(&self, memory: &mut CosignerMemory, state: &LastSigned) -> SignatureLine {
-        if let Some((_, line)) = memory.line.as_ref().filter(|(made, _)| made == state) {
+        if let Some((_, line)) = memory
+            .line
+            .as_ref()
+            .filter(|(line_state, _)| line_state == state)
+        {
             return line.clone();
         }
         let line = self.key.cosign(&self.checkpoint(state), state.time);
@@ -301,7 +308,7 @@ impl<F: SealedFile> Cosigner<F> {
 }
 
 /// The file's text while the key has signed nothing.
-const NOTHING: &str = "tally-cosigner/v1 nothing\n";
+const EMPTY_STATE: &str = "tally-cosigner/v1 nothing\n";
 
 fn warn_of_clock(clock: ClockMark) {
     match clock {
@@ -316,11 +323,11 @@ fn warn_of_clock(clock: ClockMark) {
 }
 
 /// The clocks for the gate: this node's own, and the upper median of all clocks.
-pub fn clocks(own: UnixSeconds, mut heard: Vec<UnixSeconds>) -> Clocks {
-    heard.push(own);
+pub fn clocks(own: UnixSeconds, mut peer_times: Vec<UnixSeconds>) -> Clocks {
+    peer_times.push(own);
     Clocks {
         own,
-        median: gate::upper_median(&mut heard).unwrap_or(own),
+        median: gate::upper_median(&mut peer_times).unwrap_or(own),
     }
 }
 
@@ -331,7 +338,7 @@ mod tests {
     use super::*;
     use crate::cosigning::stop::StopKind;
 
-    const NOW: UnixSeconds = UnixSeconds::new(1_000);
+    const NO_CACHE: UnixSeconds = UnixSeconds::new(1_000);
 
     fn root(size: TreeSize) -> Hash {
         merkle::sha256(&size.get().to_be_bytes())
@@ -347,17 +354,17 @@ mod tests {
     }
 
     fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> Answer {
-        let asked = Asked {
+        let tree = Asked {
             size: TreeSize::new(size),
             root: asked_root,
         };
         let own = |size| Ok(Some(root(size)));
         cosigner
             .consider(
-                asked,
+                tree,
                 TreeSize::new(50),
                 own,
-                clocks(NOW, vec![NOW]),
+                clocks(NO_CACHE, vec![NO_CACHE]),
                 |_| {},
             )
             .unwrap()
@@ -385,7 +392,7 @@ mod tests {
         assert_eq!((checkpoint.size, last == line), (size, true));
         assert_eq!(
             cosigner.verifier().verify_cosignature(&checkpoint, &line),
-            Some(NOW)
+            Some(NO_CACHE)
         );
 
         drop(cosigner);
@@ -444,8 +451,8 @@ mod tests {
         let cosigner = open(folder.path(), true).unwrap();
         let state = CosigningStop::new(StopKind::OtherState, "another state");
         let tree = CosigningStop::new(StopKind::OtherTree, "another tree");
-        for (stop, is_news) in [(&state, true), (&tree, true), (&state, false)] {
-            assert_eq!(cosigner.stop(stop.clone()).unwrap(), is_news);
+        for (stop, is_new) in [(&state, true), (&tree, true), (&state, false)] {
+            assert_eq!(cosigner.stop(stop.clone()).unwrap(), is_new);
         }
         assert!(!cosigner.resume(&state).unwrap());
         drop(cosigner);

@@ -18,79 +18,80 @@ use crate::process::{blocking, lock};
 const SPLIT_VIEW: &str = "split-view";
 
 /// The largest number of files of one kind that one run writes.
-const OF_A_KIND: usize = 64;
+const MAX_PER_KIND: usize = 64;
 
 /// The largest number of split views that one run writes for one node, unless they also name a node below this limit.
 /// One proves that the node cheated; more show how long it continued.
-const OF_A_NODE: usize = 16;
+const MAX_PER_NODE: usize = 16;
 
 #[derive(Debug)]
 pub(crate) struct Evidence {
     folder: PathBuf,
     /// The number of files written by this run, by the limit that they count towards.
     written: Mutex<BTreeMap<String, usize>>,
-    counted: Counter,
+    counter: Counter,
 }
 
 impl Evidence {
-    pub(crate) fn new(folder: PathBuf, counted: Counter) -> Self {
+    pub(crate) fn new(folder: PathBuf, counter: Counter) -> Self {
         Self {
             folder,
             written: Mutex::default(),
-            counted,
+            counter,
         }
     }
 
     /// Saves `text` durably as `<kind>-<about>.txt`, unless that file exists. A failure is only logged, because the
     /// caller's reaction to the contradiction must not depend on a file.
-    pub(crate) fn keep(&self, kind: &str, about: &str, text: &str) {
-        let path = self.folder.join(format!("{kind}-{about}.txt"));
+    pub(crate) fn save(&self, kind: &str, label: &str, text: &str) {
+        let path = self.folder.join(format!("{kind}-{label}.txt"));
         if path.exists() {
             return;
         }
-        let rooms = rooms(kind, about);
-        if !self.take(&rooms) {
+        let limits = limits_for(kind, label);
+        if !self.reserve(&limits) {
             tracing::debug!(
                 kind,
-                about,
+                about = label,
                 "the limit for this kind of evidence is reached"
             );
             return;
         }
-        self.counted.increment();
-        let kept = blocking::in_place(|| {
+        self.counter.increment();
+        let result = blocking::in_place(|| {
             std::fs::create_dir_all(&self.folder).map_err(|error| error.to_string())?;
             store::write_durably(&path, text.as_bytes()).map_err(|error| error.to_string())
         });
-        match kept {
+        match result {
             Ok(()) => tracing::error!(evidence = %path.display(), "two views of the log differ"),
             Err(error) => {
-                self.give_back(&rooms);
+                self.release(&limits);
                 tracing::error!(error, text, "evidence could not be saved");
             }
         }
     }
 
     /// Counts a file towards each of these limits, if at least one of them is not reached.
-    fn take(&self, rooms: &[FileLimit]) -> bool {
+    fn reserve(&self, limits: &[FileLimit]) -> bool {
         let mut written = self.written();
-        let free =
-            |room: &FileLimit| written.get(&room.name).copied().unwrap_or_default() < room.places;
-        if !rooms.iter().any(free) {
+        let has_space = |limit: &FileLimit| {
+            written.get(&limit.name).copied().unwrap_or_default() < limit.max_files
+        };
+        if !limits.iter().any(has_space) {
             return false;
         }
-        for FileLimit { name, .. } in rooms {
-            let taken = written.entry(name.clone()).or_default();
-            *taken = taken.saturating_add(1);
+        for FileLimit { name, .. } in limits {
+            let count = written.entry(name.clone()).or_default();
+            *count = count.saturating_add(1);
         }
         true
     }
 
-    fn give_back(&self, rooms: &[FileLimit]) {
+    fn release(&self, limits: &[FileLimit]) {
         let mut written = self.written();
-        for room in rooms {
-            if let Some(taken) = written.get_mut(&room.name) {
-                *taken = taken.saturating_sub(1);
+        for limit in limits {
+            if let Some(count) = written.get_mut(&limit.name) {
+                *count = count.saturating_sub(1);
             }
         }
     }
@@ -104,24 +105,25 @@ impl Evidence {
 #[derive(Debug)]
 struct FileLimit {
     name: String,
-    places: usize,
+    max_files: usize,
 }
 
 /// The limits that a file counts towards. A node whose id has a hyphen has one limit for each part of the id.
-fn rooms(kind: &str, about: &str) -> Vec<FileLimit> {
-    let who = match about.split_once('-') {
-        Some((_size, who)) if kind == SPLIT_VIEW => who,
+fn limits_for(kind: &str, label: &str) -> Vec<FileLimit> {
+    let signers = match label.split_once('-') {
+        Some((_size, signers)) if kind == SPLIT_VIEW => signers,
         Some(_) | None => {
             return vec![FileLimit {
                 name: kind.to_owned(),
-                places: OF_A_KIND,
+                max_files: MAX_PER_KIND,
             }];
         }
     };
-    who.split('-')
+    signers
+        .split('-')
         .map(|node| FileLimit {
             name: format!("{kind}-{node}"),
-            places: OF_A_NODE,
+            max_files: MAX_PER_NODE,
         })
         .collect()
 }
@@ -141,13 +143,13 @@ mod tests {
             version: "0.0.0",
         };
         let metrics = Metrics::new(names).unwrap();
-        let counted = metrics.split_view_evidence.clone();
-        let evidence = Evidence::new(folder.path().join("evidence"), counted);
+        let counter = metrics.split_view_evidence.clone();
+        let evidence = Evidence::new(folder.path().join("evidence"), counter);
         (folder, metrics, evidence)
     }
 
     /// The number of files in the folder whose names begin with `beginning`.
-    fn kept(evidence: &Evidence, beginning: &str) -> usize {
+    fn result(evidence: &Evidence, beginning: &str) -> usize {
         let files = std::fs::read_dir(&evidence.folder).unwrap();
         let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
         names.filter(|name| name.starts_with(beginning)).count()
@@ -157,10 +159,10 @@ mod tests {
     fn one_contradiction_is_kept_once() {
         let (_folder, metrics, evidence) = open();
         for text in ["first", "second"] {
-            evidence.keep("mismatch", "2-40", text);
+            evidence.save("mismatch", "2-40", text);
         }
-        let kept = std::fs::read_to_string(evidence.folder.join("mismatch-2-40.txt"));
-        assert_eq!(kept.unwrap(), "first");
+        let result = std::fs::read_to_string(evidence.folder.join("mismatch-2-40.txt"));
+        assert_eq!(result.unwrap(), "first");
         assert_eq!(metrics.split_view_evidence.value(), 1);
     }
 
@@ -169,11 +171,11 @@ mod tests {
     fn no_number_of_wrong_questions_takes_the_room_of_a_split_view() {
         let (_folder, _metrics, evidence) = open();
         for size in 0..300 {
-            evidence.keep("mismatch", &format!("2-{size}"), "a question");
+            evidence.save("mismatch", &format!("2-{size}"), "a question");
         }
-        evidence.keep("split-view", "300-n2", "two histories");
-        assert_eq!(kept(&evidence, "split-view"), 1);
-        assert_eq!(kept(&evidence, "mismatch"), OF_A_KIND);
+        evidence.save("split-view", "300-n2", "two histories");
+        assert_eq!(result(&evidence, "split-view"), 1);
+        assert_eq!(result(&evidence, "mismatch"), MAX_PER_KIND);
     }
 
     /// A node that signs two histories at every size cannot prevent it either, nor can contradictions without a named
@@ -182,14 +184,14 @@ mod tests {
     fn the_first_accused_node_is_named_by_a_file() {
         let (_folder, _metrics, evidence) = open();
         for size in 0..300 {
-            evidence.keep("split-view", &size.to_string(), "one side lies");
-            evidence.keep("split-view", &format!("{size}-n2"), "two histories");
-            evidence.keep("split-view", &format!("{size}-n2-n4"), "two histories");
+            evidence.save("split-view", &size.to_string(), "one side lies");
+            evidence.save("split-view", &format!("{size}-n2"), "two histories");
+            evidence.save("split-view", &format!("{size}-n2-n4"), "two histories");
         }
-        evidence.keep("split-view", "7-n1-n2", "two histories");
-        assert_eq!(kept(&evidence, "split-view-7-n1-n2"), 1);
-        let all = kept(&evidence, "split-view");
-        assert!(all <= OF_A_KIND + 3 * OF_A_NODE, "{all}");
+        evidence.save("split-view", "7-n1-n2", "two histories");
+        assert_eq!(result(&evidence, "split-view-7-n1-n2"), 1);
+        let all = result(&evidence, "split-view");
+        assert!(all <= MAX_PER_KIND + 3 * MAX_PER_NODE, "{all}");
     }
 
     #[test]
@@ -197,10 +199,10 @@ mod tests {
         let (_folder, _metrics, evidence) = open();
         std::fs::write(&evidence.folder, "no folder").unwrap();
         for size in 0..100 {
-            evidence.keep("split-view", &format!("{size}-n2"), "two histories");
+            evidence.save("split-view", &format!("{size}-n2"), "two histories");
         }
         std::fs::remove_file(&evidence.folder).unwrap();
-        evidence.keep("split-view", "100-n2", "two histories");
-        assert_eq!(kept(&evidence, "split-view"), 1);
+        evidence.save("split-view", "100-n2", "two histories");
+        assert_eq!(result(&evidence, "split-view"), 1);
     }
 }

@@ -19,11 +19,11 @@ use tokio::task::JoinSet;
 use witness::gossip::{Comparison, Stand, StateComparison};
 
 use crate::cosigning::active_manifest::ActiveManifest;
-use crate::cosigning::checkpoints::{KeepError, KeepResult};
+use crate::cosigning::checkpoints::{InsertError, InsertResult};
 use crate::cosigning::heads;
 use crate::cosigning::old_copy;
 use crate::cosigning::state_digests;
-use crate::cosigning::state_digests::EqualAt;
+use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
 use crate::orders::{freeze, rule_level};
 use crate::process::tasks::every;
@@ -39,7 +39,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         tick.tick().await;
         complete_deferred(&core);
         core.replica
-            .read_status(|it| core.peer_records.hear_stored(it));
+            .read_status(|it| core.peer_records.record_stored(it));
         round(&core).await;
         // If the state cannot be read, the read itself ends the node.
         drop(rule_level::raise_when_due(&core).await);
@@ -47,43 +47,44 @@ pub(crate) async fn run(core: Arc<Core>) {
 }
 
 /// Exchanges information with all other nodes concurrently. Returns whether the states were equal, for each node.
-pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, EqualAt> {
-    let mut found = BTreeMap::new();
-    let Ok(news) = core.read_here(news) else {
-        return found;
+pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
+    let mut matches = BTreeMap::new();
+    let Ok(own_report) = core.read_here(own_report) else {
+        return matches;
     };
-    let newest = news.digests.unwrap_or_default();
+    let newest = own_report.digests.unwrap_or_default();
     let request = GossipRequest {
-        signed: news.signed,
-        published: news.published,
-        completed: news.completed,
-        digests: Some(state_digests::of_leaves(&newest)),
-        clock_unix_seconds: news.clock_unix_seconds,
-        freeze: news.freeze,
-        work: news.work,
-        excluded: news.excluded,
-        rule_level: news.rule_level,
+        signed: own_report.signed,
+        published: own_report.published,
+        completed: own_report.completed,
+        digests: Some(state_digests::leaf_digest_only(&newest)),
+        clock_unix_seconds: own_report.clock_unix_seconds,
+        freeze: own_report.freeze,
+        work: own_report.work,
+        excluded: own_report.excluded,
+        rule_level: own_report.rule_level,
         compare_at: vec![state_digests::position(&newest)],
     };
-    let mut asked = JoinSet::new();
-    for (peer, _) in core.others() {
+    let mut calls = JoinSet::new();
+    for (peer, _) in core.other_members() {
         let (core, mut request) = (Arc::clone(core), request.clone());
         let open = state_digests::open_positions(&core, peer);
         request.compare_at.extend(open);
-        asked.spawn(async move {
+        calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
-                Ok(told) => {
-                    core.observed().answered(core.uptime());
-                    hear_presence(&core, peer, &told);
-                    let is_new = !core.observed().was_confirmed();
+                Ok(peer_report) => {
+                    core.observations().record_answer(core.uptime());
+                    record_presence(&core, peer, &peer_report);
+                    let is_new = !core.observations().was_confirmed();
                     let disk = &core.disk;
                     if is_new
                         && let Some(reason) =
-                            old_copy::evidence(&disk.cosigner, &disk.log, &disk.state, &told)
+                            old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &peer_report)
                     {
-                        shut_out(&core, &reason);
+                        exclude(&core, &reason);
                     }
-                    let equal = core.read_here(|core, tables| compare(core, tables, peer, told));
+                    let equal =
+                        core.read_here(|core, tables| compare(core, tables, peer, peer_report));
                     // If the state cannot be read, the read itself ends the node.
                     Some((peer, equal.ok()?))
                 }
@@ -95,14 +96,14 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, EqualAt> {
         });
     }
     // Each request has a deadline that is shorter than the time between two rounds.
-    while let Some(heard) = asked.join_next().await {
-        found.extend(heard.ok().flatten());
+    while let Some(result) = calls.join_next().await {
+        matches.extend(result.ok().flatten());
     }
-    found
+    matches
 }
 
 /// The information that this node sends to every peer.
-fn news(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault> {
+fn own_report(core: &Core, tables: &FrozenTables<'_>) -> Result<GossipResponse, Fault> {
     let bytes = |signed: &SignedCheckpoint| Bytes::from(signed.to_bytes());
     let (cosigner, checkpoints) = (&core.disk.cosigner, &core.disk.checkpoints);
     let signed = cosigner.last_signed();
@@ -137,7 +138,7 @@ pub(crate) fn answer(
     request: GossipRequest,
 ) -> BoxFuture<'static, Result<GossipResponse, ReadError>> {
     let compare_at = request.compare_at;
-    let told = GossipResponse {
+    let peer_report = GossipResponse {
         digests: request.digests,
         clock_unix_seconds: request.clock_unix_seconds,
         signed: request.signed,
@@ -149,43 +150,49 @@ pub(crate) fn answer(
         rule_level: request.rule_level,
         ..GossipResponse::default()
     };
-    let is_starting = told.digests.is_none();
+    let is_starting = peer_report.digests.is_none();
     core.replica
-        .read_status(|it| core.peer_records.hear_stored(it));
-    core.observed().called(core.uptime());
-    hear_presence(core, from, &told);
+        .read_status(|it| core.peer_records.record_stored(it));
+    core.observations().record_call(core.uptime());
+    record_presence(core, from, &peer_report);
     core.read_tables(ReadFor::Node, move |core, tables| {
-        compare(core, tables, from, told)?;
-        let mut news = news(core, tables)?;
+        compare(core, tables, from, peer_report)?;
+        let mut own_report = own_report(core, tables)?;
         let view = &View::new(tables);
         if is_starting
             && let Some(active) = core.manifests.at(view, view.tree_size()?)?
             && let Some(line) = active.node(from)
         {
             let checkpoints = &core.disk.checkpoints;
-            core.peer_records.search(from, &line.cosigner, checkpoints);
+            core.peer_records
+                .find_signature(from, &line.cosigner, checkpoints);
         }
-        core.peer_records.tell(from, &mut news);
+        core.peer_records.fill_response(from, &mut own_report);
         if compare_at.is_empty() {
             // The request comes from an earlier release.
-            news.digests = news.digests.as_ref().map(state_digests::of_leaves);
+            own_report.digests = own_report
+                .digests
+                .as_ref()
+                .map(state_digests::leaf_digest_only);
         }
-        news.compared = state_digests::answers(core, tables, compare_at)?;
-        Ok(news)
+        own_report.compared = state_digests::answers(core, tables, compare_at)?;
+        Ok(own_report)
     })
 }
 
 /// Whether a freeze would stop this build from starting again.
 fn is_excluded(core: &Core) -> bool {
-    core.disk.freeze.admits(crate::build()).is_err()
+    core.disk.freeze.check_build(crate::build()).is_err()
 }
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
-fn hear_presence(core: &Core, from: u64, told: &GossipResponse) {
-    core.observed().hear_work(from, told.work);
-    core.observed().hear_excluded(from, told.excluded);
-    core.hear_rule_level(from, told.rule_level);
-    core.hear_clock(from, UnixSeconds::new(told.clock_unix_seconds));
+fn record_presence(core: &Core, from: u64, peer_report: &GossipResponse) {
+    core.observations()
+        .record_work_support(from, peer_report.work);
+    core.observations()
+        .record_excluded(from, peer_report.excluded);
+    core.record_rule_level(from, peer_report.rule_level);
+    core.record_clock(from, UnixSeconds::new(peer_report.clock_unix_seconds));
 }
 
 /// Compares a peer's heads and digests with this node's, and acts on differences.
@@ -193,31 +200,31 @@ fn compare(
     core: &Core,
     tables: &FrozenTables<'_>,
     from: u64,
-    told: GossipResponse,
-) -> Result<EqualAt, Fault> {
+    peer_report: GossipResponse,
+) -> Result<DigestMatches, Fault> {
     let view = &View::new(tables);
     // These heads were larger than this node's tree when they arrived.
     let due = core.gossip().due(view.tree_size()?);
     for head in &due {
-        heads::weigh(core, view, head)?;
+        heads::evaluate(core, view, head)?;
     }
-    for published in [&told.completed, &told.published] {
+    for published in [&peer_report.completed, &peer_report.published] {
         if !published.is_empty() {
-            learn_published(core, view, from, published)?;
+            receive_published(core, view, from, published)?;
         }
     }
-    let digests = told.digests.into_iter().chain(told.compared);
+    let digests = peer_report.digests.into_iter().chain(peer_report.compared);
     let equal = state_digests::compare(core, tables, digests)?;
-    let head = compare_signed(core, view, from, &told.signed)?;
+    let head = compare_signed(core, view, from, &peer_report.signed)?;
     let now = core.uptime();
     let states = core.gossip().exchange(from, &equal, head, now);
-    conclude(core, view, from, states)?;
-    freeze::hear(core, view, from, &told.freeze)?;
+    handle_comparison(core, view, from, states)?;
+    freeze::receive(core, view, from, &peer_report.freeze)?;
     Ok(equal)
 }
 
 /// Keeps a published checkpoint from another node, after checking that it is one.
-pub(crate) fn learn_published<T: Tables>(
+pub(crate) fn receive_published<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     from: u64,
@@ -227,7 +234,7 @@ pub(crate) fn learn_published<T: Tables>(
         tracing::warn!(peer = from, "a peer published an invalid checkpoint");
         return Ok(());
     };
-    if !learn(core, view, signed)? {
+    if !receive_checkpoint(core, view, signed)? {
         tracing::warn!(
             peer = from,
             "a peer published a checkpoint that too few have cosigned"
@@ -240,10 +247,10 @@ pub(crate) fn learn_published<T: Tables>(
 /// publish the same checkpoint a moment later.
 pub(crate) async fn complete(
     core: Arc<Core>,
-    asked: Bytes,
+    request: Bytes,
     own_line: oneshot::Receiver<SignatureLine>,
 ) {
-    let Ok(signed) = SignedCheckpoint::parse(&asked) else {
+    let Ok(signed) = SignedCheckpoint::parse(&request) else {
         return;
     };
     // The other lines are verified and remembered while this node's own line waits for the disk.
@@ -253,58 +260,58 @@ pub(crate) async fn complete(
     if let Ok(line) = own_line.await {
         let signed = signed.with_line(line);
         // If the state cannot be read, the read itself ends the node.
-        drop(core.read_here(|core, tables| learn(core, &View::new(tables), signed)));
+        drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
     }
 }
 
 /// Completes the last request that this node has signed, unless a checkpoint has followed it.
 fn complete_deferred(core: &Core) {
-    if let Some((asked, line)) = core.completions.take_deferred()
-        && let Ok(signed) = SignedCheckpoint::parse(&asked)
+    if let Some((request, line)) = core.completions.take_deferred()
+        && let Ok(signed) = SignedCheckpoint::parse(&request)
         && signed.checkpoint().size > core.disk.checkpoints.newest_size()
     {
         let signed = signed.with_line(line);
         // If the state cannot be read, the read itself ends the node.
-        drop(core.read_here(|core, tables| learn(core, &View::new(tables), signed)));
+        drop(core.read_here(|core, tables| receive_checkpoint(core, &View::new(tables), signed)));
     }
 }
 
 /// Keeps a checkpoint if enough nodes have signed it. Returns false if too few have.
-fn learn<T: Tables>(
+fn receive_checkpoint<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     signed: SignedCheckpoint,
 ) -> Result<bool, Fault> {
     let (size, root) = (signed.checkpoint().size, signed.checkpoint().root);
-    let known = core.disk.checkpoints.of_size(size).unwrap_or_default();
+    let known = core.disk.checkpoints.at_size(size).unwrap_or_default();
     if known.is_some_and(|known| known == signed) {
         return Ok(true);
     }
     let Some(active) = core.manifests.at(view, size)? else {
         return Ok(true);
     };
-    if !active.receipted(&signed) {
+    if !active.has_quorum(&signed) {
         return Ok(false);
     }
-    let remembered = core.disk.cosigner.last_size();
-    if remembered < size && active.bears(&signed, core.disk.cosigner.verifier()) {
-        shut_out(core, &old_copy::forgotten(size, remembered));
+    let last_signed = core.disk.cosigner.last_size();
+    if last_signed < size && active.is_signed_by(&signed, core.disk.cosigner.verifier()) {
+        exclude(core, &old_copy::lost_signature_reason(size, last_signed));
         return Ok(true);
     }
-    let own = heads::own_root(view, size)?;
-    if own != Some(root) {
-        heads::weigh(core, view, &signed)?;
+    let own_root = heads::own_root(view, size)?;
+    if own_root != Some(root) {
+        heads::evaluate(core, view, &signed)?;
     }
-    if own.is_none_or(|own| own == root) {
-        keep(core, view, &active, signed)?;
+    if own_root.is_none_or(|own_root| own_root == root) {
+        store_checkpoint(core, view, &active, signed)?;
     }
     Ok(true)
 }
 
 /// Ends this node for good, because its directory is an old copy.
-fn shut_out(core: &Core, reason: &str) {
+fn exclude(core: &Core, reason: &str) {
     core.stop_cosigning(StopKind::MemoryLost, reason);
-    core.fatal.set(core.disk.admitted.shut_out(reason));
+    core.fatal.set(core.disk.admitted.exclude(reason));
 }
 
 /// Publishes a checkpoint that satisfies the receipt policy. Returns whether it was new.
@@ -313,52 +320,53 @@ pub(crate) fn publish(
     active: &Arc<ActiveManifest>,
     signed: SignedCheckpoint,
 ) -> bool {
-    let keeping = core.read_here(|core, tables| keep(core, &View::new(tables), active, signed));
-    keeping.unwrap_or(false)
+    let result =
+        core.read_here(|core, tables| store_checkpoint(core, &View::new(tables), active, signed));
+    result.unwrap_or(false)
 }
 
 /// Saves a checkpoint with the lines of keys that the manifest names. Returns whether it was new.
-fn keep<T: Tables>(
+fn store_checkpoint<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     active: &ActiveManifest,
     signed: SignedCheckpoint,
 ) -> Result<bool, Fault> {
-    let signed = active.only_named(signed);
+    let signed = active.retain_known_lines(signed);
     let checkpoints = &core.disk.checkpoints;
-    match checkpoints.keep(signed.clone(), |merged| active.grade(merged)) {
-        Ok(KeepResult::Added) => {
-            core.observed().published = Some(core.uptime());
+    match checkpoints.insert(signed.clone(), |merged| active.grade(merged)) {
+        Ok(InsertResult::Added) => {
+            core.observations().published = Some(core.uptime());
             Ok(true)
         }
-        Ok(KeepResult::Known) => Ok(false),
-        Err(KeepError::Contradiction { size }) => {
+        Ok(InsertResult::Known) => Ok(false),
+        Err(InsertError::Contradiction { size }) => {
             core.metrics.root_mismatch.increment();
-            let known = checkpoints.of_size(size).unwrap_or_else(|error| {
+            let known = checkpoints.at_size(size).unwrap_or_else(|error| {
                 tracing::error!(%error, "the published checkpoints cannot be read");
                 None
             });
             let mut both = known.iter().chain([&signed]);
-            let weighed = both.try_for_each(|head| heads::weigh(core, view, head).map(drop));
+            let result = both.try_for_each(|head| heads::evaluate(core, view, head).map(drop));
             core.stop_cosigning(
                 StopKind::TwoCheckpoints,
                 "two checkpoints of one size with different roots are published",
             );
-            weighed.map(|()| false)
+            result.map(|()| false)
         }
-        Err(error @ KeepError::Disk(_)) => {
+        Err(error @ InsertError::Disk(_)) => {
             tracing::error!(%error, "a published checkpoint could not be written to disk");
-            core.disk_failed(&error);
+            core.fail_on_disk_error(&error);
             Ok(false)
         }
     }
 }
 
 /// Evaluates the tree head in a peer's request to cosign if this node has another tree.
-pub(crate) async fn hear_asked(core: Arc<Core>, from: u64, head: Bytes) {
-    let comparing = core.read(move |core, view| compare_signed(core, view, from, &head));
+pub(crate) async fn compare_request(core: Arc<Core>, from: u64, head: Bytes) {
+    let comparison = core.read(move |core, view| compare_signed(core, view, from, &head));
     // If the state cannot be read, the read itself ends the node.
-    drop(comparing.await);
+    drop(comparison.await);
 }
 
 /// Compares a tree head that a peer has signed with this node's tree.
@@ -375,20 +383,20 @@ fn compare_signed<T: Tables>(
         return Ok(None);
     };
     let node = active.node(from);
-    if !node.is_some_and(|line| active.bears(&signed, &line.cosigner)) {
+    if !node.is_some_and(|line| active.is_signed_by(&signed, &line.cosigner)) {
         tracing::warn!(
             peer = from,
             "a peer shows a tree head that it has not signed"
         );
         return Ok(None);
     }
-    core.peer_records.hear_signed(from, &signed);
-    let heard = heads::weigh(core, view, &signed)?;
-    Ok(heard.and_then(|heard| heard.own))
+    core.peer_records.record_signed(from, &signed);
+    let finding = heads::evaluate(core, view, &signed)?;
+    Ok(finding.and_then(|finding| finding.own))
 }
 
 /// Acts on a comparison of states. This node stops cosigning if a majority has another state.
-fn conclude<T: Tables>(
+fn handle_comparison<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     from: u64,
@@ -396,19 +404,19 @@ fn conclude<T: Tables>(
 ) -> Result<(), Fault> {
     match states {
         StateComparison::Nothing | StateComparison::Agrees => return Ok(()),
-        StateComparison::Unconfirmed(place) => {
+        StateComparison::Unconfirmed(position) => {
             tracing::info!(
                 peer = from,
-                ?place,
+                place = ?position,
                 "a peer's state differs; it is compared again"
             );
             return Ok(());
         }
-        StateComparison::Differs(place) => {
+        StateComparison::Differs(position) => {
             core.metrics.state_mismatch.increment();
             tracing::error!(
                 peer = from,
-                ?place,
+                place = ?position,
                 "a peer has another state than this node"
             );
         }
@@ -416,7 +424,7 @@ fn conclude<T: Tables>(
     let Some(active) = core.manifests.at(view, view.tree_size()?)? else {
         return Ok(());
     };
-    if core.stand(active.nodes().len()) == Stand::Outvoted {
+    if core.agreement(active.nodes().len()) == Stand::Outvoted {
         // If a signed head also contradicts this node, the state differs because the tree does.
         let (kind, reason) = if core.gossip().is_disputed() {
             (

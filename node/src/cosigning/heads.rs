@@ -13,7 +13,7 @@ use crate::cosigning::stop::StopKind;
 
 /// Evaluates one head. `None` if it proves nothing: it belongs to another log, or no active node at its size has signed
 /// it.
-pub(crate) fn weigh<T: Tables>(
+pub(crate) fn evaluate<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     head: &SignedCheckpoint,
@@ -27,17 +27,17 @@ pub(crate) fn weigh<T: Tables>(
     };
     let own = own_head(core, view, size)?;
     let keys = active.node_keys();
-    let heard = core.gossip().hear(&keys, own.as_ref(), head, core.uptime());
-    if let Some(heard) = &heard {
-        if heard.own == Some(Comparison::Differs)
-            && let Some(found) = across(core, view, &active, head)?
+    let finding = core.gossip().hear(&keys, own.as_ref(), head, core.uptime());
+    if let Some(finding) = &finding {
+        if finding.own == Some(Comparison::Differs)
+            && let Some(contradiction) = find_contradiction(core, view, &active, head)?
         {
-            core.gossip().convict(&keys, &found);
-            keep(core, &active, &found);
+            core.gossip().convict(&keys, &contradiction);
+            save_evidence(core, &active, &contradiction);
         }
-        act(core, &active, head, heard);
+        handle_finding(core, &active, head, finding);
     }
-    Ok(heard)
+    Ok(finding)
 }
 
 /// This node's own root at a size; `None` if its tree is smaller.
@@ -69,7 +69,7 @@ fn own_head<T: Tables>(
         root,
     };
     let own_line = core.disk.log_key.sign(&checkpoint.text());
-    let published = core.disk.checkpoints.of_size(size).unwrap_or_else(|error| {
+    let published = core.disk.checkpoints.at_size(size).unwrap_or_else(|error| {
         // This node's line alone is also evidence, but weaker.
         tracing::warn!(%error, "the published checkpoints cannot be read");
         None
@@ -87,17 +87,17 @@ fn own_head<T: Tables>(
 
 /// Compares a head of another tree with the newest published checkpoint that this node's tree covers. This names the
 /// nodes that signed both, although the sizes differ.
-fn across<T: Tables>(
+fn find_contradiction<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     active: &ActiveManifest,
     head: &SignedCheckpoint,
 ) -> Result<Option<Contradiction>, Fault> {
-    let (from, held) = (head.checkpoint().size, view.tree_size()?);
+    let (from, own_size) = (head.checkpoint().size, view.tree_size()?);
     let newest = core
         .disk
         .checkpoints
-        .newest_within(held)
+        .newest_within(own_size)
         .unwrap_or_else(|error| {
             tracing::warn!(%error, "the published checkpoints cannot be read");
             None
@@ -121,15 +121,16 @@ fn across<T: Tables>(
     Ok(Contradiction::across(&keys, head, beginning, &larger))
 }
 
-fn keep(core: &Core, active: &ActiveManifest, found: &Contradiction) {
-    let about = about(active, found);
-    core.evidence.keep("split-view", &about, &found.to_text());
+fn save_evidence(core: &Core, active: &ActiveManifest, contradiction: &Contradiction) {
+    let label = evidence_label(active, contradiction);
+    core.evidence
+        .save("split-view", &label, &contradiction.to_text());
 }
 
-fn act(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, heard: &Heard) {
+fn handle_finding(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, finding: &Heard) {
     let size = head.checkpoint().size;
-    if let Some(found) = &heard.contradiction {
-        keep(core, active, found);
+    if let Some(contradiction) = &finding.contradiction {
+        save_evidence(core, active, contradiction);
     }
     let own = active.node_keys();
     let own = own.iter().find(|node| node.ordinal == core.whoami.ordinal);
@@ -139,17 +140,17 @@ fn act(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, heard: &He
             "this node's own key has signed two histories: a snapshot was restored, or the key is in other hands",
         );
     }
-    if heard.own != Some(Comparison::Differs) {
+    if finding.own != Some(Comparison::Differs) {
         return;
     }
     core.metrics.root_mismatch.increment();
-    if heard.contradiction.is_none() {
+    if finding.contradiction.is_none() {
         // This node is not in the manifest, so its own signature proves nothing to others.
         let note = head.to_bytes();
         let text = String::from_utf8_lossy(&note);
-        core.evidence.keep("other-root", &size.to_string(), &text);
+        core.evidence.save("other-root", &size.to_string(), &text);
     }
-    if active.receipted(head) {
+    if active.has_quorum(head) {
         // A majority has signed a root that differs from this node's. Either this node is wrong, or an attacker has a
         // majority of the keys. There cannot be another majority for this node's root unless keys signed both, and such
         // keys do not count. In both cases this node stops signing.
@@ -157,7 +158,7 @@ fn act(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, heard: &He
             StopKind::OtherTree,
             "a majority has cosigned another root than this node computes",
         );
-    } else if core.stand(active.nodes().len()) == Stand::Outvoted {
+    } else if core.agreement(active.nodes().len()) == Stand::Outvoted {
         core.stop_cosigning(
             StopKind::OtherTree,
             "a majority of the nodes holds another tree than this one",
@@ -166,13 +167,13 @@ fn act(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, heard: &He
 }
 
 /// The size and the nodes that signed both heads, such as `40-n1`.
-fn about(active: &ActiveManifest, found: &Contradiction) -> String {
-    let signers = found.double_signers();
+fn evidence_label(active: &ActiveManifest, contradiction: &Contradiction) -> String {
+    let signers = contradiction.double_signers();
     let both = active
         .nodes()
         .iter()
         .filter(|line| signers.contains(&line.log) || signers.contains(&line.cosigner));
-    both.fold(found.size().to_string(), |about, line| {
-        format!("{about}-{}", line.id)
+    both.fold(contradiction.size().to_string(), |label, line| {
+        format!("{label}-{}", line.id)
     })
 }

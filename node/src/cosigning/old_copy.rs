@@ -17,7 +17,7 @@ use crate::cosigning::cosigner::Cosigner;
 use crate::process::lock;
 
 /// How many published checkpoints are searched for the signature of a node that starts.
-const MOST_SEARCHED: usize = 10_000;
+const MAX_SEARCHED: usize = 10_000;
 
 /// What the other nodes had, by their ordinals. It outlasts a change of leader, but not this process.
 #[derive(Debug, Default)]
@@ -33,28 +33,28 @@ struct PeerRecord {
 
 impl PeerRecords {
     /// Records a tree head that `peer` has signed.
-    pub(crate) fn hear_signed(&self, peer: u64, signed: &SignedCheckpoint) {
+    pub(crate) fn record_signed(&self, peer: u64, signed: &SignedCheckpoint) {
         let mut records = lock(&self.0);
-        let known = &mut records.entry(peer).or_default().signed;
-        if known.as_ref().map(|it| it.checkpoint().size) < Some(signed.checkpoint().size) {
-            *known = Some(signed.clone());
+        let largest = &mut records.entry(peer).or_default().signed;
+        if largest.as_ref().map(|it| it.checkpoint().size) < Some(signed.checkpoint().size) {
+            *largest = Some(signed.clone());
         }
     }
 
     /// Records the newest published checkpoint with a line of `key`. This node may have restarted since it came.
-    pub(crate) fn search(&self, peer: u64, key: &VerifierKey, checkpoints: &Checkpoints) {
+    pub(crate) fn find_signature(&self, peer: u64, key: &VerifierKey, checkpoints: &Checkpoints) {
         let below = |size: u64| {
             let size = TreeSize::new(size.checked_sub(1)?);
             checkpoints.newest_within(size).ok()?
         };
         let all = std::iter::successors(below(u64::MAX), |it| below(it.checkpoint().size.get()));
-        if let Some(signed) = all.take(MOST_SEARCHED).find(|it| it.line_of(key).is_some()) {
-            self.hear_signed(peer, &signed);
+        if let Some(signed) = all.take(MAX_SEARCHED).find(|it| it.line_of(key).is_some()) {
+            self.record_signed(peer, &signed);
         }
     }
 
     /// Records what the followers have acknowledged, if this node leads.
-    pub(crate) fn hear_stored(&self, status: &ReplicaStatus) {
+    pub(crate) fn record_stored(&self, status: &ReplicaStatus) {
         let mut records = lock(&self.0);
         for (peer, matched) in &status.matched {
             let stored = &mut records.entry(*peer).or_default().stored;
@@ -63,7 +63,7 @@ impl PeerRecords {
     }
 
     /// Adds the record of `peer` to the answer for it.
-    pub(crate) fn tell(&self, peer: u64, answer: &mut GossipResponse) {
+    pub(crate) fn fill_response(&self, peer: u64, answer: &mut GossipResponse) {
         if let Some(PeerRecord { signed, stored }) = lock(&self.0).get(&peer) {
             let signed = signed.as_ref().map(SignedCheckpoint::to_bytes);
             answer.caller_signed = signed.unwrap_or_default().into();
@@ -76,28 +76,29 @@ impl PeerRecords {
 ///
 /// No signature proves what a node has stored. Ask only until a leader has confirmed this node's state, so that one
 /// faulty node cannot end a running one.
-pub(crate) fn evidence(
+pub(crate) fn detect(
     cosigner: &Cosigner,
     log: &Arc<LogDb>,
     state: &RocksState,
     answer: &GossipResponse,
 ) -> Option<String> {
-    let (key, remembered) = (cosigner.verifier(), cosigner.last_size());
+    let (key, last_signed) = (cosigner.verifier(), cosigner.last_size());
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
         && let (head, Some(line)) = (signed.checkpoint(), signed.line_of(key))
-        && remembered < head.size
+        && last_signed < head.size
         && key.signs_checkpoint(head, line)
     {
-        return Some(forgotten(head.size, remembered));
+        return Some(lost_signature_reason(head.size, last_signed));
     }
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
-    let own = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
-    let told = answer.caller_stored;
-    (log.recovery() == Recovery::Clean && own < told)
-        .then(|| format!("it has acknowledged log entry {told}, and its log ends at {own}"))
+    let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
+    let acknowledged = answer.caller_stored;
+    (log.recovery() == Recovery::Clean && own_end < acknowledged).then(|| {
+        format!("it has acknowledged log entry {acknowledged}, and its log ends at {own_end}")
+    })
 }
 
 /// The reason if a node has signed more than its files record. It writes to disk what it signs before it signs it.
-pub(crate) fn forgotten(signed: TreeSize, remembered: TreeSize) -> String {
-    format!("it has signed a tree of {signed} leaves and remembers one of {remembered}")
+pub(crate) fn lost_signature_reason(signed: TreeSize, last_signed: TreeSize) -> String {
+    format!("it has signed a tree of {signed} leaves and remembers one of {last_signed}")
 }

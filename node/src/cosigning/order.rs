@@ -11,20 +11,20 @@ use witness::gossip::{Place, Stand};
 
 use crate::Core;
 use crate::cosigning::gossip;
-use crate::cosigning::state_digests::EqualAt;
-use crate::front::TurnedAway;
-use crate::orders::{NotDone, OrderRefusal};
+use crate::cosigning::state_digests::DigestMatches;
+use crate::front::CallRejection;
+use crate::orders::{OrderError, OrderRefusal};
 use crate::process::blocking;
 
 /// How long it may take to compare the state with a majority. This allows for several rounds, and is shorter than an
 /// administrator's program waits for an answer.
-const PATIENCE: Duration = Duration::from_secs(8);
+const TIMEOUT: Duration = Duration::from_secs(8);
 
 /// The pause between two comparisons.
 const PAUSE: Duration = Duration::from_millis(250);
 
 /// Resumes cosigning on this node if its state equals that of a majority.
-pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
+pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), OrderError> {
     let Some(stop) = core.disk.cosigner.stopped() else {
         return Err(OrderRefusal::new(
             "cosigns",
@@ -33,7 +33,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
         )
         .into());
     };
-    if !stop.kind.is_lifted() {
+    if !stop.kind.is_liftable() {
         return Err(OrderRefusal::new(
             "not_lifted",
             format!(
@@ -56,7 +56,7 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
             .into());
         }
         Err(error) => {
-            core.disk_failed(&error);
+            core.fail_on_disk_error(&error);
             let what = "that it cosigns again could not be saved on this node's disk";
             return Err(Status::internal(what).into());
         }
@@ -68,28 +68,29 @@ pub(crate) async fn resume(core: &Arc<Core>) -> Result<(), NotDone> {
 
 /// Compares the state with the other nodes' until a majority of the manifest's nodes is known to have the same state.
 /// This node counts towards the majority.
-async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
-    let deadline = Instant::now() + PATIENCE;
+async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let Some(active) = core.active_manifest_now()? else {
-            return Err(TurnedAway::NoElection.into());
+            return Err(CallRejection::NoElection.into());
         };
         let nodes = active.nodes();
         let compared = gossip::round(core).await;
-        let is_named = |peer: &u64| nodes.iter().any(|node| node.ordinal == *peer);
+        let is_listed = |peer: &u64| nodes.iter().any(|node| node.ordinal == *peer);
         let compared = compared
             .iter()
-            .filter(|(peer, equal)| is_named(peer) && has_compared(equal));
-        let (compared, same) = compared.fold((0_usize, 0_usize), |(compared, same), (_, equal)| {
-            let is_same = equal.values().all(|equal| *equal);
-            (
-                compared.saturating_add(1),
-                same.saturating_add(is_same.into()),
-            )
-        });
-        match core.stand(nodes.len()) {
+            .filter(|(peer, equal)| is_listed(peer) && has_compared(equal));
+        let (compared, equal_count) =
+            compared.fold((0_usize, 0_usize), |(compared, equal_count), (_, equal)| {
+                let is_same = equal.values().all(|equal| *equal);
+                (
+                    compared.saturating_add(1),
+                    equal_count.saturating_add(is_same.into()),
+                )
+            });
+        match core.agreement(nodes.len()) {
             // This node itself completes the majority.
-            Stand::Sound if same >= nodes.len() / 2 => return Ok(()),
+            Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
             Stand::Outvoted => {
                 return Err(OrderRefusal::new(
                     "still_differs",
@@ -104,7 +105,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
             return Err(OrderRefusal::new(
                 "not_compared",
                 format!(
-                    "its state could be compared with {compared} of the {} other nodes, and {same} of them have the same",
+                    "its state could be compared with {compared} of the {} other nodes, and {equal_count} of them have the same",
                     nodes.len().saturating_sub(1),
                 ),
                 "start the other nodes, upgrade them to this release, and give the order again",
@@ -116,6 +117,8 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), NotDone> {
 }
 
 /// Whether an exchange has compared the whole state, not only the part that follows from the leaves.
-fn has_compared(equal: &EqualAt) -> bool {
-    equal.keys().any(|place| matches!(place, Place::Entry(_)))
+fn has_compared(equal: &DigestMatches) -> bool {
+    equal
+        .keys()
+        .any(|position| matches!(position, Place::Entry(_)))
 }

@@ -28,29 +28,29 @@ const PAUSE: Duration = Duration::from_millis(200);
 const GRACE: Duration = Duration::from_millis(10);
 
 /// The cluster size at which two nodes are a majority.
-const SMALL: usize = 3;
+const SMALL_CLUSTER: usize = 3;
 
 /// Publishes for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut newest = core.disk.checkpoints.watch();
     let mut status = core.replica.watch();
-    let mut board = Transfers::default();
+    let mut transfers = Transfers::default();
     loop {
         let checkpoint = newest.borrow_and_update().clone();
         let leads = status.borrow_and_update().role == Role::Leader;
-        let offered = checkpoint.filter(|_| leads);
-        let due = offered.and_then(|checkpoint| board.offer(&core, &checkpoint));
+        let to_send = checkpoint.filter(|_| leads);
+        let due = to_send.and_then(|checkpoint| transfers.send_due(&core, &checkpoint));
         tokio::select! {
             changed = newest.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
-            Some(done) = board.sending.join_next() => board.sent(done),
+            Some(done) = transfers.sending.join_next() => transfers.finish(done),
             () = sleep_until(due.unwrap_or_else(Instant::now)), if due.is_some() => {}
         }
     }
 }
 
 /// The pause before a flush. A power failure can lose the checkpoints published in this time.
-const FLUSH: Duration = Duration::from_secs(1);
+const FLUSH_PAUSE: Duration = Duration::from_secs(1);
 
 /// Writes published checkpoints at once, and makes them durable after a pause. Nothing waits for this; `checkpoints.rs`
 /// explains why.
@@ -58,7 +58,7 @@ pub(crate) async fn flush(core: Arc<Core>) {
     let written = Notify::new();
     let writing = async {
         loop {
-            core.disk.checkpoints.kept().await;
+            core.disk.checkpoints.inserted().await;
             on_disk(&core, Checkpoints::write).await;
             written.notify_one();
         }
@@ -66,7 +66,7 @@ pub(crate) async fn flush(core: Arc<Core>) {
     let flushing = async {
         loop {
             written.notified().await;
-            sleep(FLUSH).await;
+            sleep(FLUSH_PAUSE).await;
             on_disk(&core, Checkpoints::flush).await;
         }
     };
@@ -74,10 +74,10 @@ pub(crate) async fn flush(core: Arc<Core>) {
 }
 
 async fn on_disk(core: &Arc<Core>, work: fn(&Checkpoints) -> io::Result<()>) {
-    let core_too = Arc::clone(core);
-    if let Ok(Err(error)) = blocking::run(move || work(&core_too.disk.checkpoints)).await {
+    let task_core = Arc::clone(core);
+    if let Ok(Err(error)) = blocking::run(move || work(&task_core.disk.checkpoints)).await {
         tracing::error!(%error, "the published checkpoints could not be written to disk");
-        core.disk_failed(&error);
+        core.fail_on_disk_error(&error);
     }
 }
 
@@ -89,12 +89,12 @@ struct Transfers {
     /// For each node: the oldest tree that it has not completed yet, and the end of its [`GRACE`].
     awaited: BTreeMap<u64, (TreeSize, Instant)>,
     /// The nodes whose last transfer failed.
-    unreached: BTreeSet<u64>,
+    unreachable: BTreeSet<u64>,
 }
 
 enum Delivery {
-    UnderWay,
-    Has {
+    InFlight,
+    Done {
         newest: Option<Arc<SignedCheckpoint>>,
         since: Instant,
     },
@@ -102,18 +102,22 @@ enum Delivery {
 
 impl Transfers {
     /// Sends the checkpoint to every node that is due. Returns when the next node is due.
-    fn offer(&mut self, core: &Arc<Core>, checkpoint: &Arc<SignedCheckpoint>) -> Option<Instant> {
+    fn send_due(
+        &mut self,
+        core: &Arc<Core>,
+        checkpoint: &Arc<SignedCheckpoint>,
+    ) -> Option<Instant> {
         let mut due: Option<Instant> = None;
-        let others = core.others();
-        let small = others.len() < SMALL;
+        let others = core.other_members();
+        let is_small = others.len() < SMALL_CLUSTER;
         let now = Instant::now();
         let size = checkpoint.checkpoint().size;
         // If a node is unreachable, the other could be the last survivor, so it gets every checkpoint at once.
         let all_reached = others
             .iter()
-            .all(|(peer, _)| !self.unreached.contains(peer));
+            .all(|(peer, _)| !self.unreachable.contains(peer));
         for (peer, node) in others {
-            let completed = |size| small && core.completions.has_completed(&node.name, size);
+            let completed = |size| is_small && core.completions.has_completed(&node.name, size);
             if self
                 .awaited
                 .get(&peer)
@@ -122,16 +126,16 @@ impl Transfers {
                 self.awaited.remove(&peer);
             }
             match self.nodes.get(&peer) {
-                Some(Delivery::UnderWay) => continue,
-                Some(Delivery::Has { newest, since }) => {
+                Some(Delivery::InFlight) => continue,
+                Some(Delivery::Done { newest, since }) => {
                     if newest.as_ref() == Some(checkpoint) {
                         continue;
                     }
-                    let turn = if completed(size) {
+                    let send_at = if completed(size) {
                         *since + PAUSE
-                    } else if small && core.completions.were_asked(size) {
+                    } else if is_small && core.completions.was_requested(size) {
                         self.awaited.entry(peer).or_insert((size, now + GRACE)).1
-                    } else if small
+                    } else if is_small
                         && all_reached
                         && !core.completions.has_callers(peer, core.uptime())
                     {
@@ -139,14 +143,14 @@ impl Transfers {
                     } else {
                         now
                     };
-                    if newest.is_some() && now < turn {
-                        due = Some(due.map_or(turn, |due| due.min(turn)));
+                    if newest.is_some() && now < send_at {
+                        due = Some(due.map_or(send_at, |due| due.min(send_at)));
                         continue;
                     }
                 }
                 None => {}
             }
-            self.nodes.insert(peer, Delivery::UnderWay);
+            self.nodes.insert(peer, Delivery::InFlight);
             let (core, checkpoint) = (Arc::clone(core), Arc::clone(checkpoint));
             self.sending.spawn(async move {
                 let bytes = checkpoint.to_bytes().into();
@@ -160,15 +164,18 @@ impl Transfers {
         due
     }
 
-    fn sent(&mut self, done: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>) {
+    fn finish(
+        &mut self,
+        done: Result<(u64, Option<Arc<SignedCheckpoint>>), tokio::task::JoinError>,
+    ) {
         if let Ok((peer, newest)) = done {
             if newest.is_some() {
-                self.unreached.remove(&peer);
+                self.unreachable.remove(&peer);
             } else {
-                self.unreached.insert(peer);
+                self.unreachable.insert(peer);
             }
             let since = Instant::now();
-            self.nodes.insert(peer, Delivery::Has { newest, since });
+            self.nodes.insert(peer, Delivery::Done { newest, since });
         }
     }
 }

@@ -27,7 +27,7 @@ pub(crate) enum ReceiptLookup {
 
 /// Where the log has a leaf.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum LeafPlace {
+pub(crate) enum LeafLocation {
     At(LeafIndex),
     /// The current log of a majority lacks it.
     Absent,
@@ -35,17 +35,17 @@ pub(crate) enum LeafPlace {
     NotHere,
 }
 
-/// Looks a leaf up by its hash. A caller with a receipt takes [`LeafPlace::Absent`] for a loss.
-pub(crate) async fn place_of(core: &Arc<Core>, hash: LeafHash) -> Result<LeafPlace, ReadError> {
+/// Looks a leaf up by its hash. A caller with a receipt takes [`LeafLocation::Absent`] for a loss.
+pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocation, ReadError> {
     let read = || core.read_as(ReadFor::Chair, move |_, view| view.leaf_by_hash(&hash));
     if let Some(index) = read().await? {
-        return Ok(LeafPlace::At(index));
+        return Ok(LeafLocation::At(index));
     }
-    let is_whole = core.gives_receipts() && !core.refill.is_closed();
-    if !is_whole || barrier::pass(core).await.is_err() {
-        return Ok(LeafPlace::NotHere);
+    let is_complete = core.gives_receipts() && !core.refill.is_closed();
+    if !is_complete || barrier::wait(core).await.is_err() {
+        return Ok(LeafLocation::NotHere);
     }
-    Ok(read().await?.map_or(LeafPlace::Absent, LeafPlace::At))
+    Ok(read().await?.map_or(LeafLocation::Absent, LeafLocation::At))
 }
 
 /// The receipt of a leaf, if this node can build it now. It uses the first published checkpoint that covers the leaf at
@@ -70,11 +70,11 @@ pub(crate) fn make<T: Tables>(
     let Some(entry) = view.leaf(leaf)? else {
         return Ok(ReceiptLookup::Unknown);
     };
-    let of_version = match level {
-        ReceiptLevel::Receipt => versions::shown_by(core, view, leaf, &entry)?,
+    let activation = match level {
+        ReceiptLevel::Receipt => versions::activation_checkpoint(core, view, leaf, &entry)?,
         ReceiptLevel::Final => None,
     };
-    let covering = match of_version {
+    let covering = match activation {
         Some(signed) => Ok(Some((signed.checkpoint().size, signed.to_bytes()))),
         None => core.disk.checkpoints.bytes_covering(leaf, level),
     };

@@ -22,7 +22,7 @@ use witness::gate::Asked;
 
 use crate::Core;
 use crate::cosigning::active_manifest::ActiveManifest;
-use crate::cosigning::answer::{self, Said};
+use crate::cosigning::answer::{self, CosignAnswer};
 use crate::cosigning::gossip;
 
 /// The pause after a round without a majority.
@@ -30,43 +30,43 @@ const PAUSE: Duration = Duration::from_millis(25);
 
 /// How long this node's own disk may take before the other nodes are asked without this node's line. They may then have
 /// to wait until they receive the published checkpoint.
-const OWN_FIRST: Duration = Duration::from_millis(50);
+const OWN_LINE_TIMEOUT: Duration = Duration::from_millis(50);
 
 /// For at most this many new leaves, the leader and the other nodes flush their cosignatures at the same time, so that
 /// chairs wait for one flush instead of two. Otherwise the leader signs first, and the others complete the checkpoint
 /// themselves. That saves processor time under load, and a round trip between distant machines.
-const FEW: u64 = 4;
+const MAX_PARALLEL_LEAVES: u64 = 4;
 
 /// The most unpublished rounds between distant machines: a round trip of 80 ms, divided by a flush of 5 ms.
 const OVERLAPPING_ROUNDS: usize = 16;
 
 /// How long to wait before asking about the newest tree again if there is nothing new to sign.
-const COMPLETION: Duration = Duration::from_secs(2);
+const COMPLETION_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A node's answer: its name, its key and the result.
-type Reply = (String, VerifierKey, Result<Said, String>);
+type Reply = (String, VerifierKey, Result<CosignAnswer, String>);
 
 /// The largest number of published rounds that wait for the lines of more nodes. Each ends by itself, because every
 /// request has a deadline.
-const LATE_ROUNDS: usize = 16;
+const MAX_LATE_ROUNDS: usize = 16;
 
 /// The pause between two checkpoints that are published again with the lines of more nodes. Each is written, sent and
 /// verified like a new one, and one with all lines serves every leaf before it.
-const COMPLETED: Duration = Duration::from_millis(200);
+const REPUBLISH_PAUSE: Duration = Duration::from_millis(200);
 
 /// Runs rounds for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
-    let mut late = Late::new();
+    let mut late = LateRounds::new();
     let max_open = if core.distance > 1 {
         OVERLAPPING_ROUNDS
     } else {
         1
     };
-    let (mut gathering, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
+    let (mut collecting, mut open_sizes) = (JoinSet::new(), BTreeSet::new());
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
-    let mut completion = Instant::now() + COMPLETION;
+    let mut completion = Instant::now() + COMPLETION_INTERVAL;
     loop {
         let leads = status.borrow_and_update().role == Role::Leader;
         let size = TreeSize::new(applied.borrow_and_update().tree_size);
@@ -77,21 +77,21 @@ pub(crate) async fn run(core: Arc<Core>) {
         if leads && size > newest && open_sizes.len() < max_open {
             if let Some(round) = Round::start(&core, size).await {
                 let core = Arc::clone(&core);
-                gathering.spawn(async move { (size, round.gather(&core).await) });
+                collecting.spawn(async move { (size, round.collect_quorum(&core).await) });
                 open_sizes.insert(size);
             } else {
                 sleep(PAUSE).await;
             }
-            completion = Instant::now() + COMPLETION;
+            completion = Instant::now() + COMPLETION_INTERVAL;
             continue;
         }
         let idle = leads && late.rounds.is_empty() && open_sizes.is_empty();
         tokio::select! {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
-            Some(gathered) = gathering.join_next() => {
-                let (size, round) = match gathered.map_err(JoinError::try_into_panic) {
-                    Ok(gathered) => gathered,
+            Some(result) = collecting.join_next() => {
+                let (size, round) = match result.map_err(JoinError::try_into_panic) {
+                    Ok(result) => result,
                     // The node ends if one of its tasks panics.
                     Err(Ok(panic)) => std::panic::resume_unwind(panic),
                     Err(Err(_cancelled)) => return,
@@ -104,10 +104,10 @@ pub(crate) async fn run(core: Arc<Core>) {
                 }
             }
             Some(_ended) = late.rounds.join_next() => {}
-            Some(gained) = late.lines.recv() => late.take(gained),
-            () = sleep_until(late.due), if late.gained.is_some() => {}
+            Some(extended) = late.lines.recv() => late.offer(extended),
+            () = sleep_until(late.due), if late.extended.is_some() => {}
             () = sleep_until(completion), if idle => {
-                completion = Instant::now() + COMPLETION;
+                completion = Instant::now() + COMPLETION_INTERVAL;
                 late.complete_newest(&core).await;
             }
         }
@@ -120,12 +120,12 @@ pub(crate) async fn sign_again(core: &Arc<Core>, size: TreeSize) -> bool {
 }
 
 /// Rounds that are already published. They collect the lines for the final level while the next rounds run.
-struct Late {
+struct LateRounds {
     rounds: JoinSet<()>,
     lines: UnboundedReceiver<ExtendedCheckpoint>,
     sender: UnboundedSender<ExtendedCheckpoint>,
     /// The newest checkpoint that has gained lines and was not published again yet.
-    gained: Option<ExtendedCheckpoint>,
+    extended: Option<ExtendedCheckpoint>,
     /// The earliest time to publish it.
     due: Instant,
 }
@@ -136,14 +136,14 @@ struct ExtendedCheckpoint {
     signed: SignedCheckpoint,
 }
 
-impl Late {
+impl LateRounds {
     fn new() -> Self {
         let (sender, lines) = unbounded_channel();
         Self {
             rounds: JoinSet::new(),
             lines,
             sender,
-            gained: None,
+            extended: None,
             due: Instant::now(),
         }
     }
@@ -170,13 +170,13 @@ impl Late {
     /// Lets a published round receive the answers that are still missing.
     fn wait_for_more(&mut self, core: &Arc<Core>, mut round: Round) {
         while self.rounds.try_join_next().is_some() {}
-        if self.rounds.len() >= LATE_ROUNDS {
+        if self.rounds.len() >= MAX_LATE_ROUNDS {
             return;
         }
         let (core, sender) = (Arc::clone(core), self.sender.clone());
         self.rounds.spawn(async move {
             while let Some(reply) = round.replies.join_next().await {
-                if reply.is_ok_and(|reply| round.take(&core, reply)) {
+                if reply.is_ok_and(|reply| round.add_reply(&core, reply)) {
                     let (active, signed) = (Arc::clone(&round.active), round.signed.clone());
                     // The receiver is closed once this node stops.
                     let _ = sender.send(ExtendedCheckpoint { active, signed });
@@ -187,29 +187,29 @@ impl Late {
 
     /// Publishes the checkpoint with its new lines again, if it is time.
     fn publish_due(&mut self, core: &Arc<Core>) {
-        while let Ok(gained) = self.lines.try_recv() {
-            self.take(gained);
+        while let Ok(extended) = self.lines.try_recv() {
+            self.offer(extended);
         }
         let now = Instant::now();
         if now >= self.due
-            && let Some(ExtendedCheckpoint { active, signed }) = self.gained.take()
+            && let Some(ExtendedCheckpoint { active, signed }) = self.extended.take()
         {
-            self.due = now + COMPLETED;
+            self.due = now + REPUBLISH_PAUSE;
             gossip::publish(core, &active, signed);
         }
     }
 
-    fn take(&mut self, gained: ExtendedCheckpoint) {
-        let size = |gained: &ExtendedCheckpoint| gained.signed.checkpoint().size;
-        let known = self.gained.as_ref().map(size);
-        if known <= Some(size(&gained)) {
-            self.gained = Some(gained);
+    fn offer(&mut self, extended: ExtendedCheckpoint) {
+        let size = |extended: &ExtendedCheckpoint| extended.signed.checkpoint().size;
+        let known = self.extended.as_ref().map(size);
+        if known <= Some(size(&extended)) {
+            self.extended = Some(extended);
         }
     }
 }
 
 struct Round {
-    began: Instant,
+    start_time: Instant,
     active: Arc<ActiveManifest>,
     signed: SignedCheckpoint,
     own_line: OwnLine,
@@ -226,7 +226,7 @@ enum OwnLine {
 impl Round {
     /// Asks the nodes about the tree of `size` and publishes it; `None` if it is not published.
     async fn run(core: &Arc<Core>, size: TreeSize) -> Option<Self> {
-        Self::start(core, size).await?.gather(core).await
+        Self::start(core, size).await?.collect_quorum(core).await
     }
 
     /// Asks every node of the manifest, including this one, about the tree of `size`.
@@ -240,7 +240,7 @@ impl Round {
         let (Some(active), Some(root)) = found.ok()? else {
             return None;
         };
-        if active.manifest.origin != core.whoami.origin || core.disk.retired.is() {
+        if active.manifest.origin != core.whoami.origin || core.disk.retired.is_retired() {
             return None;
         }
         let checkpoint = Checkpoint {
@@ -255,51 +255,53 @@ impl Round {
         let verified = &core.manifests.verified;
         verified.made(core.disk.log_key.verifier(), &checkpoint, &log_line);
         let mut round = Self {
-            began: Instant::now(),
+            start_time: Instant::now(),
             active,
             signed: SignedCheckpoint::new(checkpoint, log_line),
             own_line: OwnLine::NotInRequests,
             replies: JoinSet::new(),
         };
-        let new = size
+        let new_leaves = size
             .get()
             .saturating_sub(core.disk.checkpoints.newest_size().get());
-        let patience = if new <= FEW && core.distance == 1 {
+        let max_wait = if new_leaves <= MAX_PARALLEL_LEAVES && core.distance == 1 {
             Duration::ZERO
         } else {
-            OWN_FIRST
+            OWN_LINE_TIMEOUT
         };
-        round.ask_all(core, Asked { size, root }, patience).await;
+        round
+            .request_all(core, Asked { size, root }, max_wait)
+            .await;
         Some(round)
     }
 
-    /// Asks this node first, and the other nodes once it has answered or `patience` is over. If the request to the
+    /// Asks this node first, and the other nodes once it has answered or `max_wait` is over. If the request to the
     /// others contains this node's line, their own line completes a majority of three, so they need not wait for the
     /// published checkpoint.
-    async fn ask_all(&mut self, core: &Arc<Core>, asked: Asked, patience: Duration) {
+    async fn request_all(&mut self, core: &Arc<Core>, tree: Asked, max_wait: Duration) {
         let active = Arc::clone(&self.active);
         let is_own = |line: &&NodeLine| line.ordinal == core.whoami.ordinal;
         if let Some(own) = active.nodes().iter().find(is_own) {
-            let (core_too, ordinal) = (Arc::clone(core), own.ordinal);
-            let mut answering =
-                tokio::spawn(async move { answer::answer(&core_too, ordinal, asked).await });
+            let (task_core, ordinal) = (Arc::clone(core), own.ordinal);
+            let mut own_task =
+                tokio::spawn(async move { answer::answer(&task_core, ordinal, tree).await });
             let (name, key) = (own.id.to_string(), own.cosigner.clone());
             // A timeout of zero would still wait for the timer's next millisecond.
-            let first = if patience.is_zero() {
+            let first = if max_wait.is_zero() {
                 None
             } else {
-                timeout(patience, &mut answering).await.ok()
+                timeout(max_wait, &mut own_task).await.ok()
             };
             match first {
-                Some(Ok(said)) => {
-                    if self.take(core, (name, key, Ok(said))) {
+                Some(Ok(result)) => {
+                    if self.add_reply(core, (name, key, Ok(result))) {
                         self.own_line = OwnLine::InRequests;
-                        core.completions.ask(asked.size);
+                        core.completions.record_request(tree.size);
                     }
                 }
-                Some(Err(_cut_short)) => {}
+                Some(Err(_interrupted)) => {}
                 None => {
-                    let late = async { answering.await.map_err(|error| error.to_string()) };
+                    let late = async { own_task.await.map_err(|error| error.to_string()) };
                     self.replies.spawn(async { (name, key, late.await) });
                 }
             }
@@ -307,21 +309,21 @@ impl Round {
         for line in active.nodes().iter().filter(|line| !is_own(line)) {
             let (core, signed) = (Arc::clone(core), self.signed.clone());
             let (ordinal, name, key) = (line.ordinal, line.id.to_string(), line.cosigner.clone());
-            let asking = async move { (name, key, ask(&core, ordinal, &signed).await) };
-            self.replies.spawn(asking);
+            let request = async move { (name, key, request_line(&core, ordinal, &signed).await) };
+            self.replies.spawn(request);
         }
     }
 
     /// Collects lines until the receipt policy is satisfied, then publishes. `None` if all nodes have answered and it
     /// is not satisfied.
-    async fn gather(mut self, core: &Arc<Core>) -> Option<Self> {
-        while !self.active.receipted(&self.signed) {
+    async fn collect_quorum(mut self, core: &Arc<Core>) -> Option<Self> {
+        while !self.active.has_quorum(&self.signed) {
             if let Ok(reply) = self.replies.join_next().await? {
-                self.take(core, reply);
+                self.add_reply(core, reply);
             }
         }
         self.publish(core);
-        core.metrics.cosign_round.observe(self.began.elapsed());
+        core.metrics.cosign_round.observe(self.start_time.elapsed());
         Some(self)
     }
 
@@ -335,9 +337,9 @@ impl Round {
 
     /// Counts a reply. Returns true if it brought a valid line. An invalid line is never attached, because clients that
     /// know its key would reject the checkpoint.
-    fn take(&mut self, core: &Core, reply: Reply) -> bool {
-        let (name, key, said) = reply;
-        let result = match &said {
+    fn add_reply(&mut self, core: &Core, reply: Reply) -> bool {
+        let (name, key, answer) = reply;
+        let result = match &answer {
             Ok(Ok(line)) => {
                 let verified = &core.manifests.verified;
                 if verified.signs_checkpoint(&key, self.signed.checkpoint(), line) {
@@ -346,33 +348,38 @@ impl Round {
                     CosignResult::Invalid
                 }
             }
-            Ok(Err(refusal)) => counted(*refusal),
+            Ok(Err(refusal)) => metric_label(*refusal),
             Err(_lost) => CosignResult::Timeout,
         };
         core.metrics.cosignatures.increment_with(&name, result);
-        match (result, said) {
+        match (result, answer) {
             (CosignResult::Signed, Ok(Ok(line))) => {
                 if self.own_line == OwnLine::InRequests {
-                    core.completions.sign(&name, self.signed.checkpoint().size);
+                    core.completions
+                        .record_signature(&name, self.signed.checkpoint().size);
                 }
                 self.signed = self.signed.clone().with_line(line);
                 true
             }
-            (_, said) => {
-                tracing::debug!(peer = name, ?said, "no line");
+            (_, answer) => {
+                tracing::debug!(peer = name, said = ?answer, "no line");
                 false
             }
         }
     }
 }
 
-async fn ask(core: &Arc<Core>, peer: u64, signed: &SignedCheckpoint) -> Result<Said, String> {
+async fn request_line(
+    core: &Arc<Core>,
+    peer: u64,
+    signed: &SignedCheckpoint,
+) -> Result<CosignAnswer, String> {
     let response = core.peers.cosign(peer, signed).await?;
-    core.hear_clock(peer, note::UnixSeconds::new(response.clock_unix_seconds));
-    answer::said(&response).ok_or_else(|| "an invalid answer".to_owned())
+    core.record_clock(peer, note::UnixSeconds::new(response.clock_unix_seconds));
+    answer::parse_response(&response).ok_or_else(|| "an invalid answer".to_owned())
 }
 
-fn counted(refusal: Refusal) -> CosignResult {
+fn metric_label(refusal: Refusal) -> CosignResult {
     match refusal {
         Refusal::Unspecified => CosignResult::Invalid,
         Refusal::NotYet => CosignResult::NotYet,

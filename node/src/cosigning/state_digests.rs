@@ -14,10 +14,10 @@ use witness::gossip::{OPEN_PLACES, Place};
 use crate::Core;
 
 /// Whether two states are equal at each place.
-pub(crate) type EqualAt = BTreeMap<Place, bool>;
+pub(crate) type DigestMatches = BTreeMap<Place, bool>;
 
 /// The number of positions in one exchange: the requesting node's own, and those at which the two differed before.
-const MOST_POSITIONS: usize = OPEN_PLACES + 1;
+const MAX_POSITIONS: usize = OPEN_PLACES + 1;
 
 /// The digests of the current state, with their positions.
 pub(crate) fn newest(core: &Core, tables: &FrozenTables<'_>) -> Result<Digests, Fault> {
@@ -25,7 +25,7 @@ pub(crate) fn newest(core: &Core, tables: &FrozenTables<'_>) -> Result<Digests, 
         tree_size: View::new(tables).tree_size()?.get(),
         log_index: tables.applied_index()?.unwrap_or_default(),
     };
-    at(core, tables, position)
+    digests_at(core, tables, position)
 }
 
 /// The digests at the positions in another node's request, as far as this node has them.
@@ -34,9 +34,9 @@ pub(crate) fn answers(
     tables: &FrozenTables<'_>,
     positions: Vec<StatePosition>,
 ) -> Result<Vec<Digests>, Fault> {
-    let positions = positions.into_iter().take(MOST_POSITIONS);
+    let positions = positions.into_iter().take(MAX_POSITIONS);
     positions
-        .map(|position| at(core, tables, position))
+        .map(|position| digests_at(core, tables, position))
         .collect()
 }
 
@@ -50,7 +50,7 @@ pub(crate) fn position(digests: &Digests) -> StatePosition {
 
 /// Keeps only the digest of the data that follow from the leaves. An earlier release would compare the other digest
 /// with one of its own, possibly from another position, and would stop cosigning.
-pub(crate) fn of_leaves(digests: &Digests) -> Digests {
+pub(crate) fn leaf_digest_only(digests: &Digests) -> Digests {
     Digests {
         tree_size: digests.tree_size,
         leaf_digest: digests.leaf_digest.clone(),
@@ -61,7 +61,7 @@ pub(crate) fn of_leaves(digests: &Digests) -> Digests {
 /// The positions at which the state differed from `peer`'s and must be compared again.
 pub(crate) fn open_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
     let open = core.gossip().open_places(peer).into_iter();
-    open.map(|place| match place {
+    open.map(|position| match position {
         Place::Leaves(size) => StatePosition {
             tree_size: size.get(),
             log_index: 0,
@@ -78,25 +78,29 @@ pub(crate) fn compare(
     core: &Core,
     tables: &FrozenTables<'_>,
     theirs: impl Iterator<Item = Digests>,
-) -> Result<EqualAt, Fault> {
+) -> Result<DigestMatches, Fault> {
     let mut equal = BTreeMap::new();
-    for theirs in theirs.take(MOST_POSITIONS + 1) {
-        let own = at(core, tables, position(&theirs))?;
-        let leaves = Place::Leaves(TreeSize::new(own.tree_size));
-        let entry = Place::Entry(own.log_index);
-        for (place, own, theirs) in [
-            (leaves, own.leaf_digest, theirs.leaf_digest),
-            (entry, own.side_digest, theirs.side_digest),
+    for theirs in theirs.take(MAX_POSITIONS + 1) {
+        let ours = digests_at(core, tables, position(&theirs))?;
+        let leaves = Place::Leaves(TreeSize::new(ours.tree_size));
+        let entry = Place::Entry(ours.log_index);
+        for (position, ours, theirs) in [
+            (leaves, ours.leaf_digest, theirs.leaf_digest),
+            (entry, ours.side_digest, theirs.side_digest),
         ] {
-            let digests = Hash::from_slice(&own).zip(Hash::from_slice(&theirs));
-            equal.extend(digests.map(|(own, theirs)| (place, own == theirs)));
+            let digests = Hash::from_slice(&ours).zip(Hash::from_slice(&theirs));
+            equal.extend(digests.map(|(ours, theirs)| (position, ours == theirs)));
         }
     }
     Ok(equal)
 }
 
 /// This node's digests at a position. They are empty if the node has not reached it or no longer has its digest.
-fn at(core: &Core, tables: &FrozenTables<'_>, position: StatePosition) -> Result<Digests, Fault> {
+fn digests_at(
+    core: &Core,
+    tables: &FrozenTables<'_>,
+    position: StatePosition,
+) -> Result<Digests, Fault> {
     let view = View::new(tables);
     let size = TreeSize::new(position.tree_size);
     let leaves = if size == TreeSize::ZERO || size > view.tree_size()? {

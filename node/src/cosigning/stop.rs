@@ -52,13 +52,13 @@ impl CosigningStop {
     pub fn parse(text: &str) -> Self {
         let text = text.trim_end();
         let last = text.rsplit_once('\n');
-        let marked = last.and_then(|(reason, kind)| Some((reason, kind.strip_prefix("kind ")?)));
-        match marked {
+        let with_kind = last.and_then(|(reason, kind)| Some((reason, kind.strip_prefix("kind ")?)));
+        match with_kind {
             Some((reason, name)) => {
                 let kind = StopKind::parse(name).unwrap_or(StopKind::Unknown);
                 Self::new(kind, reason.trim_end())
             }
-            None => Self::new(StopKind::of_sentence(text), text),
+            None => Self::new(StopKind::from_reason(text), text),
         }
     }
 
@@ -70,7 +70,7 @@ impl CosigningStop {
 
 impl StopKind {
     /// Whether an order can lift the stop after the states were compared again.
-    pub const fn is_lifted(self) -> bool {
+    pub const fn is_liftable(self) -> bool {
         matches!(self, Self::OtherState)
     }
 
@@ -118,15 +118,15 @@ impl StopKind {
         }
     }
 
-    fn of_sentence(sentence: &str) -> Self {
-        let mut known = SENTENCES.iter();
-        let found = known.find(|(begins, _)| sentence.starts_with(begins));
+    fn from_reason(reason: &str) -> Self {
+        let mut known = LEGACY_REASONS.iter();
+        let found = known.find(|(prefix, _)| reason.starts_with(prefix));
         found.map_or(Self::Unknown, |(_, kind)| *kind)
     }
 }
 
 /// The beginnings of the reasons in earlier releases.
-const SENTENCES: [(&str, StopKind); 10] = [
+const LEGACY_REASONS: [(&str, StopKind); 10] = [
     (
         "a majority of the nodes holds another state",
         StopKind::OtherState,

@@ -31,9 +31,9 @@ const PERIOD: Duration = Duration::from_millis(250);
 const FIRST_PAUSE: Duration = Duration::from_millis(500);
 const LONGEST_PAUSE: Duration = Duration::from_secs(5);
 /// How long a witness may take to answer.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest answer that is read, in bytes. An answer is a few signature lines.
-const MAX_ANSWER: usize = 16 * 1024;
+const MAX_RESPONSE_BYTES: usize = 16 * 1024;
 
 /// The client for one outside witness.
 #[derive(Debug)]
@@ -42,18 +42,18 @@ pub(crate) struct WitnessClient {
     url: String,
     client: reqwest::Client,
     /// The size that the witness reported last. The next proof starts there.
-    seen: TreeSize,
+    witness_size: TreeSize,
     /// The largest size for which this node has verified the witness's signature.
     signed: TreeSize,
     /// Published leaves that wait for its signature.
-    waiting: Backlog,
+    backlog: Backlog,
     /// Whether the last answers suggest that the witness has signed another history.
     conflict: bool,
 }
 
 /// Why a witness did not sign.
 #[derive(Debug, thiserror::Error)]
-enum Trouble {
+enum WitnessError {
     #[error("the request failed: {0}")]
     Unreachable(#[from] reqwest::Error),
     #[error("answered {0}")]
@@ -69,14 +69,20 @@ enum Trouble {
          history of this log, a split view"
     )]
     OtherHistory(StatusCode),
-    #[error("it reports {seen} leaves, but only {published} are published")]
-    Ahead { seen: u64, published: TreeSize },
+    #[error("it reports {witness_size} leaves, but only {published} are published")]
+    Ahead {
+        witness_size: u64,
+        published: TreeSize,
+    },
     #[error("it repeatedly reports another size")]
     BehindAgain,
     #[error(
-        "it says that it saw {seen} leaves, but has signed {signed}: its memory is an older copy"
+        "it says that it saw {witness_size} leaves, but has signed {signed}: its memory is an older copy"
     )]
-    Forgetful { seen: TreeSize, signed: TreeSize },
+    RolledBack {
+        witness_size: TreeSize,
+        signed: TreeSize,
+    },
     #[error("its answer is too long")]
     TooLong,
 }
@@ -97,7 +103,7 @@ impl WitnessClient {
         let file = witness.ca.clone().unwrap_or_default();
         let unusable = |reason: String| StartError::credential("witness authority", &file, &reason);
         let mut client = reqwest::Client::builder()
-            .timeout(PATIENCE)
+            .timeout(TIMEOUT)
             .redirect(reqwest::redirect::Policy::none());
         if let Some(ca) = &witness.ca {
             let pem = std::fs::read(ca).map_err(|error| unusable(error.to_string()))?;
@@ -111,9 +117,9 @@ impl WitnessClient {
             client: client
                 .build()
                 .map_err(|error| unusable(error.to_string()))?,
-            seen: TreeSize::ZERO,
+            witness_size: TreeSize::ZERO,
             signed: TreeSize::ZERO,
-            waiting: Backlog::default(),
+            backlog: Backlog::default(),
             conflict: false,
         })
     }
@@ -129,7 +135,10 @@ impl WitnessClient {
             status.mark_unchanged();
             let wait = match checkpoint {
                 Some(newest) if core.leads() => {
-                    match self.ask(&core, &self.next(&core, newest)).await {
+                    match self
+                        .request_signature(&core, &self.next_checkpoint(&core, newest))
+                        .await
+                    {
                         Ok(RequestResult::Signed) => {
                             (pause, behind, self.conflict) = (FIRST_PAUSE, false, false);
                             Some(PERIOD)
@@ -144,17 +153,19 @@ impl WitnessClient {
                             Some(PERIOD)
                         }
                         not_signed => {
-                            self.complain(&not_signed.err().unwrap_or(Trouble::BehindAgain));
-                            let now = pause;
+                            self.log_failure(
+                                &not_signed.err().unwrap_or(WitnessError::BehindAgain),
+                            );
+                            let delay = pause;
                             pause = pause.saturating_mul(2).min(LONGEST_PAUSE);
-                            Some(now)
+                            Some(delay)
                         }
                     }
                 }
                 Some(_) | None => None,
             };
             self.measure(&core);
-            let news = if let Some(wait) = wait {
+            let change = if let Some(wait) = wait {
                 sleep(wait).await;
                 Ok(())
             } else {
@@ -164,7 +175,7 @@ impl WitnessClient {
                     changed = status.changed() => changed,
                 }
             };
-            if news.is_err() {
+            if change.is_err() {
                 return;
             }
         }
@@ -172,13 +183,13 @@ impl WitnessClient {
 
     /// Logs why a request failed. A possible split view stays reported until the witness signs: if the witness is
     /// unreachable afterwards, the contradiction remains.
-    fn complain(&mut self, trouble: &Trouble) {
-        let contradicts = matches!(trouble, Trouble::OtherHistory(_));
+    fn log_failure(&mut self, error: &WitnessError) {
+        let contradicts = matches!(error, WitnessError::OtherHistory(_));
         if contradicts && !self.conflict {
             self.conflict = true;
-            tracing::error!(witness = self.id, %trouble, "an outside witness contradicts this log");
+            tracing::error!(witness = self.id, trouble = %error, "an outside witness contradicts this log");
         } else {
-            tracing::warn!(witness = self.id, %trouble, "an outside witness has not signed");
+            tracing::warn!(witness = self.id, trouble = %error, "an outside witness has not signed");
         }
     }
 
@@ -188,9 +199,9 @@ impl WitnessClient {
         let published = core.disk.checkpoints.newest_size().get();
         let signed = self.signed.get();
         let since = if core.leads() {
-            self.waiting.look(published, signed, core.uptime())
+            self.backlog.update(published, signed, core.uptime())
         } else {
-            (self.waiting, self.conflict) = (Backlog::default(), false);
+            (self.backlog, self.conflict) = (Backlog::default(), false);
             None
         };
         let lag = since.map_or(0, |_| published.saturating_sub(signed));
@@ -200,22 +211,28 @@ impl WitnessClient {
             waiting_seconds: waited.unwrap_or_default().as_secs(),
             conflict: self.conflict,
         };
-        core.observed().witnesses.insert(self.id.clone(), witness);
-        let whole = |value| i64::try_from(value).unwrap_or(i64::MAX);
+        core.observations()
+            .witnesses
+            .insert(self.id.clone(), witness);
+        let to_gauge = |value| i64::try_from(value).unwrap_or(i64::MAX);
         let metrics = &core.metrics;
-        metrics.witness_lag.set(&self.id, whole(lag));
+        metrics.witness_lag.set(&self.id, to_gauge(lag));
         let since = core.timestamp(since);
-        metrics.witness_pending_since.set(&self.id, whole(since));
+        metrics.witness_pending_since.set(&self.id, to_gauge(since));
         let conflict = i64::from(self.conflict);
         metrics.witness_conflict.set(&self.id, conflict);
     }
 
     /// The checkpoint for the next request. Under load, the newest checkpoint seldom has all the nodes' lines that the
     /// final level needs.
-    fn next(&self, core: &Core, newest: Arc<SignedCheckpoint>) -> Arc<SignedCheckpoint> {
+    fn next_checkpoint(&self, core: &Core, newest: Arc<SignedCheckpoint>) -> Arc<SignedCheckpoint> {
         // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
-        let passed = TreeSize::new(self.seen.get().saturating_sub(1));
-        match core.disk.checkpoints.strong_above(self.signed.max(passed)) {
+        let floor = TreeSize::new(self.witness_size.get().saturating_sub(1));
+        match core
+            .disk
+            .checkpoints
+            .newest_strong_above(self.signed.max(floor))
+        {
             Ok(Some(strong)) => Arc::new(strong),
             Ok(None) => newest,
             Err(error) => {
@@ -225,49 +242,55 @@ impl WitnessClient {
         }
     }
 
-    async fn ask(
+    async fn request_signature(
         &mut self,
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
-    ) -> Result<RequestResult, Trouble> {
+    ) -> Result<RequestResult, WitnessError> {
         let size = signed.checkpoint().size;
-        let active = core.active_manifest(size).await?.ok_or(Trouble::NotNamed)?;
-        let key = active.witness(&self.id).ok_or(Trouble::NotNamed)?;
+        let active = core
+            .active_manifest(size)
+            .await?
+            .ok_or(WitnessError::NotNamed)?;
+        let key = active.witness(&self.id).ok_or(WitnessError::NotNamed)?;
         if signed.line_of(key).is_some() {
             self.signed = self.signed.max(size);
-            self.seen = self.seen.max(size);
+            self.witness_size = self.witness_size.max(size);
             return Ok(RequestResult::Nothing);
         }
         let Some(request) = self.request(core, signed).await? else {
-            let seen = std::mem::replace(&mut self.seen, TreeSize::ZERO).get();
+            let witness_size = std::mem::replace(&mut self.witness_size, TreeSize::ZERO).get();
             let published = size;
-            return Err(Trouble::Ahead { seen, published });
+            return Err(WitnessError::Ahead {
+                witness_size,
+                published,
+            });
         };
         let (status, body) = self.post(&request).await?;
         match status {
             StatusCode::OK => {
-                let line = line_of(key, signed, &body).ok_or(Trouble::NoLine)?;
-                let gained = signed.clone().with_line(line);
-                (self.seen, self.signed) = (size, size);
-                gossip::publish(core, &active, gained);
+                let line = line_of(key, signed, &body).ok_or(WitnessError::NoLine)?;
+                let extended = signed.clone().with_line(line);
+                (self.witness_size, self.signed) = (size, size);
+                gossip::publish(core, &active, extended);
                 Ok(RequestResult::Signed)
             }
             declined => {
-                self.seen = other_size(declined, &body, request.old)?;
-                self.remind(core, key).await?;
+                self.witness_size = conflict_size(declined, &body, request.old)?;
+                self.detect_rollback(core, key).await?;
                 Ok(RequestResult::Behind)
             }
         }
     }
 
-    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), Trouble> {
-        let sent = self.client.post(&self.url).body(request.to_bytes());
-        let mut response = sent.send().await?;
+    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), WitnessError> {
+        let builder = self.client.post(&self.url).body(request.to_bytes());
+        let mut response = builder.send().await?;
         let status = response.status();
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await? {
-            if body.len().saturating_add(chunk.len()) > MAX_ANSWER {
-                return Err(Trouble::TooLong);
+            if body.len().saturating_add(chunk.len()) > MAX_RESPONSE_BYTES {
+                return Err(WitnessError::TooLong);
             }
             body.extend_from_slice(&chunk);
         }
@@ -278,22 +301,28 @@ impl WitnessClient {
     /// restored from a backup could sign another history, and stops when it sees this signature. The tree that it
     /// signed last may lack a node's line and never become final. After a change of leader, this node knows only the
     /// final ones.
-    async fn remind(&self, core: &Arc<Core>, key: &VerifierKey) -> Result<(), Trouble> {
+    async fn detect_rollback(
+        &self,
+        core: &Arc<Core>,
+        key: &VerifierKey,
+    ) -> Result<(), WitnessError> {
         let checkpoints = &core.disk.checkpoints;
-        let known = [checkpoints.of_size(self.signed), checkpoints.newest_final()];
+        let known = [checkpoints.at_size(self.signed), checkpoints.newest_final()];
         let known = known.into_iter().filter_map(Result::ok).flatten();
-        let own = known
+        let signed_head = known
             .filter(|known| known.line_of(key).is_some())
             .max_by_key(|known| known.checkpoint().size);
-        let Some(own) = own.filter(|own| own.checkpoint().size > self.seen) else {
+        let Some(signed_head) =
+            signed_head.filter(|signed_head| signed_head.checkpoint().size > self.witness_size)
+        else {
             return Ok(());
         };
-        if let Some(request) = self.request(core, &own).await? {
+        if let Some(request) = self.request(core, &signed_head).await? {
             self.post(&request).await?;
         }
-        Err(Trouble::Forgetful {
-            seen: self.seen,
-            signed: own.checkpoint().size,
+        Err(WitnessError::RolledBack {
+            witness_size: self.witness_size,
+            signed: signed_head.checkpoint().size,
         })
     }
 
@@ -303,7 +332,7 @@ impl WitnessClient {
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
     ) -> Result<Option<AddCheckpoint>, ReadError> {
-        let (old, size) = (self.seen, signed.checkpoint().size);
+        let (old, size) = (self.witness_size, signed.checkpoint().size);
         if old > size {
             return Ok(None);
         }
@@ -323,17 +352,20 @@ impl WitnessClient {
 }
 
 /// The size that a witness saw last, if it refused a tree that continues one of size `old` for that reason.
-fn other_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, Trouble> {
+fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, WitnessError> {
     match status {
         StatusCode::CONFLICT => {
-            let seen = std::str::from_utf8(body).ok().map(str::trim);
-            let seen = seen.and_then(note::parse_decimal).map(TreeSize::new);
+            let witness_size = std::str::from_utf8(body).ok().map(str::trim);
+            let witness_size = witness_size
+                .and_then(note::parse_decimal)
+                .map(TreeSize::new);
             // The size from the request itself is no valid reason.
-            let seen = seen.filter(|seen| *seen != old || old == TreeSize::ZERO);
-            seen.ok_or(Trouble::OtherHistory(status))
+            let witness_size =
+                witness_size.filter(|witness_size| *witness_size != old || old == TreeSize::ZERO);
+            witness_size.ok_or(WitnessError::OtherHistory(status))
         }
-        StatusCode::UNPROCESSABLE_ENTITY => Err(Trouble::OtherHistory(status)),
-        other => Err(Trouble::Declined(other)),
+        StatusCode::UNPROCESSABLE_ENTITY => Err(WitnessError::OtherHistory(status)),
+        other => Err(WitnessError::Declined(other)),
     }
 }
 
@@ -356,9 +388,9 @@ mod tests {
     #[test]
     fn a_refusal_that_may_be_a_split_view_is_told_from_the_others() {
         let old = TreeSize::new(12);
-        let asked = |status, body: &str| other_size(status, body.as_bytes(), old);
+        let asked = |status, body: &str| conflict_size(status, body.as_bytes(), old);
         let (conflict, proof) = (StatusCode::CONFLICT, StatusCode::UNPROCESSABLE_ENTITY);
-        assert!(matches!(asked(conflict, "40\n"), Ok(seen) if seen.get() == 40));
+        assert!(matches!(asked(conflict, "40\n"), Ok(witness_size) if witness_size.get() == 40));
         for (status, body) in [
             (conflict, ""),
             (conflict, "checkpoint does not match"),
@@ -367,11 +399,14 @@ mod tests {
         ] {
             let answer = asked(status, body);
             assert!(
-                matches!(answer, Err(Trouble::OtherHistory(_))),
+                matches!(answer, Err(WitnessError::OtherHistory(_))),
                 "{status} `{body}`: {answer:?}"
             );
         }
         let unknown = asked(StatusCode::NOT_FOUND, "");
-        assert!(matches!(unknown, Err(Trouble::Declined(_))), "{unknown:?}");
+        assert!(
+            matches!(unknown, Err(WitnessError::Declined(_))),
+            "{unknown:?}"
+        );
     }
 }

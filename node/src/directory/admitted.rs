@@ -29,27 +29,27 @@ use crate::process::start_error::StartError;
 use crate::process::{blocking, lock};
 
 /// The text of the file for a directory that was admitted before the cluster started.
-const BEFORE: &str = "admitted to its cluster before the first leaf\n";
+const FOUNDER: &str = "admitted to its cluster before the first leaf\n";
 
 /// The text for a directory that joined later.
 const JOINED: &str = "admitted to its cluster by an order\n";
 
 /// The text for a directory that is an old copy. The reason follows.
-const SHUT_OUT: &str = "shut out of its cluster\n";
+const EXCLUDED: &str = "shut out of its cluster\n";
 
 /// Whether and how the directory takes part in its cluster.
 #[derive(Debug)]
 pub(crate) struct AdmissionState {
-    /// Locked during a change. The thread of consensus reads only `place`.
+    /// Locked during a change. The thread of consensus reads only `membership`.
     file: Mutex<DurableFile>,
-    place: Mutex<ClusterPlace>,
+    membership: Mutex<Membership>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum ClusterPlace {
+enum Membership {
     Outside,
     /// Admitted before the cluster started, to start with these members.
-    Before {
+    Founder {
         members: Hash,
         agreed: bool,
     },
@@ -58,10 +58,10 @@ enum ClusterPlace {
 
 /// Why a directory is not admitted, or does not agree to a set of members.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotAdmitted {
+pub(crate) enum AdmitError {
     /// The directory has another status than the request needs.
     #[error("{0}")]
-    Otherwise(&'static str),
+    WrongState(&'static str),
     /// The disk failed.
     #[error("the admission could not be saved on this node's disk")]
     Disk(#[from] store::Error),
@@ -71,12 +71,12 @@ impl AdmissionState {
     /// Reads the decision for this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
         let text = file.read_sealed()?;
-        if let Some(reason) = text.as_deref().and_then(|text| text.strip_prefix(SHUT_OUT)) {
-            return Err(shut_out(reason.trim()));
+        if let Some(reason) = text.as_deref().and_then(|text| text.strip_prefix(EXCLUDED)) {
+            return Err(exclusion_error(reason.trim()));
         }
-        let place = match &text {
-            None => ClusterPlace::Outside,
-            Some(text) => ClusterPlace::parse(text).ok_or_else(|| StartError::Identity {
+        let membership = match &text {
+            None => Membership::Outside,
+            Some(text) => Membership::parse(text).ok_or_else(|| StartError::Identity {
                 what: format!(
                     "this version cannot read `{}`: it does not say with which members this \
                      directory began",
@@ -86,44 +86,44 @@ impl AdmissionState {
                          replace`",
             })?,
         };
-        let (file, place) = (Mutex::new(file), Mutex::new(place));
-        Ok(Self { file, place })
+        let (file, membership) = (Mutex::new(file), Mutex::new(membership));
+        Ok(Self { file, membership })
     }
 
     /// Shuts the directory out, now and at every start. This takes effect immediately, even if it cannot be saved to
     /// disk.
-    pub(crate) fn shut_out(&self, reason: &str) -> StartError {
-        *lock(&self.place) = ClusterPlace::Outside;
+    pub(crate) fn exclude(&self, reason: &str) -> StartError {
+        *lock(&self.membership) = Membership::Outside;
         let saved = blocking::in_place(|| {
             let file = lock(&self.file);
             // A change that was in progress must not admit it again.
-            *lock(&self.place) = ClusterPlace::Outside;
-            file.replace_sealed(&format!("{SHUT_OUT}{reason}\n"))
+            *lock(&self.membership) = Membership::Outside;
+            file.replace_sealed(&format!("{EXCLUDED}{reason}\n"))
         });
         if let Err(error) = saved {
             tracing::error!(%error, "the directory was shut out, but this could not be saved to disk");
         }
-        shut_out(reason)
+        exclusion_error(reason)
     }
 
     /// Whether this node accepts calls from other nodes.
-    pub(crate) fn is(&self) -> bool {
-        *lock(&self.place) != ClusterPlace::Outside
+    pub(crate) fn is_admitted(&self) -> bool {
+        *lock(&self.membership) != Membership::Outside
     }
 
     /// Admits the directory to a new cluster with these members, given by their hash. The members can be changed until
     /// the directory has agreed to them.
-    pub(crate) fn admit(&self, members: Hash) -> Result<(), NotAdmitted> {
-        self.change(|place| match place {
-            ClusterPlace::Before { members: known, .. } if known == members => Ok(place),
-            ClusterPlace::Before { agreed: true, .. } => Err(NotAdmitted::Otherwise(
+    pub(crate) fn admit(&self, members: Hash) -> Result<(), AdmitError> {
+        self.change(|membership| match membership {
+            Membership::Founder { members: known, .. } if known == members => Ok(membership),
+            Membership::Founder { agreed: true, .. } => Err(AdmitError::WrongState(
                 "this node has already agreed to start with other members; to start with these, \
                  empty its data directory",
             )),
-            ClusterPlace::Joined => Err(NotAdmitted::Otherwise(
+            Membership::Joined => Err(AdmitError::WrongState(
                 "this node was already admitted to a running cluster",
             )),
-            ClusterPlace::Outside | ClusterPlace::Before { .. } => Ok(ClusterPlace::Before {
+            Membership::Outside | Membership::Founder { .. } => Ok(Membership::Founder {
                 members,
                 agreed: false,
             }),
@@ -131,54 +131,54 @@ impl AdmissionState {
     }
 
     /// Agrees to start with these members, and from now on with no others.
-    pub(crate) fn agree(&self, members: Hash) -> Result<(), NotAdmitted> {
-        self.change(|place| match place {
-            ClusterPlace::Before { members: known, .. } if known == members => {
-                Ok(ClusterPlace::Before {
+    pub(crate) fn agree(&self, members: Hash) -> Result<(), AdmitError> {
+        self.change(|membership| match membership {
+            Membership::Founder { members: known, .. } if known == members => {
+                Ok(Membership::Founder {
                     members,
                     agreed: true,
                 })
             }
-            ClusterPlace::Before { .. } | ClusterPlace::Joined | ClusterPlace::Outside => Err(
-                NotAdmitted::Otherwise("this node was not admitted to a cluster of these members"),
+            Membership::Founder { .. } | Membership::Joined | Membership::Outside => Err(
+                AdmitError::WrongState("this node was not admitted to a cluster of these members"),
             ),
         })
     }
 
     /// Admits a directory that an order has added to a running cluster.
     pub(crate) fn join(&self) -> Result<(), store::Error> {
-        self.change(|place| match place {
-            ClusterPlace::Outside => Ok(ClusterPlace::Joined),
-            ClusterPlace::Before { .. } | ClusterPlace::Joined => Ok(place),
+        self.change(|membership| match membership {
+            Membership::Outside => Ok(Membership::Joined),
+            Membership::Founder { .. } | Membership::Joined => Ok(membership),
         })
     }
 
     /// Saves the place that `decide` gives, and only then takes it.
     fn change<E: From<store::Error>>(
         &self,
-        decide: impl FnOnce(ClusterPlace) -> Result<ClusterPlace, E>,
+        decide: impl FnOnce(Membership) -> Result<Membership, E>,
     ) -> Result<(), E> {
         blocking::in_place(|| {
             let file = lock(&self.file);
-            let old = *lock(&self.place);
+            let old = *lock(&self.membership);
             let new = decide(old)?;
             if new != old {
                 file.replace_sealed(&new.text())?;
-                *lock(&self.place) = new;
+                *lock(&self.membership) = new;
             }
             Ok(())
         })
     }
 }
 
-impl ClusterPlace {
+impl Membership {
     fn text(&self) -> String {
         match self {
             Self::Outside => String::new(),
             Self::Joined => JOINED.to_owned(),
-            Self::Before { members, agreed } => {
+            Self::Founder { members, agreed } => {
                 let agreed = if *agreed { "agreed\n" } else { "" };
-                format!("{BEFORE}members {}\n{agreed}", b64::encode_hash(members))
+                format!("{FOUNDER}members {}\n{agreed}", b64::encode_hash(members))
             }
         }
     }
@@ -187,7 +187,7 @@ impl ClusterPlace {
         if text == JOINED {
             return Some(Self::Joined);
         }
-        let rest = text.strip_prefix(BEFORE)?.strip_prefix("members ")?;
+        let rest = text.strip_prefix(FOUNDER)?.strip_prefix("members ")?;
         let (members, rest) = rest.split_once('\n')?;
         let members = b64::decode_hash(members)?;
         let agreed = match rest {
@@ -195,11 +195,11 @@ impl ClusterPlace {
             "agreed\n" => true,
             _ => return None,
         };
-        Some(Self::Before { members, agreed })
+        Some(Self::Founder { members, agreed })
     }
 }
 
-fn shut_out(reason: &str) -> StartError {
+fn exclusion_error(reason: &str) -> StartError {
     StartError::Identity {
         what: format!("this data directory is an old copy: {reason}"),
         advice: "put the newest directory back, or replace the node with `tally cluster replace`",
@@ -207,17 +207,17 @@ fn shut_out(reason: &str) -> StartError {
 }
 
 /// Checks calls from peers: first whether this node takes part, then the caller's name.
-pub(crate) fn door(
+pub(crate) fn peer_check(
     admitted: std::sync::Arc<AdmissionState>,
-    names: CertificateCheck,
+    check_name: CertificateCheck,
 ) -> CertificateCheck {
     std::sync::Arc::new(move |extensions, from| {
-        if !admitted.is() {
+        if !admitted.is_admitted() {
             return Err(
                 "this node's data directory is new and was not admitted to the cluster".to_owned(),
             );
         }
-        names(extensions, from)
+        check_name(extensions, from)
     })
 }
 
@@ -230,13 +230,13 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let open = || AdmissionState::open(DurableFile::new(folder.path().join("admitted")));
         let admitted = open().unwrap();
-        assert!(!admitted.is());
+        assert!(!admitted.is_admitted());
         admitted.join().unwrap();
-        assert!(open().unwrap().is());
+        assert!(open().unwrap().is_admitted());
         let ends = admitted
-            .shut_out("it signed 9 leaves and holds 4")
+            .exclude("it signed 9 leaves and holds 4")
             .to_string();
-        assert!(!admitted.is());
+        assert!(!admitted.is_admitted());
         let refused = open().unwrap_err();
         assert_eq!((refused.to_string(), refused.exit_code()), (ends, 78));
     }
@@ -277,7 +277,7 @@ mod tests {
     fn a_file_that_names_no_members_is_refused_with_what_to_do() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
-        file.replace_sealed(BEFORE).unwrap();
+        file.replace_sealed(FOUNDER).unwrap();
         let refused = AdmissionState::open(file).unwrap_err();
         assert_eq!(refused.exit_code(), 78);
         assert!(

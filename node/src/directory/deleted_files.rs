@@ -17,11 +17,11 @@ pub(crate) async fn watch(core: Arc<Core>) {
     let (mut tick, mut before) = (every(PERIOD), None);
     loop {
         tick.tick().await;
-        let own = Arc::clone(&core);
-        let missing = blocking::run(move || missing_file(&own.disk)).await;
+        let task_core = Arc::clone(&core);
+        let missing = blocking::run(move || missing_file(&task_core.disk)).await;
         let missing = missing.ok().flatten();
         if let Some(file) = missing.as_ref().filter(|_| missing == before) {
-            core.observed().has_deleted_files = true;
+            core.observations().has_deleted_files = true;
             let reason = format!("`{file}` was deleted from its data directory");
             core.stop_cosigning(StopKind::FilesDeleted, &reason);
         }
@@ -30,9 +30,10 @@ pub(crate) async fn watch(core: Arc<Core>) {
 }
 
 fn missing_file(disk: &Disk) -> Option<String> {
-    let admitted = disk.admitted.is().then_some("admitted");
+    let admitted = disk.admitted.is_admitted().then_some("admitted");
     let mut names = ["identity", "cosigner.state"].into_iter().chain(admitted);
-    let is_gone = |name: &&str| matches!(disk.directory.root().join(name).try_exists(), Ok(false));
-    let small = names.find(is_gone).map(str::to_owned);
-    small.or_else(|| disk.log.missing_file())
+    let is_missing =
+        |name: &&str| matches!(disk.directory.root().join(name).try_exists(), Ok(false));
+    let small_file = names.find(is_missing).map(str::to_owned);
+    small_file.or_else(|| disk.log.missing_file())
 }

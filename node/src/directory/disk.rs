@@ -10,7 +10,7 @@ use super::retired::RetirementMark;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
 use crate::identity::whoami::PublicKeys;
-use crate::orders::build_freeze::KeptFreeze;
+use crate::orders::build_freeze::StoredFreeze;
 use crate::process::fatal_error::FatalError;
 
 /// The files and databases of a node.
@@ -22,7 +22,7 @@ pub(crate) struct Disk {
     /// Whether the log was replaced by a recovery.
     pub(crate) retired: RetirementMark,
     /// The freeze that limits which builds may take part.
-    pub(crate) freeze: KeptFreeze,
+    pub(crate) freeze: StoredFreeze,
     pub(crate) log: Arc<LogDb>,
     pub(crate) state: Arc<RocksState>,
     /// The public halves of this node's keys.

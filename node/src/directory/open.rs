@@ -29,7 +29,7 @@ use crate::directory::retired::RetirementMark;
 use crate::identity::keys::NodeKeys;
 use crate::identity::whoami::{self, PublicKeys, Whoami};
 use crate::orders::administrators;
-use crate::orders::build_freeze::{KeptFreeze, SignedFreeze};
+use crate::orders::build_freeze::{SignedFreeze, StoredFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::start_error::StartError;
 
@@ -43,7 +43,7 @@ pub(crate) fn open(
 ) -> Result<Disk, StartError> {
     let directory = DataDir::lock(&config.data_dir)?;
     let genesis = b64::encode_hash(&whoami.genesis);
-    let found = directory.expect(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
+    let stored_identity = directory.expect(&genesis, whoami.origin.as_str(), whoami.ordinal)?;
     let level = RuleLevel::new(directory.rule_level()?);
     if level > RuleLevel::NEWEST {
         return Err(StartError::Identity {
@@ -63,20 +63,20 @@ pub(crate) fn open(
         directory.file("cosigner.state"),
         directory.file("cosigning.stopped"),
     );
-    let cosigner = Cosigner::open(keys.cosigner, keys.origin, files, found.is_none())?;
-    let identity = match found {
+    let cosigner = Cosigner::open(keys.cosigner, keys.origin, files, stored_identity.is_none())?;
+    let identity = match stored_identity {
         Some(identity) => identity,
         None => adopt(&directory, whoami, genesis, incarnation)?,
     };
     let admitted = Arc::new(AdmissionState::open(directory.file("admitted"))?);
     let retired = RetirementMark::open(directory.file("retired"))?;
-    let freeze = KeptFreeze::open(directory.file("freeze"))?;
+    let freeze = StoredFreeze::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
-    let watch = Arc::new(LogWatch {
+    let monitor = Arc::new(LogMonitor {
         metrics: Arc::clone(metrics),
         fatal: Arc::clone(&fatal),
     });
-    let (state, log) = databases(config, whoami, &public, &directory, &identity, watch)?;
+    let (state, log) = open_databases(config, whoami, &public, &directory, &identity, monitor)?;
     let file = directory.root().join("checkpoints.log");
     let checkpoints = Checkpoints::open(&file).map_err(|source| StartError::File {
         action: "open the published checkpoints",
@@ -103,16 +103,16 @@ pub(crate) fn open(
 
 /// Opens both databases. If the log is damaged, the start fails. The state can be computed from the log, so a damaged
 /// state is set aside and rebuilt. If the log no longer reaches back to its first entry, the state comes from another
-/// member ([`complete`]).
-fn databases(
+/// member ([`restore_state`]).
+fn open_databases(
     config: &Config,
     whoami: &Whoami,
     public: &PublicKeys,
     directory: &DataDir,
     identity: &Identity,
-    watch: Arc<LogWatch>,
+    monitor: Arc<LogMonitor>,
 ) -> Result<(RocksState, LogDb), StartError> {
-    let examined = || -> Result<RocksState, StartError> {
+    let open_state = || -> Result<RocksState, StartError> {
         let state = RocksState::open(directory)?;
         if state.lacks_work().map_err(StartError::Unreadable)? {
             return Err(StartError::Unreadable(Fault::Corrupt {
@@ -120,32 +120,32 @@ fn databases(
                 what: "an earlier release ran here and has skipped headquarters' work",
             }));
         }
-        examine(config, whoami, public, &state)?;
+        check_state(config, whoami, public, &state)?;
         Ok(state)
     };
-    let found = examined();
-    let metrics = Arc::clone(&watch.metrics);
+    let result = open_state();
+    let metrics = Arc::clone(&monitor.metrics);
     let options = LogOptions {
         boot: BootId::current()?,
-        observer: watch,
+        observer: monitor,
     };
     let log = LogDb::open(directory, identity, options)?;
-    let state = match found {
-        Err(damage) if can_be_made_again(&damage) => {
-            let kept = directory.set_state_aside()?;
-            tracing::error!(reason = %damage, kept = %kept.display(), "the state was damaged and is being rebuilt");
-            examined()?
+    let state = match result {
+        Err(damage) if is_rebuildable(&damage) => {
+            let moved_to = directory.set_state_aside()?;
+            tracing::error!(reason = %damage, kept = %moved_to.display(), "the state was damaged and is being rebuilt");
+            open_state()?
         }
-        found => found?,
+        result => result?,
     };
-    let aside = u64::try_from(directory.states_set_aside()?).unwrap_or(u64::MAX);
-    metrics.states_set_aside.set(aside);
+    let count = u64::try_from(directory.states_set_aside()?).unwrap_or(u64::MAX);
+    metrics.states_set_aside.set(count);
     Ok((state, log))
 }
 
 /// Whether the state is damaged and can be rebuilt. The log has already been checked completely. A state that is
 /// readable but inconsistent is different: something was computed wrongly, and rebuilding the state would hide that.
-fn can_be_made_again(damage: &StartError) -> bool {
+fn is_rebuildable(damage: &StartError) -> bool {
     matches!(
         damage,
         StartError::Directory(store::Error::Damaged { .. }) | StartError::Unreadable(_)
@@ -153,31 +153,31 @@ fn can_be_made_again(damage: &StartError) -> bool {
 }
 
 /// How long this node tries to get data from the other members before it gives up, and the pause between two attempts.
-const PATIENCE: Duration = Duration::from_mins(1);
+const TIMEOUT: Duration = Duration::from_mins(1);
 const PAUSE: Duration = Duration::from_millis(500);
 
 /// How long another member may take to answer at the start.
-const ASKED: Duration = Duration::from_secs(2);
+const MEMBER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Fetches from another member the state that the log can no longer rebuild, and checks its consistency. Most starts do
 /// not need this.
-pub(crate) async fn complete(
+pub(crate) async fn restore_state(
     config: &Config,
     whoami: &Whoami,
     settings: &ReplicaConfig,
-    opened: &Disk,
+    disk: &Disk,
     transport: &GrpcTransport,
 ) -> Result<(), StartError> {
-    let log = RocksLog::new(Arc::clone(&opened.log));
-    let until = Instant::now() + PATIENCE;
+    let log = RocksLog::new(Arc::clone(&disk.log));
+    let deadline = Instant::now() + TIMEOUT;
     loop {
-        match fetch_missing_state(settings, &log, &opened.state, transport).await {
+        match fetch_missing_state(settings, &log, &disk.state, transport).await {
             Ok(None) => return Ok(()),
-            Ok(Some(_)) => return examine(config, whoami, &opened.public, &opened.state),
-            Err(Error::Unavailable { .. }) if Instant::now() < until => {
+            Ok(Some(_)) => return check_state(config, whoami, &disk.public, &disk.state),
+            Err(Error::Unavailable { .. }) if Instant::now() < deadline => {
                 tokio::time::sleep(PAUSE).await;
             }
-            Err(Error::Unavailable { .. }) => return Err(StartError::NoSnapshot(PATIENCE)),
+            Err(Error::Unavailable { .. }) => return Err(StartError::NoSnapshot(TIMEOUT)),
             Err(Error::Invalid { what: reason }) => {
                 let directory = config.data_dir.clone();
                 return Err(StartError::Broken { directory, reason });
@@ -189,37 +189,35 @@ pub(crate) async fn complete(
 
 /// Checks whether this directory and this build may take part. The other members know if the directory is an old copy,
 /// and this node may have been stopped when a freeze was set or lifted.
-pub(crate) async fn ask_members(
+pub(crate) async fn check_with_members(
     whoami: &Whoami,
-    opened: &Disk,
+    disk: &Disk,
     transport: &GrpcTransport,
     now: UnixSeconds,
 ) -> Result<(), StartError> {
-    let log = RocksLog::new(Arc::clone(&opened.log));
+    let log = RocksLog::new(Arc::clone(&disk.log));
     let others = replica::other_members(&log, whoami.ordinal);
     let others = others.map_err(|error| StartError::Replica(error.to_string()))?;
     let others = others.into_iter().flatten();
-    let asked = others.map(|(peer, node)| ask(peer, node, transport, now));
-    for answer in join_all(asked).await.into_iter().flatten() {
-        if let Some(reason) =
-            old_copy::evidence(&opened.cosigner, &opened.log, &opened.state, &answer)
-        {
-            return Err(opened.admitted.shut_out(&reason));
+    let calls = others.map(|(peer, node)| fetch_gossip(peer, node, transport, now));
+    for answer in join_all(calls).await.into_iter().flatten() {
+        if let Some(reason) = old_copy::detect(&disk.cosigner, &disk.log, &disk.state, &answer) {
+            return Err(disk.admitted.exclude(&reason));
         }
         if let Ok(signed) = SignedFreeze::parse(&answer.freeze) {
-            let view = View::new(&*opened.state);
-            let genuine = administrators::have_signed(&view, &signed.note);
-            if genuine.map_err(StartError::Unreadable)? {
-                opened.freeze.keep(signed)?;
+            let view = View::new(&*disk.state);
+            let is_authentic = administrators::have_signed(&view, &signed.note);
+            if is_authentic.map_err(StartError::Unreadable)? {
+                disk.freeze.save(signed)?;
             }
         }
-        opened.freeze.note_heard();
+        disk.freeze.mark_synced();
     }
-    opened.freeze.admits(crate::build())
+    disk.freeze.check_build(crate::build())
 }
 
 /// `None` if the member does not answer.
-async fn ask(
+async fn fetch_gossip(
     peer: u64,
     node: PeerNode,
     transport: &GrpcTransport,
@@ -232,29 +230,29 @@ async fn ask(
         rule_level: RuleLevel::NEWEST.get(),
         ..GossipRequest::default()
     };
-    let answer = tokio::time::timeout(ASKED, client.gossip(request)).await;
+    let answer = tokio::time::timeout(MEMBER_TIMEOUT, client.gossip(request)).await;
     transport.answered(peer, &node, answer.ok()?).ok()
 }
 
 /// Starts consensus on its own runtime. If a power failure has torn the log, it waits for the other members.
-pub(crate) async fn join(
+pub(crate) async fn start_replica(
     consensus: &Handle,
     settings: ReplicaConfig,
     log: Arc<RocksLog>,
     state: Arc<RocksState>,
     transport: &Arc<GrpcTransport>,
 ) -> Result<Replica<RocksState>, StartError> {
-    let until = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         let (settings, log) = (settings.clone(), Arc::clone(&log));
         let (state, transport) = (Arc::clone(&state), Arc::clone(transport));
         let starting = consensus.spawn(replica::rocks::start(settings, log, state, transport));
         match starting.await {
             Ok(Ok(replica)) => return Ok(replica),
-            Ok(Err(Error::Unavailable { .. })) if Instant::now() < until => {
+            Ok(Err(Error::Unavailable { .. })) if Instant::now() < deadline => {
                 tokio::time::sleep(PAUSE).await;
             }
-            Ok(Err(Error::Unavailable { .. })) => return Err(StartError::TornLog(PATIENCE)),
+            Ok(Err(Error::Unavailable { .. })) => return Err(StartError::TornLog(TIMEOUT)),
             Ok(Err(error)) => return Err(StartError::Replica(error.to_string())),
             Err(error) => return Err(StartError::Replica(error.to_string())),
         }
@@ -279,7 +277,7 @@ fn adopt(
 }
 
 /// Checks that the state is consistent, and that its manifest, if there is one, names this node.
-fn examine(
+fn check_state(
     config: &Config,
     whoami: &Whoami,
     keys: &PublicKeys,
@@ -317,19 +315,19 @@ fn examine(
         // A recovery was interrupted. The directory has this node's origin, but the leaves so far come from the
         // previous log, whose manifest has no line for this node.
         Some(active) if active.manifest.origin != whoami.origin => Ok(()),
-        Some(active) => whoami::check_own_line(whoami, keys, &active.manifest),
+        Some(active) => whoami::check_node_line(whoami, keys, &active.manifest),
         None => Err(broken("there are leaves and no manifest".to_owned())),
     }
 }
 
 /// Passes the log writer's fsync times to the metrics, and ends the node when the writer stops. Consensus may be
 /// waiting for nothing at that moment, and would not notice.
-struct LogWatch {
+struct LogMonitor {
     metrics: Arc<Metrics>,
     fatal: Arc<FatalError>,
 }
 
-impl LogObserver for LogWatch {
+impl LogObserver for LogMonitor {
     fn group_written(&self, group: &store::Group) {
         self.metrics
             .log_fsync_duration

@@ -11,26 +11,26 @@ use crate::process::blocking;
 #[derive(Debug)]
 pub(crate) struct RetirementMark {
     file: DurableFile,
-    is: AtomicBool,
+    is_retired: AtomicBool,
 }
 
 impl RetirementMark {
     /// Reads the mark of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
-        let is = AtomicBool::new(file.read_sealed()?.is_some());
-        Ok(Self { file, is })
+        let is_retired = AtomicBool::new(file.read_sealed()?.is_some());
+        Ok(Self { file, is_retired })
     }
 
     /// Whether the log was replaced by a recovery.
-    pub(crate) fn is(&self) -> bool {
-        self.is.load(Ordering::Acquire)
+    pub(crate) fn is_retired(&self) -> bool {
+        self.is_retired.load(Ordering::Acquire)
     }
 
-    /// Marks the log as replaced; `sentence` names the log that continues it. This takes effect immediately, even if it
+    /// Marks the log as replaced; `message` names the log that continues it. This takes effect immediately, even if it
     /// cannot be saved to disk.
-    pub(crate) fn retire(&self, sentence: &str) -> Result<(), store::Error> {
-        self.is.store(true, Ordering::Release);
-        blocking::in_place(|| self.file.replace_sealed(&format!("{sentence}\n")))
+    pub(crate) fn retire(&self, message: &str) -> Result<(), store::Error> {
+        self.is_retired.store(true, Ordering::Release);
+        blocking::in_place(|| self.file.replace_sealed(&format!("{message}\n")))
     }
 }
 
@@ -43,8 +43,8 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let open =
             || RetirementMark::open(DurableFile::new(folder.path().join("retired"))).unwrap();
-        assert!(!open().is());
+        assert!(!open().is_retired());
         open().retire("it goes on as tally.example/r2").unwrap();
-        assert!(open().is());
+        assert!(open().is_retired());
     }
 }

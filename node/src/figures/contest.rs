@@ -9,55 +9,55 @@ use crate::{Core, ReadError};
 
 /// Why a caller does not get the contest that it has named.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotChosen {
+pub(crate) enum ContestError {
     /// The state cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
     /// The election has other contests.
-    #[error("the election has no contest `{asked}`; its contests are {known}")]
-    Unknown { asked: String, known: String },
+    #[error("the election has no contest `{query}`; its contests are {known}")]
+    Unknown { query: String, known: String },
     /// The election asks one question, which has no id.
-    #[error("the election has no contest `{asked}`; it has only one, so name none")]
-    OnlyOne { asked: String },
+    #[error("the election has no contest `{query}`; it has only one, so name none")]
+    OnlyOne { query: String },
 }
 
 /// The longest id that a refusal repeats. No valid id is as long.
-const LONGEST_REPEATED: usize = 40;
+const MAX_ECHOED_ID: usize = 40;
 
-/// The contest with the id or name `asked`, or the first if `asked` is empty. `None` in an election without contests.
-pub(crate) fn choose(core: &Core, asked: &str) -> Result<Option<ContestId>, NotChosen> {
+/// The contest with the id or name `query`, or the first if `query` is empty. `None` in an election without contests.
+pub(crate) fn choose(core: &Core, query: &str) -> Result<Option<ContestId>, ContestError> {
     let rules = core.read_here(|_, tables| View::new(tables).shared_rules());
-    among(rules.map_err(ReadError::from)?.as_deref(), asked)
+    find_contest(rules.map_err(ReadError::from)?.as_deref(), query)
 }
 
-/// Like [`choose`], but an empty `asked` means all contests.
-pub(crate) fn choose_if_named(core: &Core, asked: &str) -> Result<Option<ContestId>, NotChosen> {
-    if asked.is_empty() {
+/// Like [`choose`], but an empty `query` means all contests.
+pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<ContestId>, ContestError> {
+    if query.is_empty() {
         return Ok(None);
     }
-    choose(core, asked)
+    choose(core, query)
 }
 
-fn among(rules: Option<&Rules>, asked: &str) -> Result<Option<ContestId>, NotChosen> {
+fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, ContestError> {
     let parts = rules.into_iter().flat_map(Rules::parts);
     let ids = parts.filter_map(Rules::contest).map(|contest| contest.id);
-    let named = rules
-        .and_then(|it| it.part_named(asked)?.contest())
+    let by_name = rules
+        .and_then(|it| it.part_named(query)?.contest())
         .map(|it| it.id);
-    let found = if asked.is_empty() {
+    let found = if query.is_empty() {
         ids.clone().next()
     } else {
-        named
+        by_name
     };
-    if found.is_some() || asked.is_empty() {
+    if found.is_some() || query.is_empty() {
         return Ok(found);
     }
-    let asked = asked.chars().take(LONGEST_REPEATED);
-    let asked = asked.flat_map(char::escape_debug).collect();
+    let query = query.chars().take(MAX_ECHOED_ID);
+    let query = query.flat_map(char::escape_debug).collect();
     let known: Vec<String> = ids.map(|id| id.to_string()).collect();
     Err(match known.join(", ") {
-        known if known.is_empty() => NotChosen::OnlyOne { asked },
-        known => NotChosen::Unknown { asked, known },
+        known if known.is_empty() => ContestError::OnlyOne { query },
+        known => ContestError::Unknown { query, known },
     })
 }
 
@@ -65,7 +65,7 @@ fn among(rules: Option<&Rules>, asked: &str) -> Result<Option<ContestId>, NotCho
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ContestNames {
     /// Empty for an answer about all contests.
-    pub(crate) own: ContestName,
+    pub(crate) current: ContestName,
     pub(crate) others: Vec<ContestName>,
 }
 
@@ -77,7 +77,7 @@ impl ContestNames {
         let parts = rules.iter().flat_map(|rules| rules.parts());
         for contest in parts.filter_map(Rules::contest) {
             if Some(contest.id) == view.contest() {
-                names.own = name(contest);
+                names.current = name(contest);
             } else {
                 names.others.push(name(contest));
             }
@@ -94,7 +94,10 @@ pub(crate) fn name(contest: &ContestHeading) -> ContestName {
 }
 
 /// The contests on a unit's sheet, also if the unit was closed or merged. `view` must show the whole election.
-pub(crate) fn of_unit<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<ContestId>, Fault> {
+pub(crate) fn unit_contests<T: Tables>(
+    view: &View<'_, T>,
+    id: &UnitId,
+) -> Result<Vec<ContestId>, Fault> {
     let rules = view.shared_rules()?.filter(|rules| rules.has_contests());
     let Some(rules) = rules else {
         return Ok(Vec::new());

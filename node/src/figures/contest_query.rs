@@ -8,7 +8,7 @@ use axum::http::request::Parts;
 use caucus::ContestId;
 
 use crate::Core;
-use crate::figures::contest::{self, NotChosen};
+use crate::figures::contest::{self, ContestError};
 use crate::front::problem::Problem;
 
 /// The contest that the query names, by default the first. `None` in an election without contests.
@@ -27,7 +27,7 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
-        Ok(Self(contest::choose(&core, &asked(parts)?)?))
+        Ok(Self(contest::choose(&core, &contest_param(parts)?)?))
     }
 }
 
@@ -39,22 +39,25 @@ where
 
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
-        Ok(Self(contest::choose_if_named(&core, &asked(parts)?)?))
+        Ok(Self(contest::choose_if_named(
+            &core,
+            &contest_param(parts)?,
+        )?))
     }
 }
 
-fn asked(parts: &Parts) -> Result<String, Problem> {
+fn contest_param(parts: &Parts) -> Result<String, Problem> {
     let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
-    let Query(mut query) = query.map_err(|error| Problem::bad(error.body_text()))?;
+    let Query(mut query) = query.map_err(|error| Problem::bad_request(error.body_text()))?;
     Ok(query.remove("contest").unwrap_or_default())
 }
 
-impl From<NotChosen> for Problem {
-    fn from(error: NotChosen) -> Self {
-        let sentence = error.to_string();
+impl From<ContestError> for Problem {
+    fn from(error: ContestError) -> Self {
+        let message = error.to_string();
         match error {
-            NotChosen::Read(error) => error.into(),
-            NotChosen::Unknown { .. } | NotChosen::OnlyOne { .. } => Self::not_found(sentence),
+            ContestError::Read(error) => error.into(),
+            ContestError::Unknown { .. } | ContestError::OnlyOne { .. } => Self::not_found(message),
         }
     }
 }

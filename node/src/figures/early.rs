@@ -29,7 +29,10 @@ pub(super) fn reports<T: Tables>(
             continue;
         };
         // After a recovery or a snapshot this node lacks the older checkpoints. Only the signer's time is left then.
-        let times = [checkpoints.time_of(head.index), claimed(view, head.index)?];
+        let times = [
+            checkpoints.time_of(head.index),
+            claimed_time(view, head.index)?,
+        ];
         if let Some(time) = times.into_iter().flatten().find(|time| *time < opens)
             && has_figures(view, &head)?
         {
@@ -44,7 +47,7 @@ pub(super) fn reports<T: Tables>(
 }
 
 /// When a leaf was signed, as its signer states it.
-pub(super) fn claimed<T: Tables>(
+pub(super) fn claimed_time<T: Tables>(
     view: &View<'_, T>,
     leaf: LeafIndex,
 ) -> Result<Option<UnixSeconds>, Fault> {

@@ -23,22 +23,22 @@ use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scop
 
 use super::early;
 use crate::{Core, ReadError, ReadFor};
-use previewed::Previewed;
+use previewed::PreviewDetails;
 use warnings::Warnings;
 
 /// The largest number of units that are listed.
-const MOST_UNITS: usize = 20;
+const MAX_UNITS: usize = 20;
 
 /// The act that a caller asks about.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Question {
+pub(crate) struct EffectQuery {
     /// `None` asks for the state.
     pub(crate) leaf: Option<Leaf>,
     with_named: bool,
     is_new: bool,
 }
 
-impl Question {
+impl EffectQuery {
     pub(crate) fn parse(request: &GetEffectRequest) -> Result<Self, String> {
         let text = &request.text;
         let leaf = (!text.is_empty())
@@ -64,7 +64,7 @@ struct NodeFacts<'n> {
 pub(crate) async fn read(
     core: &Arc<Core>,
     reader: ReadFor,
-    question: Question,
+    query: EffectQuery,
 ) -> Result<ActEffect, ReadError> {
     let reading = core.read_tables(reader, move |core, tables| {
         let mut node = NodeFacts {
@@ -72,20 +72,21 @@ pub(crate) async fn read(
             early: Vec::new(),
             recorded_at: &|index| core.disk.checkpoints.time_of(index),
         };
-        if matches!(
-            question.leaf,
-            None | Some(Leaf::Publish(_) | Leaf::Close(_))
-        ) {
+        if matches!(query.leaf, None | Some(Leaf::Publish(_) | Leaf::Close(_))) {
             node.early = early::reports(core, &View::new(tables))?;
         }
-        of(tables, question, &node)
+        compute(tables, query, &node)
     });
     reading.await
 }
 
-fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result<ActEffect, Fault> {
+fn compute<T: Tables>(
+    tables: &T,
+    query: EffectQuery,
+    node: &NodeFacts<'_>,
+) -> Result<ActEffect, Fault> {
     let view = View::new(tables);
-    let before = night(&view)?;
+    let before = night_state(&view)?;
     let mut effect = ActEffect {
         tree_size: view.tree_size()?.get(),
         before: Some(before.clone()),
@@ -93,32 +94,32 @@ fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result
         early: node.early.clone(),
         ..ActEffect::default()
     };
-    let Some((leaf, named)) = plan(&view, question, &mut effect)? else {
+    let Some((leaf, extra_scopes)) = plan(&view, query, &mut effect)? else {
         return Ok(effect);
     };
     effect.signers = view.signers_needed(&leaf)?;
-    if let Some(totals) = certified(&leaf) {
+    if let Some(totals) = certified_totals(&leaf) {
         effect.totals_outdated = !view.are_current(&totals)?;
     }
-    let mut previewed = Previewed::default();
+    let mut details = PreviewDetails::default();
     if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded.index), &view, &view)?;
     } else {
-        let undone = undone(&view, &leaf, node.recorded_at)?;
-        effect.undoes = undone.map_or(0, |(_, time)| time.get());
-        previewed = preview(tables, &leaf, &named, &mut effect)?;
+        let undone_leaf = undone_leaf(&view, &leaf, node.recorded_at)?;
+        effect.undoes = undone_leaf.map_or(0, |(_, time)| time.get());
+        details = preview(tables, &leaf, &extra_scopes, &mut effect)?;
     }
     let warnings = Warnings {
         tables,
         node,
         leaf: &leaf,
-        named: &named,
+        extra_scopes: &extra_scopes,
         effect: &effect,
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
-        previewed: &previewed,
-        found: Vec::new(),
+        details: &details,
+        warnings: Vec::new(),
     };
     effect.warnings = warnings.list()?;
     Ok(effect)
@@ -127,14 +128,14 @@ fn of<T: Tables>(tables: &T, question: Question, node: &NodeFacts<'_>) -> Result
 /// Lists the acts to sign. Returns the first as it will be signed, and the scopes of the others.
 fn plan<T: Tables>(
     view: &View<'_, T>,
-    question: Question,
+    query: EffectQuery,
     effect: &mut ActEffect,
 ) -> Result<Option<(Leaf, Vec<Scope>)>, Fault> {
-    let Some(mut leaf) = question.leaf.filter(|_| effect.tree_size > 0) else {
+    let Some(mut leaf) = query.leaf.filter(|_| effect.tree_size > 0) else {
         return Ok(None);
     };
-    let mut named = Vec::new();
-    if let Some((gate, release)) = decision(&leaf) {
+    let mut extra_scopes = Vec::new();
+    if let Some((gate, release)) = release_decision(&leaf) {
         let roster = view.shared_roster()?;
         for exception in view.exceptions(&gate.scope, release)? {
             effect.exceptions.push(Exception {
@@ -142,76 +143,78 @@ fn plan<T: Tables>(
                 scope: exception.scope.to_string(),
                 reported: exception.reported,
             });
-            let by = view.gate(&exception.scope)?.by;
-            let is_seen = || by.map_or(Ok(true), |by| view.has_seen(&leaf, by));
-            if question.with_named && (question.is_new || is_seen()?) {
-                named.push(exception.scope);
+            let decided_by = view.gate(&exception.scope)?.by;
+            let is_seen =
+                || decided_by.map_or(Ok(true), |decided_by| view.has_seen(&leaf, decided_by));
+            if query.with_named && (query.is_new || is_seen()?) {
+                extra_scopes.push(exception.scope);
             }
         }
     }
     // Scopes sort from wide to narrow. An interrupted emergency stop has then withheld the most.
-    named.sort_unstable();
-    let seen = view.leaf_to_name(&leaf, &named)?.hash;
-    let own = decision(&leaf).map(|(gate, _)| gate.scope.to_string());
-    let scopes = once(own.unwrap_or_default()).chain(named.iter().map(Scope::to_string));
+    extra_scopes.sort_unstable();
+    let named_leaf = view.leaf_to_name(&leaf, &extra_scopes)?.hash;
+    let own_scope = release_decision(&leaf).map(|(gate, _)| gate.scope.to_string());
+    let scopes =
+        once(own_scope.unwrap_or_default()).chain(extra_scopes.iter().map(Scope::to_string));
     let acts = scopes.map(|scope| ActToSign {
         scope,
-        leaf: seen.to_hex(),
+        leaf: named_leaf.to_hex(),
     });
     effect.acts = acts.collect();
-    if question.is_new {
-        leaf = leaf.naming(&seen);
+    if query.is_new {
+        leaf = leaf.naming(&named_leaf);
     }
-    Ok(Some((leaf, named)))
+    Ok(Some((leaf, extra_scopes)))
 }
 
-/// Adds the state after an act, and after the same act for the scopes `named`. Returns the refusal if there is one.
+/// Adds the state after an act, and after the same act for the scopes `extra_scopes`. Returns the refusal if there is one.
 fn preview<T: Tables>(
     tables: &T,
     leaf: &Leaf,
-    named: &[Scope],
+    extra_scopes: &[Scope],
     effect: &mut ActEffect,
-) -> Result<Previewed, Fault> {
-    let (view, mut previewed) = (View::new(tables), Previewed::default());
+) -> Result<PreviewDetails, Fault> {
+    let (view, mut details) = (View::new(tables), PreviewDetails::default());
     if let Leaf::Enrol(enrol) = leaf {
         effect.other_keys = other_keys(&view, enrol)?;
     }
     match ledger::as_if_signed(tables, leaf)? {
         Preview::Recorded(first) => {
-            let release = decision(leaf).map_or(Release::Withheld, |(_, release)| release);
-            let then = ledger::as_if_each_decided(&first, named, release)?;
-            let (after, index) = (View::new(&then), LeafIndex::new(effect.tree_size));
-            effect.after = Some(night(&after)?);
+            let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
+            let overlay = ledger::as_if_each_decided(&first, extra_scopes, release)?;
+            let (after, index) = (View::new(&overlay), LeafIndex::new(effect.tree_size));
+            effect.after = Some(night_state(&after)?);
             list_units(effect, leaf, Some(index), &view, &after)?;
             if let Leaf::Review(_) | Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Void(_) = leaf
                 && let Some(unit) = leaf.unit()
             {
                 totals::compare(effect, unit, &view, &after)?;
-                previewed = Previewed::of_unit(unit, &view, &after)?;
-                let broken_rules = previewed.broken_rules.iter();
+                details = PreviewDetails::compare_unit(unit, &view, &after)?;
+                let broken_rules = details.broken_rules.iter();
                 effect.broken_rules = broken_rules.map(Finding::for_headquarters).collect();
-            } else if decision(leaf).is_some() {
+            } else if release_decision(leaf).is_some() {
                 totals::list_contests(effect, Shown::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
                 totals::list_contests(effect, Shown::Everything, &view, &after)?;
-            } else if let Some(shown) = outcomes_to_show(leaf, &view)? {
-                let all = Summary::of_contests(&after, shown)?;
+            } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
+                let all = Summary::of_contests(&after, visibility)?;
                 let all = all.iter().map(|it| super::summary::encode(&after, it));
                 effect.summaries = all.collect::<Result<_, _>>()?;
             }
         }
         Preview::Refused(refusal) => {
             effect.refusal = refusal.to_string();
-            previewed.refusal = Some(refusal);
+            details.refusal = Some(refusal);
         }
         Preview::Unknown => list_units(effect, leaf, None, &view, &view)?,
     }
-    Ok(previewed)
+    Ok(details)
 }
 
 /// A certification shows all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
 fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option<Shown>, Fault> {
-    if certified(leaf).is_some() {
+    if certified_totals(leaf).is_some() {
         return Ok(Some(Shown::Everything));
     }
     let can_change =
@@ -219,16 +222,16 @@ fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option
     Ok(can_change.then_some(Shown::Released))
 }
 
-fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
+fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
     let units = roster.as_ref().map(|it| export::precincts(view, it));
     let units = units.transpose()?.unwrap_or_default();
     let summary = Summary::of(view, Shown::Released, &units)?;
     let reported = units.iter().filter(|it| it.standing != Standing::Silent);
-    let with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
+    let count_with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
-        Some(certified) if certified.is_corrected => "corrected",
+        Some(certification) if certification.is_corrected => "corrected",
         Some(_) => "certified",
     };
     let rules = view.shared_rules()?;
@@ -242,10 +245,10 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     Ok(NightState {
         units: count(units.len()),
         reported: count(reported.count()),
-        verified: with(Standing::Verified),
+        verified: count_with(Standing::Verified),
         published: summary.as_ref().map_or(0, |it| it.progress().included()),
         official: (summary.map(|it| it.official().as_str().to_owned())).unwrap_or_default(),
-        under_review: with(Standing::Held),
+        under_review: count_with(Standing::Held),
         embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),
         shows_reports: view.gate(&Scope::All)?.release == Release::Released,
@@ -254,7 +257,7 @@ fn night<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     })
 }
 
-const fn decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
+const fn release_decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
     if let Leaf::Publish(gate) = leaf {
         Some((gate, Release::Released))
     } else if let Leaf::Hold(gate) = leaf {
@@ -265,7 +268,7 @@ const fn decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
 }
 
 /// The totals that an act certifies.
-fn certified(leaf: &Leaf) -> Option<CertifiedTotals> {
+fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
     if let Leaf::Close(close) = leaf {
         close.certified()
     } else {
@@ -276,12 +279,12 @@ fn certified(leaf: &Leaf) -> Option<CertifiedTotals> {
 /// The newest act or record that `leaf` would undo, and when it was recorded, unless its signers had seen it. If `leaf`
 /// names no leaf, times decide. An act's own time is only that of its first signature; it counts where this node lacks
 /// the checkpoint.
-fn undone<T: Tables>(
+fn undone_leaf<T: Tables>(
     view: &View<'_, T>,
     leaf: &Leaf,
     recorded_at: &dyn Fn(LeafIndex) -> Option<UnixSeconds>,
 ) -> Result<Option<(LeafIndex, UnixSeconds)>, Fault> {
-    let newest = match (settled_unit(leaf), decision(leaf)) {
+    let newest = match (settled_unit(leaf), release_decision(leaf)) {
         (Some(unit), _) => newest_record(view, unit)?,
         (None, Some((gate, release))) => view.overruled(&gate.scope, release)?.into_iter().max(),
         (None, None) => None,
@@ -289,10 +292,10 @@ fn undone<T: Tables>(
     let (Some(newest), Some(header)) = (newest, leaf.header()) else {
         return Ok(None);
     };
-    let time = recorded_at(newest).or(early::claimed(view, newest)?);
-    let named = view.named_by(leaf)?;
-    let is_later = |time: &UnixSeconds| match named {
-        Some(named) => newest > named,
+    let time = recorded_at(newest).or(early::claimed_time(view, newest)?);
+    let named_leaf = view.named_by(leaf)?;
+    let is_later = |time: &UnixSeconds| match named_leaf {
+        Some(named_leaf) => newest > named_leaf,
         // Within one second the order is unknown, and withholding is the safe side.
         None => *time > header.time || *time == header.time && matches!(leaf, Leaf::Publish(_)),
     };
@@ -301,8 +304,8 @@ fn undone<T: Tables>(
 
 /// The unit whose records an act settles.
 fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
-    if let Leaf::Recanvass(again) | Leaf::Recount(again) = leaf {
-        (again.adopt == Answered::Yes).then_some(&again.unit)
+    if let Leaf::Recanvass(recount) | Leaf::Recount(recount) = leaf {
+        (recount.adopt == Answered::Yes).then_some(&recount.unit)
     } else if let Leaf::Review(review) = leaf {
         matches!(review.decision, Decision::Accept | Decision::Take(_)).then_some(&review.unit)
     } else {
@@ -347,7 +350,7 @@ fn list_units<B: Tables, A: Tables>(
     let changed = changes.into_iter().flatten().map(|change| change.unit);
     let units: BTreeSet<UnitId> = changed.chain(leaf.unit().cloned()).collect();
     effect.unit_count = count(units.len());
-    for id in units.into_iter().take(MOST_UNITS) {
+    for id in units.into_iter().take(MAX_UNITS) {
         let (standing_before, report_before) = standing(before, &id)?;
         let (standing_after, report_after) = standing(after, &id)?;
         effect.units.push(UnitEffect {

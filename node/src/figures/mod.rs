@@ -6,7 +6,7 @@ pub(crate) mod contest_query;
 mod early;
 pub(crate) mod effect;
 pub(crate) mod embargo;
-pub(crate) mod issues;
+pub(crate) mod export_cache;
 pub(crate) mod newest;
 pub(crate) mod outlook;
 pub(crate) mod papers;
@@ -45,17 +45,17 @@ pub(crate) struct Compressed {
 
 impl Compressed {
     pub(crate) fn new(plain: Vec<u8>) -> io::Result<Self> {
-        let mut packer = GzEncoder::new(Vec::new(), Compression::fast());
-        packer.write_all(&plain)?;
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(&plain)?;
         Ok(Self {
-            gzip: packer.finish()?.into(),
+            gzip: encoder.finish()?.into(),
             plain: plain.into(),
         })
     }
 }
 
 /// The number of snapshots of the results that one cache keeps: two for each of the most contests.
-pub(crate) const KEPT_SNAPSHOTS: usize = 2 * caucus::MAX_CONTESTS;
+pub(crate) const CACHED_SNAPSHOTS: usize = 2 * caucus::MAX_CONTESTS;
 
 /// Decimals of a state delegate equivalent, as in the party's published results.
-pub(crate) const PLACES: u8 = 4;
+pub(crate) const DECIMALS: u8 = 4;

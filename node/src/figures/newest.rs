@@ -16,21 +16,21 @@ pub(crate) const PACE: Duration = Duration::from_millis(100);
 
 /// The pause is also at least this many times as long as the last computation took, so that readers cannot
 /// take the cores that chairs need.
-const SHARE: u32 = 4;
+const PAUSE_FACTOR: u32 = 4;
 
 /// The number of kinds that are kept by default. It allows eight for each of the most contests.
-const KINDS: usize = 8 * caucus::MAX_CONTESTS;
+const DEFAULT_CAPACITY: usize = 8 * caucus::MAX_CONTESTS;
 
 /// The newest response of type `T` for each `K` that a caller has asked for.
 #[derive(Debug)]
-pub(crate) struct Newest<K, T> {
+pub(crate) struct ResponseCache<K, T> {
     /// Each kind with the time of its last request.
-    kinds: std::sync::Mutex<BTreeMap<K, (Instant, Last<T>)>>,
-    most_kinds: usize,
+    slots: std::sync::Mutex<BTreeMap<K, (Instant, Slot<T>)>>,
+    capacity: usize,
 }
 
 /// The last response. It is locked while the next one is computed.
-type Last<T> = Arc<Mutex<Option<CachedValue<T>>>>;
+type Slot<T> = Arc<Mutex<Option<CachedValue<T>>>>;
 
 #[derive(Debug)]
 struct CachedValue<T> {
@@ -39,80 +39,80 @@ struct CachedValue<T> {
     next: Instant,
     /// The size of the tree that it was computed from.
     size: u64,
-    answer: Arc<T>,
+    value: Arc<T>,
 }
 
-impl<K, T> Newest<K, T> {
+impl<K, T> ResponseCache<K, T> {
     /// Keeps at most this many kinds. The one that was not requested for the longest time is dropped first.
-    pub(crate) const fn at_most(most_kinds: usize) -> Self {
+    pub(crate) const fn with_capacity(capacity: usize) -> Self {
         Self {
-            kinds: std::sync::Mutex::new(BTreeMap::new()),
-            most_kinds,
+            slots: std::sync::Mutex::new(BTreeMap::new()),
+            capacity,
         }
     }
 }
 
-impl<K: Ord, T> Newest<K, T> {
+impl<K: Ord, T> ResponseCache<K, T> {
     /// A response from a tree of at least `size` leaves, or one that is younger than `max_age`. This is the last
-    /// response, or one that is being computed for another caller, or the result of `make`. `make` runs only in the
+    /// response, or one that is being computed for another caller, or the result of `compute`. `compute` runs only in the
     /// last case, and also returns the size of the tree that it read.
     pub(crate) async fn get<E>(
         &self,
-        kind: K,
+        key: K,
         size: u64,
         max_age: Duration,
-        make: impl Future<Output = Result<(u64, T), E>>,
+        compute: impl Future<Output = Result<(u64, T), E>>,
     ) -> Result<Arc<T>, E> {
-        let of_kind = self.last(kind);
+        let slot = self.slot(key);
         // The caller that computes a response keeps this lock. Callers that wait for it then find the result.
-        let mut made = of_kind.lock().await;
-        if let Some(made) = made.as_ref() {
-            if made.size >= size || made.at.elapsed() < max_age {
-                return Ok(Arc::clone(&made.answer));
+        let mut entry = slot.lock().await;
+        if let Some(entry) = entry.as_ref() {
+            if entry.size >= size || entry.at.elapsed() < max_age {
+                return Ok(Arc::clone(&entry.value));
             }
-            sleep_until(made.next).await;
+            sleep_until(entry.next).await;
         }
         let at = Instant::now();
-        let (size, answer) = make.await?;
-        let answer = Arc::new(answer);
-        let pause = PACE.max(at.elapsed().saturating_mul(SHARE));
-        *made = Some(CachedValue {
+        let (size, value) = compute.await?;
+        let value = Arc::new(value);
+        let pause = PACE.max(at.elapsed().saturating_mul(PAUSE_FACTOR));
+        *entry = Some(CachedValue {
             at,
             next: at.checked_add(pause).unwrap_or(at),
             size,
-            answer: Arc::clone(&answer),
+            value: Arc::clone(&value),
         });
-        Ok(answer)
+        Ok(value)
     }
 
-    fn last(&self, kind: K) -> Last<T> {
-        let mut kinds = lock(&self.kinds);
-        if kinds.len() >= self.most_kinds && !kinds.contains_key(&kind) {
-            let oldest = kinds.values().map(|(asked, _)| *asked).min();
-            kinds.retain(|_, (asked, _)| Some(*asked) != oldest);
+    fn slot(&self, key: K) -> Slot<T> {
+        let mut slots = lock(&self.slots);
+        if slots.len() >= self.capacity && !slots.contains_key(&key) {
+            let oldest = slots.values().map(|(last_used, _)| *last_used).min();
+            slots.retain(|_, (last_used, _)| Some(*last_used) != oldest);
         }
         let now = Instant::now();
-        let (asked, last) = kinds.entry(kind).or_insert_with(|| (now, Last::default()));
-        *asked = now;
-        Arc::clone(last)
+        let (last_used, slot) = slots.entry(key).or_insert_with(|| (now, Slot::default()));
+        *last_used = now;
+        Arc::clone(slot)
     }
 }
 
-impl<T> Newest<(), T> {
+impl<T> ResponseCache<(), T> {
     /// Like [`Self::get`], for data that can change without a new leaf. Only its age shows whether it is current.
-    pub(crate) async fn younger_than<E>(
+    pub(crate) async fn get_fresh<E>(
         &self,
         max_age: Duration,
-        make: impl Future<Output = Result<T, E>>,
+        compute: impl Future<Output = Result<T, E>>,
     ) -> Result<Arc<T>, E> {
-        let make = async { Ok((0, make.await?)) };
-        self.get((), u64::MAX, max_age, make).await
+        let compute = async { Ok((0, compute.await?)) };
+        self.get((), u64::MAX, max_age, compute).await
     }
 }
 
-impl<K, T> Default for Newest<K, T> {
+impl<K, T> Default for ResponseCache<K, T> {
     fn default() -> Self {
-        Self::at_most(KINDS)
+        Self::with_capacity(DEFAULT_CAPACITY)
     }
 }
 
@@ -127,24 +127,24 @@ mod tests {
     #[derive(Debug, Default)]
     struct Tree {
         size: Cell<u64>,
-        made: Cell<u32>,
-        newest: Newest<(), u64>,
+        entry: Cell<u32>,
+        newest: ResponseCache<(), u64>,
     }
 
     impl Tree {
         /// A response for a caller that asks now, if computing one takes this long.
         async fn get(&self, takes: Duration) -> u64 {
-            let make = async {
+            let compute = async {
                 let size = self.size.get();
                 tokio::time::sleep(takes).await;
-                self.made.set(self.made.get() + 1);
+                self.entry.set(self.entry.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
-            let Ok(answer) = self
+            let Ok(value) = self
                 .newest
-                .get((), self.size.get(), Duration::ZERO, make)
+                .get((), self.size.get(), Duration::ZERO, compute)
                 .await;
-            *answer
+            *value
         }
     }
 
@@ -156,7 +156,7 @@ mod tests {
         tree.size.set(7);
         let all = (0..50).map(|_| tree.get(SHORT));
         let answers = futures::future::join_all(all).await;
-        assert_eq!((answers, tree.made.get()), (vec![7; 50], 1));
+        assert_eq!((answers, tree.entry.get()), (vec![7; 50], 1));
     }
 
     #[tokio::test(start_paused = true)]
@@ -168,7 +168,7 @@ mod tests {
             // If nothing has changed, nothing is computed, and nobody waits.
             assert!(tree.get(SHORT).await >= size);
         }
-        assert_eq!(tree.made.get(), 20);
+        assert_eq!(tree.entry.get(), 20);
         assert!(begun.elapsed() >= PACE * 19, "{:?}", begun.elapsed());
     }
 
@@ -179,46 +179,46 @@ mod tests {
             tree.size.set(size);
             tree.get(long).await;
         }
-        let least = long * SHARE * (tree.made.get() - 1);
+        let least = long * PAUSE_FACTOR * (tree.entry.get() - 1);
         assert!(begun.elapsed() >= least, "{:?}", begun.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
     async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
-        let (newest, mut made) = (Newest::at_most(2), Vec::new());
-        for kind in ["a", "b", "a", "c", "a", "b"] {
-            let make = async {
-                made.push(kind);
+        let (newest, mut entry) = (ResponseCache::with_capacity(2), Vec::new());
+        for key in ["a", "b", "a", "c", "a", "b"] {
+            let compute = async {
+                entry.push(key);
                 Ok::<_, Infallible>((1, ()))
             };
-            let Ok(_) = newest.get(kind, 1, Duration::ZERO, make).await;
+            let Ok(_) = newest.get(key, 1, Duration::ZERO, compute).await;
             tokio::time::advance(SHORT).await;
         }
-        assert_eq!(made, ["a", "b", "c", "b"]);
+        assert_eq!(entry, ["a", "b", "c", "b"]);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_failure_is_for_who_saw_it_and_the_next_tries_again() {
-        let newest: Newest<(), u64> = Newest::default();
+        let newest: ResponseCache<(), u64> = ResponseCache::default();
         let failed = newest.get((), 1, Duration::ZERO, async { Err("no") });
         assert_eq!(failed.await, Err("no"));
-        let made = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
-        assert_eq!(made.await.map(|answer| *answer), Ok(5));
+        let entry = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
+        assert_eq!(entry.await.map(|value| *value), Ok(5));
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_answer_is_made_anew_when_the_tree_has_grown_and_a_moment_has_passed() {
-        let (recent, made) = (Newest::default(), Cell::new(0));
+        let (recent, entry) = (ResponseCache::default(), Cell::new(0));
         let get = async |size| {
-            let make = async {
-                made.set(made.get() + 1);
+            let compute = async {
+                entry.set(entry.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
-            let Ok(answer) = recent.get((), size, Duration::from_secs(1), make).await;
-            *answer
+            let Ok(value) = recent.get((), size, Duration::from_secs(1), compute).await;
+            *value
         };
         assert_eq!((get(5).await, get(5).await, get(6).await), (5, 5, 5));
         tokio::time::advance(Duration::from_secs(1)).await;
-        assert_eq!((get(5).await, get(6).await, made.get()), (5, 6, 2));
+        assert_eq!((get(5).await, get(6).await, entry.get()), (5, 6, 2));
     }
 }

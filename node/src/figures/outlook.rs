@@ -12,11 +12,11 @@ use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
 
 use super::contest::ContestNames;
-use super::{PLACES, summary};
+use super::{DECIMALS, summary};
 
 /// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Questions {
+pub(crate) enum QuestionFilter {
     /// All.
     All,
     /// Only units under review, which a reviewer can settle.
@@ -24,22 +24,23 @@ pub(crate) enum Questions {
 }
 
 /// The outlook of the view's contest for every area, each with at most `listed` units.
-pub(crate) fn of<T: Tables>(
+pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
-    shown: Shown,
-    questions: Questions,
-    listed: usize,
+    visibility: Shown,
+    questions: QuestionFilter,
+    limit: usize,
 ) -> Result<v1::Outlook, Fault> {
-    let ContestNames { own, others } = ContestNames::read(view)?;
+    let ContestNames { current, others } = ContestNames::read(view)?;
     let mut answer = v1::Outlook {
-        contest: own.id,
-        contest_name: own.name,
+        contest: current.id,
+        contest_name: current.name,
         other_contests: others,
         tree_size: view.tree_size()?.get(),
-        unreleased: shown == Shown::Everything,
+        unreleased: visibility == Shown::Everything,
         ..v1::Outlook::default()
     };
-    let (Some(roster), Some(summary)) = (view.shared_roster()?, Summary::read(view, shown)?) else {
+    let (Some(roster), Some(summary)) = (view.shared_roster()?, Summary::read(view, visibility)?)
+    else {
         return Ok(answer);
     };
     let mut recorded: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
@@ -60,41 +61,41 @@ pub(crate) fn of<T: Tables>(
          }| v1::ContestOutlook {
             outcome_decided: outcome.map(|it| it == Decision::Decided),
             questions: count_questions(outlook, summary.rules(), &roster, &open),
-            ..contest(outlook, &summary, &roster, (questions, listed), &open)
+            ..contest(outlook, &summary, &roster, (questions, limit), &open)
         },
     );
     answer.contests = areas.collect();
     answer.outcomes.extend(summary::outcome(view, &summary)?);
-    answer.contrary_records = contrary_records(view, &open, listed)?;
+    answer.contrary_records = contrary_records(view, &open, limit)?;
     Ok(answer)
 }
 
 /// The outcome of every contest of the election.
 pub(crate) fn outcomes<T: Tables>(
     view: &View<'_, T>,
-    shown: Shown,
+    visibility: Shown,
 ) -> Result<Vec<v1::Outcome>, Fault> {
-    let summaries = Summary::of_contests(view, shown)?;
+    let summaries = Summary::of_contests(view, visibility)?;
     let outcomes = summaries.iter().map(|it| summary::outcome(view, it));
     outcomes.filter_map(Result::transpose).collect()
 }
 
-/// At most `listed` records that are not settled. A precinct that is not shown has none.
+/// At most `limit` records that are not settled. A precinct that is not shown has none.
 fn contrary_records<T: Tables>(
     view: &View<'_, T>,
     open: &OpenPrecincts,
-    listed: usize,
+    limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
     for UnitState { unit, .. } in open.states() {
-        if records.len() < listed && open.reason(&unit.id) != Some(OpenReason::Unpublished) {
+        if records.len() < limit && open.reason(&unit.id) != Some(OpenReason::Unpublished) {
             let all = view.contrary_records_of(unit)?.into_iter();
             records.extend(all.filter(|it| it.settled_by.is_none()));
         }
     }
     let records = records
         .into_iter()
-        .take(listed)
+        .take(limit)
         .map(|it| v1::ContraryRecord {
             unit: it.unit.id.to_string(),
             name: it.unit.name,
@@ -114,23 +115,25 @@ fn count_questions(
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
     let mut kinds: BTreeMap<&UnitId, OpenKind> = listed.collect();
-    let inside = open.states().filter(|it| match &outlook.contest {
+    let in_area = open.states().filter(|it| match &outlook.contest {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
-    kinds.extend(inside.filter_map(|it| match it.standing {
+    kinds.extend(in_area.filter_map(|it| match it.standing {
         Standing::Silent => Some((&it.unit.id, OpenKind::Silent)),
         Standing::Held => Some((&it.unit.id, OpenKind::Held)),
         Standing::Received | Standing::Verified => None,
     }));
     let mut counts = BTreeMap::new();
     for (unit, kind) in kinds {
-        *counts.entry(word(unit, kind, open).to_owned()).or_default() += 1;
+        *counts
+            .entry(question_label(unit, kind, open).to_owned())
+            .or_default() += 1;
     }
     counts
 }
 
-fn word(unit: &UnitId, kind: OpenKind, open: &OpenPrecincts) -> &'static str {
+fn question_label(unit: &UnitId, kind: OpenKind, open: &OpenPrecincts) -> &'static str {
     match (open.reason(unit), kind) {
         (Some(OpenReason::Unpublished), _) => "unreleased",
         (Some(OpenReason::Contradicted), _) => "contradicted",
@@ -145,7 +148,7 @@ fn contest(
     outlook: &Outlook,
     summary: &Summary,
     roster: &Roster,
-    (questions, listed): (Questions, usize),
+    (questions, limit): (QuestionFilter, usize),
     open: &OpenPrecincts,
 ) -> v1::ContestOutlook {
     let rules = summary.rules();
@@ -161,10 +164,12 @@ fn contest(
         ),
     };
     // Votes are whole numbers.
-    let places = rules.award().map_or(0, |_| PLACES);
-    let asked = |kind| questions == Questions::All || kind == OpenKind::Held;
+    let decimals = rules.award().map_or(0, |_| DECIMALS);
+    let is_wanted = |kind| questions == QuestionFilter::All || kind == OpenKind::Held;
     let units = outlook.questions.iter();
-    let units = units.filter(|question| asked(question.kind)).take(listed);
+    let units = units
+        .filter(|question| is_wanted(question.kind))
+        .take(limit);
     let tied: Vec<String> = outlook.tied().iter().map(ToString::to_string).collect();
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
@@ -176,7 +181,11 @@ fn contest(
         leader: leader.unwrap_or_default(),
         tied,
         decided: outlook.decision == Decision::Decided,
-        rivals: outlook.rivals.iter().map(|it| rival(it, places)).collect(),
+        rivals: outlook
+            .rivals
+            .iter()
+            .map(|it| rival(it, decimals))
+            .collect(),
         units: units
             .map(|question| v1::OpenUnit {
                 unit: question.unit.to_string(),
@@ -185,8 +194,8 @@ fn contest(
                     .or_else(|| open.unit(&question.unit))
                     .map(|unit| unit.name.clone())
                     .unwrap_or_default(),
-                question: word(&question.unit, question.kind, open).to_owned(),
-                effect: question.effect.decimal(places),
+                question: question_label(&question.unit, question.kind, open).to_owned(),
+                effect: question.effect.decimal(decimals),
                 pool: question
                     .pool
                     .as_ref()
@@ -199,16 +208,16 @@ fn contest(
     }
 }
 
-fn rival(rival: &Rival, places: u8) -> v1::RivalOutlook {
+fn rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
     v1::RivalOutlook {
         group: rival.group.to_string(),
-        margin: rival.margin.decimal(places),
+        margin: rival.margin.decimal(decimals),
         margin_exact: rival.margin.exact(),
-        open: rival.open.total().decimal(places),
-        open_held: rival.open.held.decimal(places),
-        open_disputed: rival.open.disputed.decimal(places),
-        open_silent: rival.open.silent.decimal(places),
-        open_coins: rival.open.chance.decimal(places),
+        open: rival.open.total().decimal(decimals),
+        open_held: rival.open.held.decimal(decimals),
+        open_disputed: rival.open.disputed.decimal(decimals),
+        open_silent: rival.open.silent.decimal(decimals),
+        open_coins: rival.open.chance.decimal(decimals),
         decided: rival.decision == Decision::Decided,
     }
 }
@@ -233,7 +242,7 @@ mod tests {
         }
         let view = View::new(&state);
         let summary = Summary::read(&view, Shown::Everything).unwrap().unwrap();
-        let outlook = of(&view, Shown::Everything, Questions::Held, usize::MAX).unwrap();
+        let outlook = read(&view, Shown::Everything, QuestionFilter::Held, usize::MAX).unwrap();
         let (whole, progress) = (&outlook.contests[0], summary.progress());
         assert_eq!(whole.questions["held"], progress.under_review);
         assert_eq!(whole.questions["silent"], progress.not_reported);

@@ -9,12 +9,12 @@ use crate::Core;
 const CAUCUS_SECONDS: u64 = 75 * 60;
 
 /// A few precincts are always late. Reports count as stalled only if this many are missing, and a fifth of all.
-const FEWEST_MISSING: u64 = 3;
+const MIN_MISSING: u64 = 3;
 
 /// The precincts by standing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
-    pub(crate) all: u64,
+    pub(crate) total: u64,
     /// Includes those that are verified or held.
     pub(crate) reported: u64,
     pub(crate) verified: u64,
@@ -29,16 +29,16 @@ pub(crate) struct LastChange {
 }
 
 impl Progress {
-    pub(crate) fn of<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
+    pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let (roster, counts) = (view.shared_roster()?, view.counts()?);
         let mut units = roster.iter().flat_map(|roster| roster.units());
         let canary = units.find(|unit| unit.id.is_canary());
         let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;
-        let without_canary = |count: u64, is_in: bool| count.saturating_sub(is_in.into());
-        let all = roster.as_ref().map_or(0, |roster| roster.unit_count());
+        let without_canary = |count: u64, is_counted: bool| count.saturating_sub(is_counted.into());
+        let total = roster.as_ref().map_or(0, |roster| roster.unit_count());
         let has_reported = canary.is_some_and(|standing| standing != Standing::Silent);
         Ok(Self {
-            all: without_canary(all.try_into().unwrap_or(u64::MAX), canary.is_some()),
+            total: without_canary(total.try_into().unwrap_or(u64::MAX), canary.is_some()),
             reported: without_canary(counts.reported, has_reported),
             verified: without_canary(counts.verified, canary == Some(Standing::Verified)),
             held: without_canary(counts.held, canary == Some(Standing::Held)),
@@ -46,7 +46,7 @@ impl Progress {
     }
 
     pub(crate) const fn missing(self) -> u64 {
-        self.all.saturating_sub(self.reported)
+        self.total.saturating_sub(self.reported)
     }
 
     /// For how many seconds no further precinct has reported although reports are due.
@@ -61,17 +61,17 @@ impl Progress {
         };
         let hours = (active.manifest.opens.get(), active.manifest.closes.get());
         let now = core.clock.seconds().get();
-        Ok(self.stalled(&mut core.observed().progress, hours, now))
+        Ok(self.stalled(&mut core.observations().progress, hours, now))
     }
 
     fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
         if last.reported != self.reported {
             (last.reported, last.unix_seconds) = (self.reported, now);
         }
-        if now > closes || self.missing() < FEWEST_MISSING.max(self.all / 5) {
+        if now > closes || self.missing() < MIN_MISSING.max(self.total / 5) {
             return 0;
         }
-        let is_under_way = self.reported.saturating_mul(10) >= self.all;
+        let is_under_way = self.reported.saturating_mul(10) >= self.total;
         let due = opens.saturating_add(if is_under_way { 0 } else { CAUCUS_SECONDS });
         now.saturating_sub(due.max(last.unix_seconds))
     }
@@ -101,7 +101,7 @@ mod tests {
             (OPENS + 361, 50, 0, "the election has closed"),
         ] {
             let progress = Progress {
-                all: 100,
+                total: 100,
                 reported,
                 ..Progress::default()
             };

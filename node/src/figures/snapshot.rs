@@ -19,24 +19,24 @@ pub(crate) fn read<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     detail: Detail,
-    shown: Shown,
+    visibility: Shown,
 ) -> Result<ResultsSnapshot, Fault> {
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
-    let night = Night::read(view, shown, detail == Detail::Units)?;
-    let ContestNames { own, others } = ContestNames::read(view)?;
+    let night = Night::read(view, visibility, detail == Detail::Units)?;
+    let ContestNames { current, others } = ContestNames::read(view)?;
     let (mut units, mut summary) = (Vec::new(), None);
     if let Some(night) = night.as_ref().filter(|_| detail != Detail::Statewide) {
         units = export::precincts(view, &night.roster)?;
-        summary = Summary::of(view, shown, &units)?;
+        summary = Summary::of(view, visibility, &units)?;
     }
     let mut snapshot = ResultsSnapshot {
         summary: summary
             .as_ref()
             .map(|it| summary::encode(view, it))
             .transpose()?,
-        contest: own.id,
-        contest_name: own.name,
+        contest: current.id,
+        contest_name: current.name,
         other_contests: others,
         withdrawn: view
             .withdrawn_groups()?
@@ -49,7 +49,7 @@ pub(crate) fn read<T: Tables>(
         root: view.root()?.as_bytes().to_vec().into(),
         node: core.whoami.id.clone(),
         embargoed: view.is_embargoed()?,
-        unreleased: shown == Shown::Everything,
+        unreleased: visibility == Shown::Everything,
         rules_hash: match (&night, &active) {
             (Some(night), Some(active))
                 if night.rules.form().column(ColumnId::ATTENDEES).is_none() =>
@@ -64,13 +64,13 @@ pub(crate) fn read<T: Tables>(
             .unwrap_or_default()
     };
     if let Some(night) = night.as_ref().filter(|_| summary.is_some()) {
-        count_doubts(&mut snapshot, night, &units);
+        count_doubtful(&mut snapshot, night, &units);
     }
     Ok(snapshot)
 }
 
 /// Counts for each area its units under review, and those in its sums whose figures cannot be right.
-fn count_doubts(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
+fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSummary<'_>]) {
     let mut statewide = 0;
     for summary in units {
         let is_shown = night.shown == Shown::Everything || summary.release == Release::Released;
@@ -87,9 +87,9 @@ fn count_doubts(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSumm
         };
         let district = night.roster.district_of(&night.rules, summary.unit);
         let district = district.map(DistrictId::as_str);
-        let own = areas.iter_mut().filter(|area| area.id == kind.area());
-        let wider = snapshot.districts.iter_mut();
-        for area in own.chain(wider.filter(|area| Some(area.id.as_str()) == district)) {
+        let own_areas = areas.iter_mut().filter(|area| area.id == kind.area());
+        let districts = snapshot.districts.iter_mut();
+        for area in own_areas.chain(districts.filter(|area| Some(area.id.as_str()) == district)) {
             area.units_held += held;
             area.units_impossible += impossible;
         }
@@ -102,7 +102,12 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
     if core.leads() && core.has_leader() {
         return 0;
     }
-    u64::try_from(core.observed().unconfirmed_for(core.uptime()).as_millis()).unwrap_or(u64::MAX)
+    u64::try_from(
+        core.observations()
+            .unconfirmed_for(core.uptime())
+            .as_millis(),
+    )
+    .unwrap_or(u64::MAX)
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.
@@ -129,7 +134,7 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
         verified: whole.verified,
         national: national
             .as_ref()
-            .map(|it| of_groups(&night.rules, it))
+            .map(|it| encode_national(&night.rules, it))
             .unwrap_or_default(),
         national_open: night.rules.delegation().map(|rule| {
             national
@@ -155,9 +160,9 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
     }
     let units = night.units.iter().flatten();
     let reported = units.filter(|unit| unit.row.report.head().is_some());
-    let rows = reported.filter_map(|shown| {
-        let unit = night.roster.unit(&shown.row.unit)?;
-        Some(unit::result(unit, shown, &night.rules))
+    let rows = reported.filter_map(|night_unit| {
+        let unit = night.roster.unit(&night_unit.row.unit)?;
+        Some(unit::result(unit, night_unit, &night.rules))
     });
     snapshot.units.extend(rows);
     snapshot
@@ -167,31 +172,31 @@ fn encode(night: &Night, summary: Option<&Summary>) -> ResultsSnapshot {
 fn area(
     night: &Night,
     (id, name): (&str, &str),
-    covered: Coverage,
+    coverage: Coverage,
     ranking: Option<Ranking>,
     rows: impl Fn(&Results) -> Option<&Vec<ResultRow>>,
 ) -> AreaResult {
-    let on = |basis| -> Vec<GroupResult> {
+    let rows_on = |basis| -> Vec<GroupResult> {
         if basis == Basis::Recomputed && night.rules.award().is_none() {
             return Vec::new();
         }
         let rows = night.on(basis).and_then(&rows);
-        rows.map(|rows| rows::of_area(&night.rules, rows))
+        rows.map(|rows| rows::encode_area(&night.rules, rows))
             .unwrap_or_default()
     };
-    let groups = on(Basis::Reported);
+    let groups = rows_on(Basis::Reported);
     let ranking = ranking.filter(|_| !groups.is_empty());
     AreaResult {
         id: id.to_owned(),
         name: name.to_owned(),
-        units_total: covered.units,
-        units_reported: covered.reported,
-        units_verified: covered.verified,
-        units_released: covered.released,
+        units_total: coverage.units,
+        units_reported: coverage.reported,
+        units_verified: coverage.verified,
+        units_released: coverage.released,
         ranking: ranking.map(|it| summary::ranking(&night.rules, &it)),
         groups,
-        recomputed: on(Basis::Recomputed),
-        verified: on(Basis::Verified),
+        recomputed: rows_on(Basis::Recomputed),
+        verified: rows_on(Basis::Verified),
         ..AreaResult::default()
     }
 }
@@ -209,12 +214,12 @@ fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         }
     };
     for county in night.roster.counties() {
-        let covered = night.counties.get(&county.id).copied().unwrap_or_default();
-        count(county.district.as_ref(), covered);
-        let called = (county.id.as_str(), county.name.as_str());
+        let coverage = night.counties.get(&county.id).copied().unwrap_or_default();
+        count(county.district.as_ref(), coverage);
+        let label = (county.id.as_str(), county.name.as_str());
         let ranking = summary.of_county(&county.id);
-        let area = area(night, called, covered, ranking, |on| {
-            on.counties.get(&county.id)
+        let area = area(night, label, coverage, ranking, |results| {
+            results.counties.get(&county.id)
         });
         let withheld = night.withheld.get(&county.id);
         snapshot.counties.push(AreaResult {
@@ -224,25 +229,29 @@ fn areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         });
     }
     for pool in night.rules.pools() {
-        let covered = night.pools.get(&pool.id).copied().unwrap_or_default();
-        count(pool.district.as_ref(), covered);
-        let called = (pool.id.as_str(), pool.name.as_str());
+        let coverage = night.pools.get(&pool.id).copied().unwrap_or_default();
+        count(pool.district.as_ref(), coverage);
+        let label = (pool.id.as_str(), pool.name.as_str());
         let ranking = summary.of_pool(&pool.id);
-        let area = area(night, called, covered, ranking, |on| on.pools.get(&pool.id));
+        let area = area(night, label, coverage, ranking, |results| {
+            results.pools.get(&pool.id)
+        });
         snapshot.pools.push(area);
     }
-    for (id, covered) in districts {
+    for (id, coverage) in districts {
         let name = format!("Congressional district {id}");
-        let called = (id.as_str(), name.as_str());
+        let label = (id.as_str(), name.as_str());
         let ranking = summary.of_district(id);
-        let area = area(night, called, covered, ranking, |on| on.districts.get(id));
+        let area = area(night, label, coverage, ranking, |results| {
+            results.districts.get(id)
+        });
         snapshot.districts.push(area);
     }
 }
 
 /// The national delegates of every group, including groups without any.
-fn of_groups(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<NationalResult> {
-    let of_group = |group: &caucus::Group| {
+fn encode_national(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<NationalResult> {
+    let encode_group = |group: &caucus::Group| {
         let id = &group.id;
         let districts = national.districts.iter();
         NationalResult {
@@ -255,7 +264,7 @@ fn of_groups(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<Nationa
             leaders: national.leaders.of(id).get(),
         }
     };
-    rules.groups().iter().map(of_group).collect()
+    rules.groups().iter().map(encode_group).collect()
 }
 
 /// A snapshot without the fields that differ between responses. They are sent in a header or in `alive` events instead.

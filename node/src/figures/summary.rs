@@ -5,7 +5,7 @@ use export::{Announcement, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1;
 
-use super::PLACES;
+use super::DECIMALS;
 
 /// `view` is that of the summary's contest, or of the whole election.
 pub(super) fn encode<T: Tables>(
@@ -62,7 +62,7 @@ pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
         seats: seats.map(|it| it.seat.as_str().to_owned()).collect(),
         order: ids(ranking.lines()),
         leaders: ids(first),
-        margin: margin.decimal(rules.award().map_or(0, |_| PLACES)),
+        margin: margin.decimal(rules.award().map_or(0, |_| DECIMALS)),
         headline: ranking.headline_text(),
         being_checked: units.map(|it| it.id.to_string()).collect(),
     }

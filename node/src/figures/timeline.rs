@@ -16,10 +16,10 @@ use serde::Serialize;
 use super::contest::{self, ContestNames};
 
 /// The largest number of moments that are kept. A line across a screen can show no more.
-const MOMENTS: usize = 360;
+const MAX_MOMENTS: usize = 360;
 
 /// The period over which the current pace is measured, in seconds. A longer one would keep the pace of a burst that has ended.
-const LATELY: u64 = 10 * 60;
+const PACE_WINDOW_SECONDS: u64 = 10 * 60;
 
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
@@ -84,7 +84,7 @@ impl Timeline {
 
     /// How many units have reported lately, and in how many seconds. The period is ten minutes, or the time since the
     /// first report if that is shorter.
-    pub(crate) fn came_lately(&self, now: u64) -> (u64, u64) {
+    pub(crate) fn recent_reports(&self, now: u64) -> (u64, u64) {
         let mut reported = self
             .moments
             .iter()
@@ -92,14 +92,14 @@ impl Timeline {
         let Some(first) = reported.next() else {
             return (0, 0);
         };
-        let from = now.saturating_sub(LATELY).max(first.time);
+        let from = now.saturating_sub(PACE_WINDOW_SECONDS).max(first.time);
         let units_at = |time| {
             let mut newest_first = self.moments.iter().rev();
             let last = newest_first.find(|moment| moment.time <= time);
             last.map_or(0, |moment| moment.units_reported)
         };
-        let came = units_at(now).saturating_sub(units_at(from));
-        (came, now.saturating_sub(from))
+        let count = units_at(now).saturating_sub(units_at(from));
+        (count, now.saturating_sub(from))
     }
 
     /// The seconds since the last unit reported for the first time. `None` before the first report.
@@ -139,11 +139,11 @@ impl Timeline {
         for leaf in (self.size.get()..size.get()).map(LeafIndex::new) {
             let changes = view.unit_changes(leaf)?;
             if !changes.is_empty() {
-                self.add_signed(view, leaf, &changes)?;
+                self.add_signers(view, leaf, &changes)?;
             }
             for change in changes {
                 moment.count(&change);
-                for id in contest::of_unit(view, &change.unit)? {
+                for id in contest::unit_contests(view, &change.unit)? {
                     let all = Arc::make_mut(contests.get_or_insert_default());
                     all.entry(id).or_default().count(&change);
                 }
@@ -171,7 +171,7 @@ impl Timeline {
     }
 
     /// Records who has signed a leaf about a unit, and how its report was received.
-    fn add_signed<T: Tables>(
+    fn add_signers<T: Tables>(
         &mut self,
         view: &View<'_, T>,
         index: LeafIndex,
@@ -204,9 +204,10 @@ impl Timeline {
             let span = |moment: &Moment| moment.time.checked_shr(self.spacing);
             // `dedup_by` keeps the first of equal elements.
             self.moments.reverse();
-            self.moments.dedup_by(|one, kept| span(one) == span(kept));
+            self.moments
+                .dedup_by(|one, previous| span(one) == span(previous));
             self.moments.reverse();
-            if self.moments.len() <= MOMENTS {
+            if self.moments.len() <= MAX_MOMENTS {
                 return;
             }
             self.spacing = self.spacing.saturating_add(1);
@@ -220,17 +221,17 @@ impl Timeline {
                 return *whole;
             };
             let all = self.contests.get(&whole.time);
-            let own = all.and_then(|all| all.get(&contest)).copied();
+            let contest_moment = all.and_then(|all| all.get(&contest)).copied();
             Moment {
                 time: whole.time,
-                ..own.unwrap_or_default()
+                ..contest_moment.unwrap_or_default()
             }
         });
-        let own = ContestNames::read(view)?.own;
+        let current = ContestNames::read(view)?.current;
         Ok(TimelineJson {
             tree_size: self.size.get(),
-            contest: view.contest().map(|_| own.id),
-            contest_name: view.contest().map(|_| own.name),
+            contest: view.contest().map(|_| current.id),
+            contest_name: view.contest().map(|_| current.name),
             moments: moments.collect(),
             changes: self.corrections.newest(view, usize::MAX)?.changes,
         })
@@ -245,13 +246,13 @@ impl Moment {
         let reported = |standing| standing != Standing::Silent;
         let verified = |standing| standing == Standing::Verified;
         let (before, after) = (change.before.standing, change.after.standing);
-        step(&mut self.units_reported, reported(before), reported(after));
-        step(&mut self.units_verified, verified(before), verified(after));
+        adjust_count(&mut self.units_reported, reported(before), reported(after));
+        adjust_count(&mut self.units_verified, verified(before), verified(after));
     }
 }
 
 /// Adjusts a count after one unit has changed.
-fn step(count: &mut u64, before: bool, after: bool) {
+fn adjust_count(count: &mut u64, before: bool, after: bool) {
     *count = match (before, after) {
         (false, true) => count.saturating_add(1),
         (true, false) => count.saturating_sub(1),
@@ -275,7 +276,7 @@ mod tests {
         }
         let moments = &timeline.moments;
         assert!(
-            (MOMENTS / 2..=MOMENTS).contains(&moments.len()),
+            (MAX_MOMENTS / 2..=MAX_MOMENTS).contains(&moments.len()),
             "{}",
             moments.len()
         );
@@ -287,7 +288,7 @@ mod tests {
     #[test]
     fn the_pace_is_that_of_the_last_ten_minutes() {
         let mut timeline = Timeline::default();
-        assert_eq!(timeline.came_lately(1_580_774_400), (0, 0));
+        assert_eq!(timeline.recent_reports(1_580_774_400), (0, 0));
         assert_eq!(timeline.quiet_for(1_580_774_400), None);
         let first = 1_580_774_400;
         for minute in 0..60 {
@@ -297,8 +298,8 @@ mod tests {
                 units_verified: 0,
             });
         }
-        assert_eq!(timeline.came_lately(first + 59 * 60), (10, 600));
+        assert_eq!(timeline.recent_reports(first + 59 * 60), (10, 600));
         assert_eq!(timeline.quiet_for(first + 68 * 60), Some(540));
-        assert_eq!(timeline.came_lately(first + 9 * 60), (9, 540));
+        assert_eq!(timeline.recent_reports(first + 9 * 60), (9, 540));
     }
 }

@@ -8,11 +8,11 @@ use merkle::LeafIndex;
 use tokio::sync::Mutex;
 
 use super::timeline::Timeline;
-use crate::cosigning::checkpoints::cosigned_at;
+use crate::cosigning::checkpoints::cosign_time;
 use crate::{Core, ReadError};
 
 /// The number of leaves in one read of the state. Other reads can run between two such reads.
-const AT_ONCE: u64 = 20_000;
+const LEAVES_PER_READ: u64 = 20_000;
 
 /// The part of the log that was read.
 #[derive(Debug, Default)]
@@ -21,17 +21,17 @@ pub(crate) struct TimelineReader(Mutex<Timeline>);
 impl TimelineReader {
     /// The timeline up to the newest published checkpoint.
     pub(crate) async fn read(&self, core: &Arc<Core>) -> Result<Timeline, ReadError> {
-        let mut read = self.0.lock().await;
+        let mut timeline = self.0.lock().await;
         loop {
-            let mut next = read.clone();
+            let mut next = timeline.clone();
             let reading = core.read_for_caller(move |core, view| {
-                let reached = read_more(core, view, &mut next)?;
-                Ok((next, reached))
+                let flow = read_more(core, view, &mut next)?;
+                Ok((next, flow))
             });
-            let (next, reached) = reading.await?;
-            *read = next;
-            if reached.is_break() {
-                return Ok(read.clone());
+            let (next, flow) = reading.await?;
+            *timeline = next;
+            if flow.is_break() {
+                return Ok(timeline.clone());
             }
         }
     }
@@ -44,8 +44,8 @@ fn read_more<T: Tables>(
     view: &View<'_, T>,
     timeline: &mut Timeline,
 ) -> Result<ControlFlow<()>, Fault> {
-    let (begun, applied) = (timeline.size().get(), view.tree_size()?);
-    while timeline.size().get().saturating_sub(begun) < AT_ONCE {
+    let (start, applied) = (timeline.size().get(), view.tree_size()?);
+    while timeline.size().get().saturating_sub(start) < LEAVES_PER_READ {
         let next = LeafIndex::new(timeline.size().get());
         let signed = core
             .disk
@@ -59,7 +59,7 @@ fn read_more<T: Tables>(
         let Some(signed) = signed.filter(|signed| signed.checkpoint().size <= applied) else {
             return Ok(ControlFlow::Break(()));
         };
-        timeline.read(view, signed.checkpoint().size, cosigned_at(&signed))?;
+        timeline.read(view, signed.checkpoint().size, cosign_time(&signed))?;
     }
     Ok(ControlFlow::Continue(()))
 }

@@ -20,7 +20,7 @@ use crate::{Core, ReadError};
 
 /// The largest number of leaves in one response. If a unit has more, the newest are sent. On an ordinary night a unit
 /// has a handful. The log itself has all of them.
-const LONGEST_TRAIL: usize = 256;
+const MAX_TRAIL: usize = 256;
 
 /// Reads all records of a unit, with the figures of one contest or of all. `None` if the roster never had the unit, or
 /// if the unit does not have that contest.
@@ -31,14 +31,14 @@ pub(crate) async fn read(
     reach: Reach,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_for_caller(move |core, view| {
-        let trace = of(core, &view.of_contest(contest), &id)?;
-        trace.map(|trace| narrowed(trace, view, &reach)).transpose()
+        let trace = build(core, &view.of_contest(contest), &id)?;
+        trace.map(|trace| restrict(trace, view, &reach)).transpose()
     })
     .await
 }
 
 /// Removes what a trace shows of other units' figures, unless the caller may read them.
-fn narrowed<T: Tables>(
+fn restrict<T: Tables>(
     mut trace: v1::UnitTrace,
     view: &View<'_, T>,
     reach: &Reach,
@@ -63,12 +63,12 @@ fn narrowed<T: Tables>(
         .retain(|it| !duplicates.contains(&it.code.as_str()));
     // The worth of a satellite follows from the attendance of its whole pool.
     if !trace.pool.is_empty() {
-        let own = trace
+        let rows = trace
             .result
             .iter_mut()
             .flat_map(|it| it.groups.iter_mut().chain(&mut it.recomputed));
-        let again = trace.counted_again.iter_mut().flat_map(|it| &mut it.groups);
-        for row in own.chain(again) {
+        let recounts = trace.counted_again.iter_mut().flat_map(|it| &mut it.groups);
+        for row in rows.chain(recounts) {
             row.sde.clear();
             row.sde_exact.clear();
         }
@@ -76,7 +76,7 @@ fn narrowed<T: Tables>(
     Ok(trace)
 }
 
-fn of<T: Tables>(
+fn build<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     id: &UnitId,
@@ -87,32 +87,32 @@ fn of<T: Tables>(
     let worth = &worth;
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
-    let of = &recorded.unit;
-    let area = of.kind.area().to_owned();
-    let (county, pool) = match of.kind {
+    let unit = &recorded.unit;
+    let area = unit.kind.area().to_owned();
+    let (county, pool) = match unit.kind {
         Kind::Precinct { .. } => (area, String::new()),
         Kind::Satellite { .. } => (String::new(), area),
     };
-    let district = worth.roster.district_of(&worth.rules, of);
+    let district = worth.roster.district_of(&worth.rules, unit);
     let mut trace = v1::UnitTrace {
         election: core.whoami.election.clone(),
         rehearsal: active.is_some_and(|active| active.is_rehearsal()),
         tree_size: size.get(),
         root: view.root()?.as_bytes().to_vec().into(),
-        kind: of.kind.as_str().to_owned(),
+        kind: unit.kind.as_str().to_owned(),
         county,
         pool,
         district: district.map(ToString::to_string).unwrap_or_default(),
         roster_line: recorded.unit.to_line(),
         open: recorded.membership == Membership::InForce,
         head: recorded.head.map(Into::into),
-        settled: view.is_settled(of)?,
+        settled: view.is_settled(unit)?,
         findings: findings(view, &recorded)?,
         story: Some(story(Story::read(view, &recorded)?)),
         witnesses: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
         beside: other_reports(view, &recorded)?,
-        paper: view.paper(of)?.state.to_string(),
-        ..with_contests(view, of)?
+        paper: view.paper(unit)?.state.to_string(),
+        ..with_contests(view, unit)?
     };
     if let Some(source) = &recorded.source {
         trace.origin.push_str(match source.origin {
@@ -123,36 +123,36 @@ fn of<T: Tables>(
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &recorded.worksheet {
-        trace.worked = caucus::worked(worth.rules.of_unit(of), of, sheet);
+        trace.worked = caucus::worked(worth.rules.of_unit(unit), unit, sheet);
     }
     for dispute in &recorded.disputes {
-        trace.disputes.push(disputed(view, dispute)?);
+        trace.disputes.push(encode_dispute(view, dispute)?);
     }
-    let again = recorded.counts_again.iter();
-    trace.counted_again = again
+    let recounts = recorded.counts_again.iter();
+    trace.counted_again = recounts
         .map(|count| counted_again(count, &recorded, worth))
         .collect();
     let trail = view.trail(id)?;
-    let newest = trail.len().saturating_sub(LONGEST_TRAIL);
+    let newest = trail.len().saturating_sub(MAX_TRAIL);
     for change in trail.iter().skip(newest) {
         trace.trail.push(entry(view, change)?);
     }
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
     let unit = recorded.unit.clone();
-    let shown = NightUnit::of(recorded, worth, Shown::Everything);
-    trace.result = Some(unit::result(&unit, &shown, &worth.rules));
+    let night_unit = NightUnit::of(recorded, worth, Shown::Everything);
+    trace.result = Some(unit::result(&unit, &night_unit, &worth.rules));
     Ok(Some(trace))
 }
 
 /// An empty trace with the names of the unit's contests and of the one that `view` shows.
 fn with_contests<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTrace, Fault> {
-    let own = contest::ContestNames::read(view)?.own;
+    let current = contest::ContestNames::read(view)?.current;
     let whole = view.of_contest(None).shared_rules()?;
     let parts = whole.iter().flat_map(|whole| whole.of_unit(unit).parts());
     Ok(v1::UnitTrace {
-        contest: own.id,
-        contest_name: own.name,
+        contest: current.id,
+        contest_name: current.name,
         contests: parts
             .filter_map(Rules::contest)
             .map(contest::name)
@@ -187,17 +187,19 @@ fn story(story: Story) -> v1::Story {
 
 fn findings<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Vec<v1::Finding>, Fault> {
     let compared = view.compared_findings(recorded)?;
-    let with_data = |found: &UnitFinding| {
+    let with_data = |unit_finding: &UnitFinding| {
         finding(
-            found,
-            compared.iter().find(|it| it.finding == found.finding),
+            unit_finding,
+            compared
+                .iter()
+                .find(|it| it.finding == unit_finding.finding),
         )
     };
     Ok(recorded.findings.iter().map(with_data).collect())
 }
 
-fn finding(found: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Finding {
-    let UnitFinding { finding, state } = found;
+fn finding(unit_finding: &UnitFinding, compared: Option<&ComparedFinding>) -> v1::Finding {
+    let UnitFinding { finding, state } = unit_finding;
     let units = compared.iter().flat_map(|it| &it.units);
     let differences = compared.iter().flat_map(|it| &it.differences);
     let differences = differences.map(|it| v1::CellPair {
@@ -274,11 +276,14 @@ fn other_reports<T: Tables>(
             .to_owned(),
         });
     }
-    all.sort_by_key(|beside| beside.leaf_index);
+    all.sort_by_key(|report| report.leaf_index);
     Ok(all)
 }
 
-fn disputed<T: Tables>(view: &View<'_, T>, dispute: &DisputeView) -> Result<v1::Dispute, Fault> {
+fn encode_dispute<T: Tables>(
+    view: &View<'_, T>,
+    dispute: &DisputeView,
+) -> Result<v1::Dispute, Fault> {
     let note = view.leaf(dispute.leaf.index)?;
     let leaf = note.and_then(|bytes| Leaf::parse_entry(&bytes).ok());
     let (claims, reason) = match leaf {
@@ -319,7 +324,7 @@ fn counted_again(count: &CountAgainView, recorded: &UnitView, worth: &Worth) -> 
         leaf_index: count.leaf.index.get(),
         adopted: count.adopted == Answered::Yes,
         attendees: worth.rules.attendees(sheet).get(),
-        groups: rows::of_sheet(
+        groups: rows::encode_sheet(
             worth.rules.of_unit(&recorded.unit),
             |column, group| sheet.number(column, group),
             &worth.of(&recorded.unit, sheet),

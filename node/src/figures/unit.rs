@@ -10,8 +10,8 @@ use super::rows;
 
 /// The unit's row: its figures as reported and as recomputed, with their current worth. The equivalents of a satellite
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
-pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResult {
-    let NightUnit { row, release, .. } = shown;
+pub(crate) fn result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
+    let NightUnit { row, release, .. } = night_unit;
     let (head, rules) = (row.report.head(), rules.of_unit(unit));
     let mut result = UnitResult {
         unit: unit.id.to_string(),
@@ -19,8 +19,12 @@ pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResul
         standing: row.standing.as_str().to_owned(),
         leaf_index: head.map_or(0, |head| head.leaf.get()),
         seq: head.map_or(0, |head| head.seq),
-        rivals: u64::try_from(shown.rivals).unwrap_or(u64::MAX),
-        findings: shown.held_for.iter().map(ToString::to_string).collect(),
+        rivals: u64::try_from(night_unit.rivals).unwrap_or(u64::MAX),
+        findings: night_unit
+            .held_for
+            .iter()
+            .map(ToString::to_string)
+            .collect(),
         marks: row.marks.iter().map(ToString::to_string).collect(),
         released: *release == Release::Released,
         ..UnitResult::default()
@@ -30,12 +34,12 @@ pub(crate) fn result(unit: &Unit, shown: &NightUnit, rules: &Rules) -> UnitResul
         result.attendees = attendees.get();
         let reported =
             |column, group: Option<&_>| figures.number(rules, Basis::Reported, column, group);
-        result.groups = rows::of_sheet(rules, reported, &figures.sde);
+        result.groups = rows::encode_sheet(rules, reported, &figures.sde);
         if rules.award().is_some() {
             result.elects = caucus::delegates_to_elect(rules, unit, attendees).get();
             let recomputed =
                 |column, group: Option<&_>| figures.number(rules, Basis::Recomputed, column, group);
-            result.recomputed = rows::of_sheet(rules, recomputed, &figures.recomputed_sde);
+            result.recomputed = rows::encode_sheet(rules, recomputed, &figures.recomputed_sde);
             result.undecided = figures.recomputed.undecided.get();
         }
     }

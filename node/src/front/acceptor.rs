@@ -17,13 +17,13 @@ use tokio_util::either::Either;
 use tower::Layer as _;
 
 use super::connections::{Connection, Connections};
-use super::guarded::Guarded;
+use super::guarded::GuardedStream;
 use super::proxy::{self, ConnectionOrigin};
 use crate::config::Proxies;
 use crate::identity::tls::TlsIdentity;
 
 /// How long a client may take for its TLS handshake.
-const HANDSHAKE: Duration = Duration::from_secs(5);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone)]
 pub(crate) struct Acceptor {
@@ -34,11 +34,11 @@ pub(crate) struct Acceptor {
 }
 
 /// Serves one connection, and adds the connection and its caller to each of its calls.
-type Served<S> = AddExtension<AddExtension<S, ConnectionOrigin>, Arc<Connection>>;
+type ConnectionService<S> = AddExtension<AddExtension<S, ConnectionOrigin>, Arc<Connection>>;
 
 impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
-    type Stream = Either<TlsStream<Guarded>, Guarded>;
-    type Service = Served<S>;
+    type Stream = Either<TlsStream<GuardedStream>, GuardedStream>;
+    type Service = ConnectionService<S>;
     type Future = BoxFuture<'static, io::Result<(Self::Stream, Self::Service)>>;
 
     fn accept(&self, mut stream: TcpStream, service: S) -> Self::Future {
@@ -49,25 +49,27 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
         } = self.clone();
         Box::pin(async move {
             let caller = proxy::caller(&proxies, &mut stream).await?;
-            let stream = Guarded::admit(&connections, stream, caller.address())?;
+            let stream = GuardedStream::admit(&connections, stream, caller.address())?;
             let connection = Arc::clone(stream.connection());
             let stream = match identity {
                 None => Either::Right(stream),
-                Some(identity) => Either::Left(shake_hands(&identity, stream, HANDSHAKE).await?),
+                Some(identity) => {
+                    Either::Left(handshake(&identity, stream, HANDSHAKE_TIMEOUT).await?)
+                }
             };
-            let served = Extension(connection).layer(Extension(caller).layer(service));
-            Ok((stream, served))
+            let service = Extension(connection).layer(Extension(caller).layer(service));
+            Ok((stream, service))
         })
     }
 }
 
 /// Performs a TLS handshake within a deadline.
-pub(super) async fn shake_hands(
+pub(super) async fn handshake(
     identity: &TlsIdentity,
-    stream: Guarded,
-    within: Duration,
-) -> io::Result<TlsStream<Guarded>> {
+    stream: GuardedStream,
+    limit: Duration,
+) -> io::Result<TlsStream<GuardedStream>> {
     let acceptor = TlsAcceptor::from(identity.current().config);
-    let shaken = timeout(within, acceptor.accept(stream)).await;
-    shaken.map_err(|_late| io::Error::from(io::ErrorKind::TimedOut))?
+    let result = timeout(limit, acceptor.accept(stream)).await;
+    result.map_err(|_late| io::Error::from(io::ErrorKind::TimedOut))?
 }

@@ -15,7 +15,7 @@ use note::SignedNote;
 use proto::embargo::EmbargoNotice;
 
 use super::source::Source;
-use super::{TurnedAway, claim, networks};
+use super::{CallRejection, claim, networks};
 use crate::Core;
 
 /// The figures that one call may read. Admission adds it to every request whose response can contain any.
@@ -44,31 +44,31 @@ enum Phase {
 
 impl Access {
     /// The access of a request that has just arrived.
-    pub(super) fn of_request(
+    pub(super) fn from_request(
         core: &Core,
         source: Source,
         request: &Parts,
-    ) -> Result<Self, TurnedAway> {
+    ) -> Result<Self, CallRejection> {
         if core.is_public.load(Ordering::Acquire) {
             let (credential, phase) = (None, Phase::Open);
             return Ok(Self { credential, phase });
         }
-        let credential = Credential::of(core, source, request).map(Arc::new);
+        let credential = Credential::from_request(core, source, request).map(Arc::new);
         let phase = Phase::Unknown;
-        Self { credential, phase }.renewed(core)
+        Self { credential, phase }.refresh(core)
     }
 
     /// The access that admission has given a gRPC call.
-    pub(crate) fn of<T>(request: &tonic::Request<T>) -> Result<Self, TurnedAway> {
+    pub(crate) fn from_grpc<T>(request: &tonic::Request<T>) -> Result<Self, CallRejection> {
         request
             .extensions()
             .get()
             .cloned()
-            .ok_or(TurnedAway::Unreadable)
+            .ok_or(CallRejection::Unreadable)
     }
 
     /// The same caller's access now.
-    fn renewed(&self, core: &Core) -> Result<Self, TurnedAway> {
+    fn refresh(&self, core: &Core) -> Result<Self, CallRejection> {
         if matches!(self.phase, Phase::Open) {
             return Ok(self.clone());
         }
@@ -79,15 +79,15 @@ impl Access {
             core.admission.allow_check(*source, line.id)?;
         }
         let phase = core.read_here(|core, tables| phase(core, tables, credential.as_deref()));
-        let phase = phase.map_err(|_fault| TurnedAway::Unreadable)?;
+        let phase = phase.map_err(|_fault| CallRejection::Unreadable)?;
         Ok(Self { credential, phase })
     }
 
     /// Whether an embargo has become known since the call was admitted. Its response must then not be sent.
-    pub(super) fn is_overtaken(&self, core: &Core) -> bool {
+    pub(super) fn is_outdated(&self, core: &Core) -> bool {
         matches!(self.phase, Phase::Unknown)
             && !self
-                .renewed(core)
+                .refresh(core)
                 .is_ok_and(|now| !matches!(now.phase, Phase::Embargo(..)))
     }
 
@@ -104,12 +104,12 @@ impl Access {
     }
 
     /// Refuses a caller who may not read all figures.
-    pub(crate) fn check_all(&self) -> Result<(), TurnedAway> {
+    pub(crate) fn check_all(&self) -> Result<(), CallRejection> {
         self.refuse_unless(*self.reach() == Reach::Everything, None)
     }
 
     /// The reports that results include, if the caller may read them.
-    pub(crate) fn shown(&self, unreleased: bool) -> Result<Shown, TurnedAway> {
+    pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallRejection> {
         if unreleased {
             self.check_all().map(|()| Shown::Everything)
         } else {
@@ -118,33 +118,38 @@ impl Access {
     }
 
     /// Streams call this between making and sending each message: sessions end, requests expire, and keys are revoked.
-    pub(crate) fn check_again(&self, core: &Core, shown: Shown) -> Result<(), TurnedAway> {
-        match shown {
+    pub(crate) fn check_again(&self, core: &Core, visibility: Shown) -> Result<(), CallRejection> {
+        match visibility {
             Shown::Released => Ok(()),
-            Shown::Everything => self.renewed(core)?.check_all(),
+            Shown::Everything => self.refresh(core)?.check_all(),
         }
     }
 
     /// Refuses a caller who may not read this unit's records.
-    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), TurnedAway> {
+    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), CallRejection> {
         self.refuse_unless(self.reach().has_unit(unit), None)
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
-    pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), TurnedAway> {
-        let within = core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
+    pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallRejection> {
+        let is_readable =
+            core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
         self.refuse_unless(
-            within.map_err(|_fault| TurnedAway::Unreadable)?,
+            is_readable.map_err(|_fault| CallRejection::Unreadable)?,
             Some(index),
         )
     }
 
-    fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), TurnedAway> {
+    fn refuse_unless(
+        &self,
+        is_allowed: bool,
+        leaf: Option<LeafIndex>,
+    ) -> Result<(), CallRejection> {
         match &self.phase {
             Phase::Embargo(notice, _) if !is_allowed => {
                 let mut notice = notice.clone();
                 notice.leaf = leaf;
-                Err(TurnedAway::Embargoed(notice))
+                Err(CallRejection::Embargoed(notice))
             }
             Phase::Embargo(..) | Phase::Unknown | Phase::Open => Ok(()),
         }
@@ -176,15 +181,15 @@ fn phase<T: Tables>(
 }
 
 impl Credential {
-    fn of(core: &Core, source: Source, request: &Parts) -> Option<Self> {
+    fn from_request(core: &Core, source: Source, request: &Parts) -> Option<Self> {
         if let Some(session) = claim::session(&request.headers) {
             let is_inside = networks::check(&core.desks, &request.extensions).is_ok();
             return is_inside.then_some(Self::Session(session));
         }
-        let note = SignedNote::parse(claim::question(&request.headers)?.as_bytes()).ok()?;
+        let note = SignedNote::parse(claim::signed_request(&request.headers)?.as_bytes()).ok()?;
         // The key in a volunteer's browser outlasts her session and her card, and works from any network.
-        let is_of_desk = PersonNumber::of_key(&note.signatures().first()?.name).is_some();
-        (!is_of_desk).then_some(Self::Request(source, note))
+        let is_desk_key = PersonNumber::of_key(&note.signatures().first()?.name).is_some();
+        (!is_desk_key).then_some(Self::Request(source, note))
     }
 
     fn reach<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
@@ -209,7 +214,7 @@ impl Credential {
                 if let (None, Some(line)) = (&reach, note.signatures().first()) {
                     core.admission
                         .reputation
-                        .failed(*source, line.id, Instant::now());
+                        .record_failure(*source, line.id, Instant::now());
                 }
                 Ok(reach.unwrap_or(Reach::Nothing))
             }

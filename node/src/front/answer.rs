@@ -8,31 +8,31 @@ use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 
 pub(crate) use crate::front::claim::JSON;
-use crate::front::claim::media;
-pub(crate) use crate::front::problem::{NOW, TEXT};
+use crate::front::claim::media_type;
+pub(crate) use crate::front::problem::{NO_CACHE, TEXT};
 
 /// For content that never changes. Caches may keep it for a year, the longest time in use.
-pub(crate) const FOR_EVER: &str = "public, max-age=31536000, immutable";
+pub(crate) const IMMUTABLE: &str = "public, max-age=31536000, immutable";
 
 /// For published results. A cache serves them for a second, and for a week while no node answers. `s-maxage` would
 /// forbid the latter (RFC 9111, section 5.2.2.10).
-pub(crate) const SHARED: &str = "public, max-age=1, stale-if-error=604800";
+pub(crate) const SHARED_CACHE: &str = "public, max-age=1, stale-if-error=604800";
 
 const BYTES: &str = "application/octet-stream";
 
 /// Bytes that never change.
 pub(crate) fn fixed_bytes(bytes: impl Into<Bytes>) -> Response {
-    answer(BYTES, FOR_EVER, bytes.into())
+    answer(BYTES, IMMUTABLE, bytes.into())
 }
 
 /// Text that never changes.
 pub(crate) fn fixed_text(bytes: impl Into<Bytes>) -> Response {
-    answer(TEXT, FOR_EVER, bytes.into())
+    answer(TEXT, IMMUTABLE, bytes.into())
 }
 
 /// Text that may change.
 pub(crate) fn text(bytes: impl Into<Bytes>) -> Response {
-    answer(TEXT, NOW, bytes.into())
+    answer(TEXT, NO_CACHE, bytes.into())
 }
 
 /// JSON that may change.
@@ -43,18 +43,21 @@ pub(crate) fn json(value: &impl Serialize) -> Response {
 /// The same with another status than 200.
 pub(crate) fn json_with(status: StatusCode, value: &impl Serialize) -> Response {
     match serde_json::to_vec(value) {
-        Ok(bytes) => (status, answer(JSON, NOW, bytes.into())).into_response(),
+        Ok(bytes) => (status, answer(JSON, NO_CACHE, bytes.into())).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
 /// JSON that is encoded already, and may change with the next release.
 pub(crate) fn json_text(text: &'static str) -> Response {
-    answer(JSON, NOW, text.into())
+    answer(JSON, NO_CACHE, text.into())
 }
 
-fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
-    let headers = [(header::CONTENT_TYPE, kind), (header::CACHE_CONTROL, keep)];
+fn answer(content_type: &'static str, cache_control: &'static str, bytes: Bytes) -> Response {
+    let headers = [
+        (header::CONTENT_TYPE, content_type),
+        (header::CACHE_CONTROL, cache_control),
+    ];
     (headers, bytes).into_response()
 }
 
@@ -62,63 +65,71 @@ fn answer(kind: &'static str, keep: &'static str, bytes: Bytes) -> Response {
 #[derive(Debug)]
 pub(crate) struct TaggedContent {
     pub(crate) tag: merkle::Hash,
-    pub(crate) keep: &'static str,
-    pub(crate) kind: &'static str,
+    pub(crate) cache_control: &'static str,
+    pub(crate) content_type: &'static str,
 }
 
 impl TaggedContent {
     /// The response to a request with these headers. `body` returns the bytes, and their encoding if they have one.
     pub(crate) fn answer(
         &self,
-        asked: &HeaderMap,
+        headers: &HeaderMap,
         body: impl FnOnce() -> (Option<&'static str>, Bytes),
     ) -> Response {
         let tag = HeaderValue::try_from(format!("\"{}\"", self.tag.to_hex()));
         let tag = tag.unwrap_or_else(|_| HeaderValue::from_static("\"\""));
-        let kept = [
+        let cache_headers = [
             (header::ETAG, tag.clone()),
-            (header::CACHE_CONTROL, HeaderValue::from_static(self.keep)),
+            (
+                header::CACHE_CONTROL,
+                HeaderValue::from_static(self.cache_control),
+            ),
             (header::VARY, HeaderValue::from_static("accept-encoding")),
         ];
-        if asked.get(header::IF_NONE_MATCH) == Some(&tag) {
-            return (StatusCode::NOT_MODIFIED, kept).into_response();
+        if headers.get(header::IF_NONE_MATCH) == Some(&tag) {
+            return (StatusCode::NOT_MODIFIED, cache_headers).into_response();
         }
         let (encoding, bytes) = body();
         let encoding = encoding.map(|encoding| [(header::CONTENT_ENCODING, encoding)]);
-        (kept, encoding, answer(self.kind, self.keep, bytes)).into_response()
+        (
+            cache_headers,
+            encoding,
+            answer(self.content_type, self.cache_control, bytes),
+        )
+            .into_response()
     }
 }
 
 /// Whether the client accepts this encoding.
-pub(crate) fn takes(asked: &HeaderMap, encoding: &str) -> bool {
-    let accepted = asked.get_all(header::ACCEPT_ENCODING).iter();
+pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
+    let accepted = headers.get_all(header::ACCEPT_ENCODING).iter();
     let accepted = accepted.filter_map(|accepted| accepted.to_str().ok());
     accepted
         .flat_map(|accepted| accepted.split(','))
-        .any(|one| {
-            let name = one.split(';').next().unwrap_or_default();
-            name.trim().eq_ignore_ascii_case(encoding) && weight(one) > 0
+        .any(|entry| {
+            let name = entry.split(';').next().unwrap_or_default();
+            name.trim().eq_ignore_ascii_case(encoding) && weight(entry) > 0
         })
 }
 
 /// The requested form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Form {
+pub(crate) enum ReceiptFormat {
     /// The `.tlog-proof` file.
     File,
     /// JSON with the same content.
     Json,
 }
 
-impl Form {
+impl ReceiptFormat {
     /// The form of a receipt that the caller prefers. If it prefers both equally, the first one in the header wins.
-    pub(crate) fn asked(headers: &HeaderMap) -> Self {
+    pub(crate) fn from_accept(headers: &HeaderMap) -> Self {
         headers
             .get_all(header::ACCEPT)
             .iter()
             .filter_map(|accept| accept.to_str().ok())
             .flat_map(|accept| accept.split(','))
-            .filter_map(|range| match media(range).as_str() {
+            .filter_map(|range| match media_type(range).as_str() {
                 JSON => Some((Self::Json, weight(range))),
                 "text/plain" => Some((Self::File, weight(range))),
                 _ => None,
@@ -131,17 +142,19 @@ impl Form {
 
 /// The weight of a media range or an encoding, in thousandths (RFC 9110, section 12.4.2). The default is 1000.
 pub(crate) fn weight(range: &str) -> u16 {
-    const WHOLLY: u16 = 1000;
-    let given = range.split(';').skip(1).find_map(|parameter| {
+    const MAX_WEIGHT: u16 = 1000;
+    let quality = range.split(';').skip(1).find_map(|parameter| {
         let (name, value) = parameter.split_once('=')?;
         name.trim().eq_ignore_ascii_case("q").then(|| value.trim())
     });
-    let Some(given) = given else { return WHOLLY };
-    let (whole, part) = given.split_once('.').unwrap_or((given, ""));
+    let Some(quality) = quality else {
+        return MAX_WEIGHT;
+    };
+    let (whole, part) = quality.split_once('.').unwrap_or((quality, ""));
     let thousandths = format!("{whole}{part:0<3.3}");
     thousandths
         .parse()
-        .map_or(WHOLLY, |weight: u16| weight.min(WHOLLY))
+        .map_or(MAX_WEIGHT, |weight: u16| weight.min(MAX_WEIGHT))
 }
 
 #[cfg(test)]
@@ -151,27 +164,36 @@ mod tests {
     #[test]
     fn a_receipt_is_the_file_unless_json_is_named() {
         for (accept, form) in [
-            (None, Form::File),
-            (Some("*/*"), Form::File),
-            (Some("text/html, */*;q=0.8"), Form::File),
-            (Some("application/json"), Form::Json),
-            (Some("Application/JSON; charset=utf-8"), Form::Json),
-            (Some("application/json, text/plain, */*"), Form::Json),
-            (Some("text/plain, application/json"), Form::File),
-            (Some("application/jsonlines"), Form::File),
-            (Some("application/json;q=0.1, text/plain"), Form::File),
+            (None, ReceiptFormat::File),
+            (Some("*/*"), ReceiptFormat::File),
+            (Some("text/html, */*;q=0.8"), ReceiptFormat::File),
+            (Some("application/json"), ReceiptFormat::Json),
+            (Some("Application/JSON; charset=utf-8"), ReceiptFormat::Json),
+            (
+                Some("application/json, text/plain, */*"),
+                ReceiptFormat::Json,
+            ),
+            (Some("text/plain, application/json"), ReceiptFormat::File),
+            (Some("application/jsonlines"), ReceiptFormat::File),
+            (
+                Some("application/json;q=0.1, text/plain"),
+                ReceiptFormat::File,
+            ),
             (
                 Some("text/plain;q=0.25, application/json; Q=0.3"),
-                Form::Json,
+                ReceiptFormat::Json,
             ),
-            (Some("application/json;q=0"), Form::File),
-            (Some("text/plain;q=0.8, application/json;q=0.8"), Form::File),
+            (Some("application/json;q=0"), ReceiptFormat::File),
+            (
+                Some("text/plain;q=0.8, application/json;q=0.8"),
+                ReceiptFormat::File,
+            ),
         ] {
             let mut headers = HeaderMap::new();
             if let Some(accept) = accept {
                 headers.insert(header::ACCEPT, accept.parse().unwrap());
             }
-            assert_eq!(Form::asked(&headers), form, "{accept:?}");
+            assert_eq!(ReceiptFormat::from_accept(&headers), form, "{accept:?}");
         }
     }
 }

@@ -26,13 +26,13 @@ pub(crate) fn claim<T: Tables>(
     {
         return Ok(Claim::Secret);
     }
-    if let Some(question) = question(headers) {
-        return signer(tables, question.as_bytes());
+    if let Some(signed_request) = signed_request(headers) {
+        return signer(tables, signed_request.as_bytes());
     }
-    let Ok(asked) = serde_json::from_slice::<DeskRequest>(body) else {
+    let Ok(request) = serde_json::from_slice::<DeskRequest>(body) else {
         return Ok(Claim::Nothing);
     };
-    match asked {
+    match request {
         DeskRequest::SignIn { card, .. } => {
             let card = VoucherCode::parse(&card).ok();
             let card = card.map(|card| SecretHash::of_card(&card.to_string()));
@@ -68,8 +68,8 @@ fn card<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Faul
     let Ok(note) = SignedNote::parse(note.as_bytes()) else {
         return Ok(Claim::Nothing);
     };
-    let named = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
-    match (named, note.signatures().first()) {
+    let value = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
+    match (value, note.signatures().first()) {
         (Some(SignInWith::Card { key, .. }), Some(line)) if work.knows_card_key(&key)? => {
             Ok(Claim::Key(line.id))
         }
@@ -90,22 +90,22 @@ pub(crate) const JSON: &str = "application/json";
 
 /// The session in a desk's request.
 pub(crate) fn session(headers: &HeaderMap) -> Option<SecretHash> {
-    let named = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
-    let session = named.strip_prefix("Bearer ")?.trim();
+    let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let session = value.strip_prefix("Bearer ")?.trim();
     Some(SecretHash::of_session(session))
 }
 
 /// The signed request of a chair's page: the header `authorization: Note` with the note in base64.
-pub(crate) fn question(headers: &HeaderMap) -> Option<String> {
-    let named = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
-    let note = b64::decode(named.strip_prefix("Note ")?.trim())?;
+pub(crate) fn signed_request(headers: &HeaderMap) -> Option<String> {
+    let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
+    let note = b64::decode(value.strip_prefix("Note ")?.trim())?;
     String::from_utf8(note).ok()
 }
 
 /// The note in a request: the body itself, or the text in a JSON body.
 pub(crate) fn submitted_note(headers: &HeaderMap, body: Bytes) -> Result<Bytes, Problem> {
     if is_json(headers) {
-        unwrapped(&body)
+        note_from_json(&body)
     } else {
         Ok(body)
     }
@@ -119,9 +119,9 @@ pub(crate) struct NoteJson {
     note: String,
 }
 
-fn unwrapped(body: &[u8]) -> Result<Bytes, Problem> {
+fn note_from_json(body: &[u8]) -> Result<Bytes, Problem> {
     let wrapped: NoteJson = serde_json::from_slice(body).map_err(|error| {
-        Problem::bad(format!(
+        Problem::bad_request(format!(
             "send the note itself, or JSON {{\"note\": \"…\"}}: {error}"
         ))
     })?;
@@ -133,11 +133,11 @@ fn is_json(headers: &HeaderMap) -> bool {
     headers
         .get(header::CONTENT_TYPE)
         .and_then(|kind| kind.to_str().ok())
-        .is_some_and(|kind| media(kind) == JSON)
+        .is_some_and(|kind| media_type(kind) == JSON)
 }
 
 /// A media type without its parameters.
-pub(crate) fn media(text: &str) -> String {
+pub(crate) fn media_type(text: &str) -> String {
     let kind = text.split(';').next().unwrap_or_default();
     kind.trim().to_ascii_lowercase()
 }
@@ -153,7 +153,7 @@ mod tests {
     fn a_note_in_json_is_taken_out_unchanged_and_nothing_else_is_taken() {
         let note = "precinct-tally/submission/v1\n\n— a b\n";
         let body = serde_json::json!({ "note": note }).to_string();
-        assert_eq!(unwrapped(body.as_bytes()).unwrap(), note.as_bytes());
+        assert_eq!(note_from_json(body.as_bytes()).unwrap(), note.as_bytes());
         for body in [
             "",
             "{}",
@@ -161,7 +161,7 @@ mod tests {
             "{\"note\":1}",
             "{\"note\":\"\",\"a\":1}",
         ] {
-            let answer = unwrapped(body.as_bytes()).unwrap_err().into_response();
+            let answer = note_from_json(body.as_bytes()).unwrap_err().into_response();
             assert_eq!(answer.status(), StatusCode::BAD_REQUEST, "{body}");
         }
     }

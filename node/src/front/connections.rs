@@ -17,27 +17,27 @@ use crate::process::lock;
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ConnectionLimits {
     /// The largest number of connections.
-    pub(crate) most: usize,
+    pub(crate) max_total: usize,
     /// The largest number of connections from one source.
-    pub(crate) most_of_source: usize,
+    pub(crate) max_per_source: usize,
     /// How long a new connection may take until its first call. This includes the handshake and the headers.
-    pub(crate) first_call: Duration,
+    pub(crate) first_call_timeout: Duration,
     /// How long a connection may be idle after a call.
-    pub(crate) rest: Duration,
+    pub(crate) idle_timeout: Duration,
 }
 
 /// One port's connections.
 #[derive(Debug)]
 pub(crate) struct Connections {
-    rules: ConnectionLimits,
-    open: Mutex<Open>,
+    limits: ConnectionLimits,
+    table: Mutex<ConnectionTable>,
 }
 
 #[derive(Debug, Default)]
-struct Open {
-    next: u64,
+struct ConnectionTable {
+    next_id: u64,
     connections: HashMap<u64, Arc<Connection>>,
-    of_source: HashMap<Source, usize>,
+    per_source: HashMap<Source, usize>,
 }
 
 /// One connection, until it is closed.
@@ -48,19 +48,19 @@ pub(crate) struct Connection {
     pub(crate) address: IpAddr,
     /// The source that its calls are counted by.
     pub(crate) source: Source,
-    work: Mutex<Work>,
+    activity: Mutex<Activity>,
     closing: AtomicBool,
     waker: AtomicWaker,
 }
 
 /// The activity of a connection.
 #[derive(Debug)]
-struct Work {
+struct Activity {
     /// Since when no call has been in progress.
-    quiet_since: Instant,
+    idle_since: Instant,
     /// Whether there was ever a call.
-    called: bool,
-    next: u64,
+    has_called: bool,
+    next_id: u64,
     /// Calls in progress.
     calls: BTreeMap<u64, Deadlines>,
 }
@@ -94,10 +94,10 @@ pub(crate) struct CallGuard {
 pub(crate) struct Full;
 
 impl Connections {
-    pub(crate) fn new(rules: ConnectionLimits) -> Arc<Self> {
+    pub(crate) fn new(limits: ConnectionLimits) -> Arc<Self> {
         Arc::new(Self {
-            rules,
-            open: Mutex::default(),
+            limits,
+            table: Mutex::default(),
         })
     }
 
@@ -108,32 +108,32 @@ impl Connections {
         now: Instant,
     ) -> Result<OpenConnection, Full> {
         let source = Source::new(from);
-        let mut open = lock(&self.open);
-        let of_source = open.of_source.get(&source).copied().unwrap_or_default();
-        if of_source >= self.rules.most_of_source {
-            open.close_idlest(Some(source))?;
-        } else if open.connections.len() >= self.rules.most {
-            open.close_idlest(None)?;
+        let mut table = lock(&self.table);
+        let per_source = table.per_source.get(&source).copied().unwrap_or_default();
+        if per_source >= self.limits.max_per_source {
+            table.close_idlest(Some(source))?;
+        } else if table.connections.len() >= self.limits.max_total {
+            table.close_idlest(None)?;
         }
-        let id = open.next;
-        open.next = open.next.wrapping_add(1);
+        let id = table.next_id;
+        table.next_id = table.next_id.wrapping_add(1);
         let connection = Arc::new(Connection {
             id,
             address: from.ip().to_canonical(),
             source,
-            work: Mutex::new(Work {
-                quiet_since: now,
-                called: false,
-                next: 0,
+            activity: Mutex::new(Activity {
+                idle_since: now,
+                has_called: false,
+                next_id: 0,
                 calls: BTreeMap::new(),
             }),
             closing: AtomicBool::new(false),
             waker: AtomicWaker::new(),
         });
-        open.connections.insert(id, Arc::clone(&connection));
-        let count = open.of_source.entry(source).or_default();
+        table.connections.insert(id, Arc::clone(&connection));
+        let count = table.per_source.entry(source).or_default();
         *count = count.saturating_add(1);
-        drop(open);
+        drop(table);
         Ok(OpenConnection {
             connections: Arc::clone(self),
             connection,
@@ -142,34 +142,34 @@ impl Connections {
 
     /// The current number of connections.
     pub(crate) fn count(&self) -> usize {
-        lock(&self.open).connections.len()
+        lock(&self.table).connections.len()
     }
 
     /// Closes connections that have been idle for too long or do not take their responses.
     pub(crate) fn sweep(&self, now: Instant) {
-        let mut open = lock(&self.open);
-        let late: Vec<u64> = open
+        let mut table = lock(&self.table);
+        let expired: Vec<u64> = table
             .connections
             .iter()
-            .filter(|(_, connection)| connection.is_late(&self.rules, now))
+            .filter(|(_, connection)| connection.is_expired(&self.limits, now))
             .map(|(id, _)| *id)
             .collect();
-        for id in late {
-            open.close(id);
+        for id in expired {
+            table.close(id);
         }
     }
 }
 
-impl Open {
+impl ConnectionTable {
     /// Closes the connection that has been idle longest. If one source has too many connections, only that source's
     /// connections are considered.
-    fn close_idlest(&mut self, of: Option<Source>) -> Result<(), Full> {
-        let resting = self
+    fn close_idlest(&mut self, only_source: Option<Source>) -> Result<(), Full> {
+        let idle = self
             .connections
             .values()
-            .filter(|connection| of.is_none_or(|source| connection.source == source))
-            .filter_map(|connection| Some((connection.quiet_since()?, connection.id)));
-        let (_, id) = resting.min().ok_or(Full)?;
+            .filter(|connection| only_source.is_none_or(|source| connection.source == source))
+            .filter_map(|connection| Some((connection.idle_since()?, connection.id)));
+        let (_, id) = idle.min().ok_or(Full)?;
         self.close(id);
         Ok(())
     }
@@ -179,10 +179,10 @@ impl Open {
         let Some(connection) = self.connections.remove(&id) else {
             return;
         };
-        if let Some(count) = self.of_source.get_mut(&connection.source) {
+        if let Some(count) = self.per_source.get_mut(&connection.source) {
             *count = count.saturating_sub(1);
             if *count == 0 {
-                self.of_source.remove(&connection.source);
+                self.per_source.remove(&connection.source);
             }
         }
         connection.closing.store(true, Ordering::Release);
@@ -193,16 +193,16 @@ impl Open {
 impl Connection {
     /// Starts a call. The client must have taken its response by `deadline`.
     pub(crate) fn call(self: &Arc<Self>, deadline: Option<Instant>) -> CallGuard {
-        let mut work = lock(&self.work);
-        let id = work.next;
-        work.next = work.next.wrapping_add(1);
-        work.called = true;
+        let mut activity = lock(&self.activity);
+        let id = activity.next_id;
+        activity.next_id = activity.next_id.wrapping_add(1);
+        activity.has_called = true;
         let deadlines = Deadlines {
             answer: deadline,
             part: None,
         };
-        work.calls.insert(id, deadlines);
-        drop(work);
+        activity.calls.insert(id, deadlines);
+        drop(activity);
         CallGuard {
             connection: Arc::clone(self),
             id,
@@ -219,23 +219,22 @@ impl Connection {
         self.waker.register(waker);
     }
 
-    fn quiet_since(&self) -> Option<Instant> {
-        let work = lock(&self.work);
-        work.calls.is_empty().then_some(work.quiet_since)
+    fn idle_since(&self) -> Option<Instant> {
+        let activity = lock(&self.activity);
+        activity.calls.is_empty().then_some(activity.idle_since)
     }
 
-    fn is_late(&self, rules: &ConnectionLimits, now: Instant) -> bool {
-        let work = lock(&self.work);
-        let quiet = now.saturating_duration_since(work.quiet_since);
-        if work.calls.is_empty() {
-            quiet
-                >= if work.called {
-                    rules.rest
-                } else {
-                    rules.first_call
-                }
+    fn is_expired(&self, limits: &ConnectionLimits, now: Instant) -> bool {
+        let activity = lock(&self.activity);
+        let idle = now.saturating_duration_since(activity.idle_since);
+        if activity.calls.is_empty() {
+            idle >= if activity.has_called {
+                limits.idle_timeout
+            } else {
+                limits.first_call_timeout
+            }
         } else {
-            let calls = work.calls.values();
+            let calls = activity.calls.values();
             let mut deadlines = calls.flat_map(|call| [call.answer, call.part]).flatten();
             deadlines.any(|deadline| deadline <= now)
         }
@@ -250,7 +249,7 @@ impl OpenConnection {
 
 impl Drop for OpenConnection {
     fn drop(&mut self) {
-        lock(&self.connections.open).close(self.connection.id);
+        lock(&self.connections.table).close(self.connection.id);
     }
 }
 
@@ -258,7 +257,7 @@ impl CallGuard {
     /// The client must take the next part of the response by `deadline`. Without a deadline, the client is waiting for
     /// the node.
     pub(crate) fn part_due(&self, deadline: Option<Instant>) {
-        if let Some(call) = lock(&self.connection.work).calls.get_mut(&self.id) {
+        if let Some(call) = lock(&self.connection.activity).calls.get_mut(&self.id) {
             call.part = deadline;
         }
     }
@@ -266,10 +265,10 @@ impl CallGuard {
 
 impl Drop for CallGuard {
     fn drop(&mut self) {
-        let mut work = lock(&self.connection.work);
-        work.calls.remove(&self.id);
-        if work.calls.is_empty() {
-            work.quiet_since = Instant::now();
+        let mut activity = lock(&self.connection.activity);
+        activity.calls.remove(&self.id);
+        if activity.calls.is_empty() {
+            activity.idle_since = Instant::now();
         }
     }
 }
@@ -279,10 +278,10 @@ mod tests {
     use super::*;
 
     const RULES: ConnectionLimits = ConnectionLimits {
-        most: 3,
-        most_of_source: 2,
-        first_call: Duration::from_secs(10),
-        rest: Duration::from_secs(100),
+        max_total: 3,
+        max_per_source: 2,
+        first_call_timeout: Duration::from_secs(10),
+        idle_timeout: Duration::from_secs(100),
     };
 
     fn from(last: u8) -> SocketAddr {
@@ -364,6 +363,6 @@ mod tests {
         let (connections, now) = (Connections::new(RULES), Instant::now());
         drop(connections.admit(from(1), now).unwrap());
         assert_eq!(connections.count(), 0);
-        assert!(lock(&connections.open).of_source.is_empty());
+        assert!(lock(&connections.table).per_source.is_empty());
     }
 }

@@ -6,16 +6,16 @@ use axum::http::{HeaderMap, HeaderValue, Method, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 
 /// How long a browser may remember the confirmation, in seconds.
-const REMEMBERED: HeaderValue = HeaderValue::from_static("600");
+const PREFLIGHT_MAX_AGE: HeaderValue = HeaderValue::from_static("600");
 
 /// The headers that such pages may read in addition to the usual ones: when to retry, what recording a report did,
 /// whether a majority lacks a leaf, and how old figures are.
-pub(super) const READABLE: HeaderValue = HeaderValue::from_static(
+pub(super) const EXPOSED_HEADERS: HeaderValue = HeaderValue::from_static(
     "retry-after, tally-effect, tally-confirmed, tally-leader-heard-ms-ago, tally-as-of, date, age",
 );
 
 /// The address of the page that sent the request, if it is one of `pages` or comes from one of the nodes.
-pub(super) fn page_of(
+pub(super) fn trusted_origin(
     headers: &HeaderMap,
     pages: &[String],
     nodes: impl FnOnce() -> Vec<String>,
@@ -35,23 +35,23 @@ pub(super) fn page_of(
 }
 
 /// The response to a browser that checks in advance whether such a page may call (a CORS preflight request).
-pub(super) fn asked_beforehand(method: &Method, page: Option<&HeaderValue>) -> Option<Response> {
+pub(super) fn preflight_response(method: &Method, page: Option<&HeaderValue>) -> Option<Response> {
     let page = page.filter(|_| method == Method::OPTIONS)?;
     let mut response = StatusCode::NO_CONTENT.into_response();
     let headers = response.headers_mut();
-    let may = HeaderValue::from_static;
-    headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, may("GET, POST"));
+    let value = HeaderValue::from_static;
+    headers.insert(header::ACCESS_CONTROL_ALLOW_METHODS, value("GET, POST"));
     headers.insert(
         header::ACCESS_CONTROL_ALLOW_HEADERS,
-        may("accept, authorization, content-type"),
+        value("accept, authorization, content-type"),
     );
-    headers.insert(header::ACCESS_CONTROL_MAX_AGE, REMEMBERED);
-    show_to(page, headers);
+    headers.insert(header::ACCESS_CONTROL_MAX_AGE, PREFLIGHT_MAX_AGE);
+    allow_origin(page, headers);
     Some(response)
 }
 
 /// Allows the page to read a response.
-pub(super) fn show_to(page: &HeaderValue, headers: &mut HeaderMap) {
+pub(super) fn allow_origin(page: &HeaderValue, headers: &mut HeaderMap) {
     headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, page.clone());
     headers.append(header::VARY, HeaderValue::from_static("origin"));
 }
@@ -81,10 +81,10 @@ mod tests {
         ] {
             let mut headers = HeaderMap::new();
             headers.insert(header::ORIGIN, HeaderValue::from_static(origin));
-            let page = page_of(&headers, &pages, nodes);
+            let page = trusted_origin(&headers, &pages, nodes);
             assert_eq!(page.is_some(), expected, "{origin}");
-            assert!(asked_beforehand(&Method::POST, page.as_ref()).is_none());
-            let answer = asked_beforehand(&Method::OPTIONS, page.as_ref());
+            assert!(preflight_response(&Method::POST, page.as_ref()).is_none());
+            let answer = preflight_response(&Method::OPTIONS, page.as_ref());
             assert_eq!(answer.is_some(), expected, "{origin}");
         }
     }

@@ -1,7 +1,7 @@
 //! Every call passes through here. Its policy is looked up, its request arrives, and it takes a permit. It keeps the
 //! permit until the client has taken the last byte of the response.
 //!
-//! If a request does not arrive within [`ARRIVES`], the caller gets an error. If a response is not taken in time, its
+//! If a request does not arrive within [`ARRIVAL_TIMEOUT`], the caller gets an error. If a response is not taken in time, its
 //! connection is closed. Services receive complete requests, except for streams, which they read themselves.
 
 use std::sync::Arc;
@@ -22,18 +22,18 @@ use super::access::Access;
 use super::connections::Connection;
 use super::origin::is_own_page;
 use super::policy::{
-    ARRIVES, Carrier, Class, OPERATIONS, Policies, Policy, RequestBody, Shows, UNKNOWN,
+    ARRIVAL_TIMEOUT, Carrier, Class, Disclosure, OPERATIONS, Policies, Policy, RequestBody, UNKNOWN,
 };
 use super::problem::Problem;
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
 use super::source::Source;
-use super::{Claim, Permit, TurnedAway, claim, cross_origin};
+use super::{CallRejection, Claim, Permit, claim, cross_origin};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
 /// The length of the prefix of each gRPC message, in bytes.
-const FRAME: usize = 5;
+const FRAME_BYTES: usize = 5;
 
 /// The port that a call came to.
 #[derive(Debug, Clone)]
@@ -45,63 +45,63 @@ pub(super) enum PortKind {
 }
 
 /// Admits a call, or rejects it with an error in the caller's protocol.
-pub(super) async fn enter(State(door): State<PortKind>, request: Request, next: Next) -> Response {
-    let id = door.core().request_ids.of(request.headers());
+pub(super) async fn enter(State(port): State<PortKind>, request: Request, next: Next) -> Response {
+    let id = port.core().request_ids.get_or_create(request.headers());
     let (path, name) = (request.uri().path(), id.to_str().unwrap_or_default());
     let span = trace_span!(target: TARGET, "call", otel.kind = "server", path, request = name);
-    answer(&door, id, request, next).instrument(span).await
+    answer(&port, id, request, next).instrument(span).await
 }
 
-async fn answer(door: &PortKind, id: HeaderValue, request: Request, next: Next) -> Response {
-    let policy = door.policy(&request);
-    let speaks_grpc = speaks_grpc(request.headers());
-    let asked = request.uri().clone();
-    let core = door.core();
-    let page = cross_origin::page_of(request.headers(), &core.pages, || door.addresses());
-    if let Some(may) = cross_origin::asked_beforehand(request.method(), page.as_ref()) {
-        return may;
+async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) -> Response {
+    let policy = port.policy(&request);
+    let is_grpc = is_grpc(request.headers());
+    let uri = request.uri().clone();
+    let core = port.core();
+    let page = cross_origin::trusted_origin(request.headers(), &core.pages, || port.addresses());
+    if let Some(preflight) = cross_origin::preflight_response(request.method(), page.as_ref()) {
+        return preflight;
     }
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let source = connection.as_ref();
     let source = source.map_or(Source::UNKNOWN, |connection| connection.source);
-    let deadline = policy.taken_within;
-    let deadline = deadline.and_then(|within| Instant::now().checked_add(within));
+    let deadline = policy.total_timeout;
+    let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
     let call = connection.map(|connection| connection.call(deadline));
-    let admitted = if page.is_some() || door.is_open_to_page(&policy, &request) {
-        door.core().admit(&policy, source, request).await
+    let admitted = if page.is_some() || port.is_open_to_page(&policy, &request) {
+        port.core().admit(&policy, source, request).await
     } else {
-        Err(TurnedAway::ForeignPage)
+        Err(CallRejection::ForeignPage)
     };
-    let answered = match admitted {
+    let result = match admitted {
         Ok((request, permit)) => {
             let answer = run(core, &policy, request, next).await;
             answer.map(|answer| answer.map(|body| Body::new(ResponseBody::new(body, call, permit))))
         }
-        Err(turned_away) => Err(turned_away),
+        Err(rejection) => Err(rejection),
     };
-    let mut response = answered.unwrap_or_else(|turned_away| {
-        if speaks_grpc {
-            Status::from(turned_away).into_http()
+    let mut response = result.unwrap_or_else(|rejection| {
+        if is_grpc {
+            Status::from(rejection).into_http()
         } else {
-            Problem::from(turned_away).into_response()
+            Problem::from(rejection).into_response()
         }
     });
-    log(&id, &asked, &response);
+    log(&id, &uri, &response);
     let headers = response.headers_mut();
     headers.insert(REQUEST_ID, id);
     // Responses contain text that other people have signed or sent. With this header, browsers show it as text, also in
     // errors, and do not guess its type.
-    let as_said = HeaderValue::from_static("nosniff");
-    headers.insert(header::X_CONTENT_TYPE_OPTIONS, as_said);
+    let nosniff = HeaderValue::from_static("nosniff");
+    headers.insert(header::X_CONTENT_TYPE_OPTIONS, nosniff);
     headers.append(
         header::ACCESS_CONTROL_EXPOSE_HEADERS,
-        cross_origin::READABLE,
+        cross_origin::EXPOSED_HEADERS,
     );
     if policy.any_origin {
-        let anyone = HeaderValue::from_static("*");
-        headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, anyone);
+        let any_origin = HeaderValue::from_static("*");
+        headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, any_origin);
     } else if let Some(page) = page {
-        cross_origin::show_to(&page, headers);
+        cross_origin::allow_origin(&page, headers);
     }
     response
 }
@@ -112,16 +112,16 @@ async fn run(
     policy: &Policy,
     request: Request,
     next: Next,
-) -> Result<Response, TurnedAway> {
+) -> Result<Response, CallRejection> {
     let access = request.extensions().get::<Access>().cloned();
     let answer = next.run(request);
-    let mut response = match policy.answered_within {
+    let mut response = match policy.response_timeout {
         None => answer.await,
-        Some(within) => timeout(within, answer)
+        Some(limit) => timeout(limit, answer)
             .await
-            .map_err(|_elapsed| TurnedAway::Late)?,
+            .map_err(|_elapsed| CallRejection::Late)?,
     };
-    if access.as_ref().is_some_and(|it| it.is_overtaken(core)) {
+    if access.as_ref().is_some_and(|it| it.is_outdated(core)) {
         return Err(RejectReason::Backlog.into());
     }
     if access.is_some_and(|it| it.is_private()) {
@@ -134,16 +134,16 @@ async fn run(
 }
 
 /// Logs the result of a call. Errors of the node itself are warnings, because callers may ask operators about the id.
-fn log(id: &HeaderValue, asked: &Uri, response: &Response) {
+fn log(id: &HeaderValue, uri: &Uri, response: &Response) {
     let request = id.to_str().unwrap_or_default();
-    let (path, status) = (asked.path(), response.status());
+    let (path, status) = (uri.path(), response.status());
     let grpc = response.headers().get(Status::GRPC_STATUS);
     let grpc = grpc.map(|code| Code::from_bytes(code.as_bytes()));
-    let broken = match grpc {
+    let is_failure = match grpc {
         Some(code) => matches!(code, Code::Internal | Code::DataLoss | Code::Unknown),
         None => status == StatusCode::INTERNAL_SERVER_ERROR,
     };
-    if broken {
+    if is_failure {
         tracing::warn!(request, path, %status, ?grpc, "a call failed");
     } else {
         tracing::debug!(request, path, %status, ?grpc, "a call was answered");
@@ -161,8 +161,8 @@ impl PortKind {
         match self {
             Self::Api(.., routes) => {
                 let route = request.extensions().get::<MatchedPath>();
-                let of_route = || routes.get(route?.as_str()).copied();
-                let policy = Policy::of_method(request.uri().path()).or_else(of_route);
+                let route_policy = || routes.get(route?.as_str()).copied();
+                let policy = Policy::for_method(request.uri().path()).or_else(route_policy);
                 policy.unwrap_or(UNKNOWN)
             }
             Self::Operations(_) => OPERATIONS,
@@ -195,14 +195,14 @@ impl Core {
         policy: &Policy,
         source: Source,
         request: Request,
-    ) -> Result<(Request, Permit), TurnedAway> {
+    ) -> Result<(Request, Permit), CallRejection> {
         let (mut parts, body) = request.into_parts();
         let (body, claim) = match policy.request {
             RequestBody::Stream => (body, Claim::Nothing),
-            RequestBody::Whole(most) => {
-                let arriving = self.admission.arriving(most, source)?;
-                let body = arrived(&parts.headers, body, most).await?;
-                drop(arriving);
+            RequestBody::Whole(max_bytes) => {
+                let body_permit = self.admission.admit_body(max_bytes, source)?;
+                let body = read_body(&parts.headers, body, max_bytes).await?;
+                drop(body_permit);
                 let claim = self.claim(policy.class, &parts.headers, &body);
                 (Body::from(body), claim)
             }
@@ -221,11 +221,11 @@ impl Core {
             }
         })?;
         if policy.needs_election && !self.initialized() {
-            return Err(TurnedAway::NoElection);
+            return Err(CallRejection::NoElection);
         }
-        if policy.shows != Shows::NoFigures {
-            let access = Access::of_request(self, source, &parts)?;
-            if policy.shows == Shows::Figures {
+        if policy.disclosure != Disclosure::NoFigures {
+            let access = Access::from_request(self, source, &parts)?;
+            if policy.disclosure == Disclosure::Figures {
                 access.check_all()?;
             }
             parts.extensions.insert(access);
@@ -270,22 +270,27 @@ impl Core {
 }
 
 /// Reads the whole request within the deadline.
-async fn arrived(headers: &HeaderMap, body: Body, most: usize) -> Result<Bytes, TurnedAway> {
-    let most = most.saturating_add(FRAME);
-    let announced = headers.get(header::CONTENT_LENGTH);
-    let announced = announced.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
-    if announced.is_some_and(|length| length > most) {
-        return Err(TurnedAway::TooLarge);
+async fn read_body(
+    headers: &HeaderMap,
+    body: Body,
+    max_bytes: usize,
+) -> Result<Bytes, CallRejection> {
+    let max_bytes = max_bytes.saturating_add(FRAME_BYTES);
+    let content_length = headers.get(header::CONTENT_LENGTH);
+    let content_length =
+        content_length.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
+    if content_length.is_some_and(|length| length > max_bytes) {
+        return Err(CallRejection::TooLarge);
     }
-    match timeout(ARRIVES, axum::body::to_bytes(body, most)).await {
+    match timeout(ARRIVAL_TIMEOUT, axum::body::to_bytes(body, max_bytes)).await {
         Ok(Ok(body)) => Ok(body),
-        Ok(Err(_too_large)) => Err(TurnedAway::TooLarge),
-        Err(_elapsed) => Err(TurnedAway::Late),
+        Ok(Err(_too_large)) => Err(CallRejection::TooLarge),
+        Err(_elapsed) => Err(CallRejection::Late),
     }
 }
 
 /// Whether a request is a gRPC call.
-pub(crate) fn speaks_grpc(headers: &HeaderMap) -> bool {
+pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
     let content_type = headers.get(header::CONTENT_TYPE);
     content_type.is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc"))
 }
@@ -296,8 +301,8 @@ mod tests {
 
     use super::*;
 
-    async fn taken(body: Body) -> Result<usize, TurnedAway> {
-        let body = arrived(&HeaderMap::new(), body, 100).await;
+    async fn taken(body: Body) -> Result<usize, CallRejection> {
+        let body = read_body(&HeaderMap::new(), body, 100).await;
         body.map(|body| body.len())
     }
 
@@ -305,18 +310,18 @@ mod tests {
     async fn a_request_that_does_not_come_is_not_waited_for() {
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
         let silent = taken(Body::from_stream(silence)).await;
-        assert_eq!(silent, Err(TurnedAway::Late));
+        assert_eq!(silent, Err(CallRejection::Late));
     }
 
     #[tokio::test]
     async fn a_request_that_comes_goes_on_unless_it_is_too_large() {
         assert_eq!(taken(Body::from(vec![0; 105])).await, Ok(105));
         let larger = taken(Body::from(vec![0; 106])).await;
-        assert_eq!(larger, Err(TurnedAway::TooLarge));
+        assert_eq!(larger, Err(CallRejection::TooLarge));
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_LENGTH, HeaderValue::from_static("4194304"));
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
-        let announced = arrived(&headers, Body::from_stream(silence), 100).await;
-        assert_eq!(announced, Err(TurnedAway::TooLarge));
+        let content_length = read_body(&headers, Body::from_stream(silence), 100).await;
+        assert_eq!(content_length, Err(CallRejection::TooLarge));
     }
 }

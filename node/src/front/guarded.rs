@@ -15,14 +15,14 @@ use tonic::transport::server::{Connected, TcpConnectInfo};
 use super::connections::{CallGuard, Connection, Connections, OpenConnection};
 
 #[derive(Debug)]
-pub(crate) struct Guarded {
+pub(crate) struct GuardedStream {
     stream: TcpStream,
     entry: OpenConnection,
     /// Set if the whole connection counts as one call without an end.
-    kept: Option<CallGuard>,
+    endless_call: Option<CallGuard>,
 }
 
-impl Guarded {
+impl GuardedStream {
     /// Adds a new connection to the list.
     pub(crate) fn admit(
         connections: &Arc<Connections>,
@@ -38,7 +38,7 @@ impl Guarded {
         Ok(Self {
             stream,
             entry,
-            kept: None,
+            endless_call: None,
         })
     }
 
@@ -48,8 +48,8 @@ impl Guarded {
     }
 
     /// From now on, the connection counts as busy until it ends.
-    pub(crate) fn keep(&mut self) {
-        self.kept = Some(self.connection().call(None));
+    pub(crate) fn mark_busy(&mut self) {
+        self.endless_call = Some(self.connection().call(None));
     }
 
     fn check(&self) -> io::Result<()> {
@@ -60,7 +60,7 @@ impl Guarded {
     }
 }
 
-impl AsyncRead for Guarded {
+impl AsyncRead for GuardedStream {
     fn poll_read(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -73,7 +73,7 @@ impl AsyncRead for Guarded {
     }
 }
 
-impl AsyncWrite for Guarded {
+impl AsyncWrite for GuardedStream {
     fn poll_write(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
@@ -106,7 +106,7 @@ impl AsyncWrite for Guarded {
     }
 }
 
-impl Connected for Guarded {
+impl Connected for GuardedStream {
     type ConnectInfo = TcpConnectInfo;
 
     fn connect_info(&self) -> TcpConnectInfo {

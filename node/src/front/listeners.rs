@@ -31,7 +31,7 @@ pub(crate) struct Listeners {
 }
 
 /// Concurrent calls on one client connection. A chair has two, and a results page has a handful.
-pub(crate) const STREAMS: u32 = 64;
+pub(crate) const MAX_STREAMS: u32 = 64;
 
 /// How many bytes a client may send on one stream, and on one connection, before they are read. A note needs 8 KiB, and
 /// an idle connection must not use much memory.
@@ -39,31 +39,31 @@ const STREAM_WINDOW: u32 = 64 * 1024;
 const CONNECTION_WINDOW: u32 = 128 * 1024;
 
 /// The largest headers of a call, in bytes.
-pub(crate) const HEADERS: u32 = 16 * 1024;
+pub(crate) const MAX_HEADER_BYTES: u32 = 16 * 1024;
 
 /// How long the headers of a call may take over HTTP/1. This includes the idle time between two calls.
-const HEADERS_WITHIN: Duration = Duration::from_secs(30);
+const HEADERS_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// If a client sends nothing for this long, the node checks with a ping whether the client is still there.
-pub(crate) const ASK: Duration = Duration::from_secs(20);
+pub(crate) const PING_INTERVAL: Duration = Duration::from_secs(20);
 
 /// How long the client may take to answer the ping.
-pub(crate) const ANSWER: Duration = Duration::from_secs(10);
+pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a new connection may take until its first call. This includes the handshake.
-const FIRST_CALL: Duration = Duration::from_secs(15);
+const FIRST_CALL_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// How long a connection may be idle. A chair who waits for the second alignment keeps the connection.
-const REST: Duration = Duration::from_mins(30);
+const IDLE_TIMEOUT: Duration = Duration::from_mins(30);
 
 /// Connections to the operations port: a monitoring system and a few people.
-const OPERATORS: usize = 64;
+const MAX_OPERATIONS_CONNECTIONS: usize = 64;
 
 /// Connections from browsers on this machine. Each page uses six.
-const BROWSERS: usize = 1_024;
+const MAX_PAGES_CONNECTIONS: usize = 1_024;
 
 /// The interval between two checks for idle connections.
-const SWEEP: Duration = Duration::from_secs(1);
+const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 impl Listeners {
     pub(crate) fn bind(config: &Config) -> Result<Self, StartError> {
@@ -96,7 +96,7 @@ fn bind(listener: &'static str, address: SocketAddr) -> Result<TcpListener, Star
 pub(crate) struct Port {
     listener: TcpListener,
     acceptor: Acceptor,
-    door: PortKind,
+    kind: PortKind,
 }
 
 impl Port {
@@ -108,9 +108,9 @@ impl Port {
         identity: &TlsIdentity,
         routes: &Arc<Policies>,
     ) -> Self {
-        let most = config.limits.connections;
-        let door = PortKind::Api(Arc::clone(core), Some(identity.clone()), Arc::clone(routes));
-        let mut port = Self::new(listener, most, most.div_ceil(2), door);
+        let max_total = config.limits.connections;
+        let kind = PortKind::Api(Arc::clone(core), Some(identity.clone()), Arc::clone(routes));
+        let mut port = Self::new(listener, max_total, max_total.div_ceil(2), kind);
         port.acceptor.identity = Some(identity.clone());
         port.acceptor.proxies = config.api.proxies.clone();
         port
@@ -122,24 +122,29 @@ impl Port {
         core: &Arc<Core>,
         identity: Option<TlsIdentity>,
     ) -> Self {
-        let door = PortKind::Operations(Arc::clone(core));
-        let mut port = Self::new(listener, OPERATORS, OPERATORS, door);
+        let kind = PortKind::Operations(Arc::clone(core));
+        let mut port = Self::new(
+            listener,
+            MAX_OPERATIONS_CONNECTIONS,
+            MAX_OPERATIONS_CONNECTIONS,
+            kind,
+        );
         port.acceptor.identity = identity;
         port
     }
 
     /// The port for the pages and their requests on this machine.
     pub(crate) fn pages(listener: TcpListener, core: &Arc<Core>, routes: &Arc<Policies>) -> Self {
-        let door = PortKind::Api(Arc::clone(core), None, Arc::clone(routes));
-        Self::new(listener, BROWSERS, BROWSERS, door)
+        let kind = PortKind::Api(Arc::clone(core), None, Arc::clone(routes));
+        Self::new(listener, MAX_PAGES_CONNECTIONS, MAX_PAGES_CONNECTIONS, kind)
     }
 
-    fn new(listener: TcpListener, most: usize, most_of_source: usize, door: PortKind) -> Self {
+    fn new(listener: TcpListener, max_total: usize, max_per_source: usize, kind: PortKind) -> Self {
         let connections = Connections::new(ConnectionLimits {
-            most,
-            most_of_source,
-            first_call: FIRST_CALL,
-            rest: REST,
+            max_total,
+            max_per_source,
+            first_call_timeout: FIRST_CALL_TIMEOUT,
+            idle_timeout: IDLE_TIMEOUT,
         });
         let acceptor = Acceptor {
             connections,
@@ -149,7 +154,7 @@ impl Port {
         Self {
             listener,
             acceptor,
-            door,
+            kind,
         }
     }
 
@@ -160,7 +165,7 @@ impl Port {
 
     /// Serves until `handle` stops it.
     pub(crate) async fn serve(self, router: Router, handle: Handle<SocketAddr>) -> io::Result<()> {
-        let router = router.layer(from_fn_with_state(self.door, enter));
+        let router = router.layer(from_fn_with_state(self.kind, enter));
         let mut server = axum_server::from_tcp(self.listener)?
             .handle(handle)
             .acceptor(self.acceptor);
@@ -169,17 +174,17 @@ impl Port {
         builder
             .http1()
             .timer(TokioTimer::new())
-            .header_read_timeout(HEADERS_WITHIN)
+            .header_read_timeout(HEADERS_TIMEOUT)
             .max_buf_size(usize::try_from(STREAM_WINDOW).unwrap_or(usize::MAX));
         builder
             .http2()
             .timer(TokioTimer::new())
-            .max_concurrent_streams(STREAMS)
+            .max_concurrent_streams(MAX_STREAMS)
             .initial_stream_window_size(STREAM_WINDOW)
             .initial_connection_window_size(CONNECTION_WINDOW)
-            .max_header_list_size(HEADERS)
-            .keep_alive_interval(ASK)
-            .keep_alive_timeout(ANSWER);
+            .max_header_list_size(MAX_HEADER_BYTES)
+            .keep_alive_interval(PING_INTERVAL)
+            .keep_alive_timeout(PING_TIMEOUT);
         server.serve(router.into_make_service()).await
     }
 }
@@ -190,7 +195,7 @@ pub(crate) async fn sweep(
     others: Vec<Arc<Connections>>,
     metrics: Arc<Metrics>,
 ) {
-    let mut tick = every(SWEEP);
+    let mut tick = every(SWEEP_INTERVAL);
     loop {
         tick.tick().await;
         for connections in others.iter().chain([&api]) {

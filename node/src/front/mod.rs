@@ -45,7 +45,7 @@ use proto::embargo::EmbargoNotice;
 use telemetry::{Lane, Metrics, RejectReason};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-pub(crate) use self::enter::speaks_grpc;
+pub(crate) use self::enter::is_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
 use self::policy::{Class, PART, Policy, SMALL};
@@ -56,22 +56,22 @@ use crate::front::source::Source;
 
 /// Strangers' notes that are checked at the same time. Each costs at most one signature check, so this limits how much
 /// processor time invalid notes can use.
-const TURNS: usize = 2;
+const STRANGER_CHECKS: usize = 2;
 
 /// Permits for notes that name active keys, for a source that has not sent an authentic note yet. This is more than the
 /// number of chairs in one venue who send their first note at the same moment.
-const UNPROVEN: usize = 16;
+const UNPROVEN_PERMITS: usize = 16;
 
 /// Concurrent calls to headquarters by callers without a known session, card or key. This allows a second site to open
 /// its desks.
-const VISITORS: usize = 128;
+const VISITOR_PERMITS: usize = 128;
 
 /// When a rejected caller may retry. This is long enough for calls to finish, and so short that a chair does not notice
 /// it.
-pub(crate) const SOON: Duration = Duration::from_millis(250);
+pub(crate) const SHORT_RETRY: Duration = Duration::from_millis(250);
 
-/// Like [`SOON`], for problems that take the node or its operator longer.
-const LATER: Duration = Duration::from_secs(1);
+/// Like [`SHORT_RETRY`], for problems that take the node or its operator longer.
+const LONG_RETRY: Duration = Duration::from_secs(1);
 
 /// When to retry after a rejection.
 pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
@@ -79,14 +79,14 @@ pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
         RejectReason::InFlight
         | RejectReason::Share
         | RejectReason::Backlog
-        | RejectReason::Draining => SOON,
-        RejectReason::Rate | RejectReason::DiskFloor => LATER,
+        | RejectReason::Draining => SHORT_RETRY,
+        RejectReason::Rate | RejectReason::DiskFloor => LONG_RETRY,
     }
 }
 
 /// Why a call was rejected before it reached its service.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::From)]
-pub(crate) enum TurnedAway {
+pub(crate) enum CallRejection {
     /// A limit is reached.
     #[from]
     Rejected(RejectReason),
@@ -125,7 +125,7 @@ pub(crate) struct Caller {
 
 impl Caller {
     /// The caller that was determined when the call was admitted.
-    pub(crate) fn of(extensions: &tonic::Extensions) -> Self {
+    pub(crate) fn from_extensions(extensions: &tonic::Extensions) -> Self {
         extensions.get().copied().unwrap_or(Self {
             source: Source::UNKNOWN,
             claim: Claim::Nothing,
@@ -146,7 +146,7 @@ pub(crate) struct Admission {
     submissions: Arc<Permits>,
     strangers: Arc<Permits>,
     stranger_rate: RateLimit,
-    turns: Arc<Semaphore>,
+    stranger_checks: Arc<Semaphore>,
     pages: Arc<Permits>,
     reports: Arc<Permits>,
     reads: Arc<Permits>,
@@ -186,14 +186,14 @@ impl Admission {
                 limits.strangers_in_flight.div_euclid(8).max(1),
             ),
             stranger_rate: RateLimit::new(quota(20, 40), quota(200, 200)),
-            turns: Arc::new(Semaphore::new(TURNS)),
+            stranger_checks: Arc::new(Semaphore::new(STRANGER_CHECKS)),
             pages: Permits::halved(512),
             reports: Permits::halved(512),
             reads: Permits::halved(limits.reads_in_flight),
             watchers: Permits::halved(limits.watchers),
             // Ninety desks behind one address, each with a call and a picture in progress.
             work: Permits::halved(512),
-            visitors: Permits::halved(VISITORS),
+            visitors: Permits::halved(VISITOR_PERMITS),
             // Each of these calls may add an entry to the log. Ninety desks behind one address may request access at
             // the same time.
             visitor_rate: RateLimit::new(quota(2, 100), quota(20, 200)),
@@ -214,15 +214,19 @@ impl Admission {
     }
 
     /// Takes a permit for a request while its body arrives.
-    pub(crate) fn arriving(&self, most: usize, source: Source) -> Result<Permit, RejectReason> {
-        let permits = if most > PART {
+    pub(crate) fn admit_body(
+        &self,
+        max_bytes: usize,
+        source: Source,
+    ) -> Result<Permit, RejectReason> {
+        let permits = if max_bytes > PART {
             &self.arriving_large
-        } else if most > SMALL {
+        } else if max_bytes > SMALL {
             &self.arriving_parts
         } else {
             &self.arriving
         };
-        self.count(Lane::Read, permits.take(source))
+        self.count_rejection(Lane::Read, permits.take(source))
     }
 
     /// The caller at `source` with this claim.
@@ -257,12 +261,12 @@ impl Admission {
     /// Admits a call whose request has arrived, or returns why not. Reads are still admitted while the node drains or
     /// its disk is full.
     pub(crate) fn admit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
-        let closed = self.closed().filter(|_| policy.writes);
-        let taken = match closed {
+        let rejection = self.write_rejection().filter(|_| policy.writes);
+        let permit = match rejection {
             Some(reason) => Err(reason),
             None => self.permit(policy, caller),
         };
-        self.count(caller.lane, taken)
+        self.count_rejection(caller.lane, permit)
     }
 
     fn permit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
@@ -304,38 +308,41 @@ impl Admission {
         if caller.claim == Claim::Secret || self.reputation.is_proven(source, Instant::now()) {
             permits.take(source)
         } else {
-            permits.take_within(source, UNPROVEN)
+            permits.take_within(source, UNPROVEN_PERMITS)
         }
     }
 
     /// Admits a note that another node of the cluster has forwarded. It has already passed that node's limits. A drained
     /// node admits it too, because no other node can record while this one leads.
-    pub(crate) fn forwarded(&self) -> Result<Permit, RejectReason> {
-        let taken = match self.exhausted() {
+    pub(crate) fn admit_forwarded(&self) -> Result<Permit, RejectReason> {
+        let permit = match self.resource_rejection() {
             Some(reason) => Err(reason),
             None => self.submissions.take_for_node(),
         };
-        self.count(Lane::Submit, taken)
+        self.count_rejection(Lane::Submit, permit)
     }
 
     /// Waits until a stranger's note may be checked. Other callers need not wait.
-    pub(crate) async fn turn(&self, caller: &Caller) -> Option<OwnedSemaphorePermit> {
+    pub(crate) async fn wait_to_verify(&self, caller: &Caller) -> Option<OwnedSemaphorePermit> {
         match caller.lane {
             // The semaphore is never closed, so every waiting caller gets a turn.
-            Lane::Stranger => Arc::clone(&self.turns).acquire_owned().await.ok(),
+            Lane::Stranger => Arc::clone(&self.stranger_checks).acquire_owned().await.ok(),
             Lane::Submit | Lane::Desk | Lane::Read => None,
         }
     }
 
     /// Records whether a note was signed by the key that it names.
-    pub(crate) fn judged(&self, caller: &Caller, authentic: bool) {
+    pub(crate) fn record_auth(&self, caller: &Caller, authentic: bool) {
         let now = Instant::now();
         match (authentic, caller.claim) {
-            (true, Claim::Key(key)) => self.reputation.authentic(caller.source, Some(key), now),
-            (true, Claim::Nothing | Claim::Secret) => {
-                self.reputation.authentic(caller.source, None, now);
+            (true, Claim::Key(key)) => {
+                self.reputation
+                    .record_authentic(caller.source, Some(key), now)
             }
-            (false, Claim::Key(key)) => self.reputation.failed(caller.source, key, now),
+            (true, Claim::Nothing | Claim::Secret) => {
+                self.reputation.record_authentic(caller.source, None, now);
+            }
+            (false, Claim::Key(key)) => self.reputation.record_failure(caller.source, key, now),
             (false, Claim::Nothing | Claim::Secret) => {}
         }
     }
@@ -350,7 +357,7 @@ impl Admission {
     }
 
     /// The number of open streams of results.
-    pub(crate) fn followers(&self) -> usize {
+    pub(crate) fn watcher_count(&self) -> usize {
         self.limits.watchers.saturating_sub(self.watchers.free())
     }
 
@@ -376,12 +383,12 @@ impl Admission {
     }
 
     /// Whether the disk has too little free space for notes.
-    pub(crate) fn lacks_room(&self) -> bool {
+    pub(crate) fn is_disk_full(&self) -> bool {
         self.free_bytes.load(Ordering::Relaxed) < self.limits.free_bytes_floor
     }
 
     /// Whether the disk has space for photographs in addition to the reports that will still come.
-    pub(crate) fn has_room_for_images(&self) -> bool {
+    pub(crate) fn has_image_space(&self) -> bool {
         let Limits {
             free_bytes_floor: floor,
             free_bytes_for_reports: reports,
@@ -390,13 +397,13 @@ impl Admission {
         self.free_bytes.load(Ordering::Relaxed) >= floor.saturating_add(reports)
     }
 
-    fn closed(&self) -> Option<RejectReason> {
+    fn write_rejection(&self) -> Option<RejectReason> {
         let draining = self.draining().then_some(RejectReason::Draining);
-        draining.or_else(|| self.exhausted())
+        draining.or_else(|| self.resource_rejection())
     }
 
-    fn exhausted(&self) -> Option<RejectReason> {
-        if self.lacks_room() {
+    fn resource_rejection(&self) -> Option<RejectReason> {
+        if self.is_disk_full() {
             Some(RejectReason::DiskFloor)
         } else if self.backlog.load(Ordering::Relaxed) > self.limits.apply_backlog_entries {
             Some(RejectReason::Backlog)
@@ -405,12 +412,12 @@ impl Admission {
         }
     }
 
-    fn count(
+    fn count_rejection(
         &self,
         lane: Lane,
-        taken: Result<Permit, RejectReason>,
+        permit: Result<Permit, RejectReason>,
     ) -> Result<Permit, RejectReason> {
-        taken.inspect_err(|reason| {
+        permit.inspect_err(|reason| {
             let lane = telemetry::Label::as_str(lane);
             self.metrics
                 .admission_rejected

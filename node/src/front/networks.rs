@@ -7,7 +7,7 @@ use axum::http::{Extensions, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 
 use crate::config::Desks;
-use crate::front::answer::NOW;
+use crate::front::answer::NO_CACHE;
 use crate::front::connections::Connection;
 use crate::front::problem::Problem;
 use crate::front::proxy::ConnectionOrigin;
@@ -21,14 +21,16 @@ pub(crate) struct OutsideAddress(IpAddr);
 pub(crate) fn check(desks: &Desks, extensions: &Extensions) -> Result<(), OutsideAddress> {
     let connection = extensions.get::<Arc<Connection>>();
     // If the address of a connection is unknown, the call counts as this machine's own.
-    let here = IpAddr::V4(Ipv4Addr::LOCALHOST);
-    let address = connection.map_or(here, |connection| connection.address);
-    let unnamed = matches!(
+    let localhost = IpAddr::V4(Ipv4Addr::LOCALHOST);
+    let address = connection.map_or(localhost, |connection| connection.address);
+    let lacks_proxy_header = matches!(
         extensions.get::<ConnectionOrigin>(),
         Some(ConnectionOrigin::ProxyMachine(_))
     );
     match &desks.networks {
-        Some(networks) if unnamed || !networks.have(address) => Err(OutsideAddress(address)),
+        Some(networks) if lacks_proxy_header || !networks.contains(address) => {
+            Err(OutsideAddress(address))
+        }
         Some(_) | None => Ok(()),
     }
 }
@@ -47,22 +49,22 @@ impl OutsideAddress {
              <p>Conecte este dispositivo a la red de la sede y cargue de nuevo esta página. Si ya está conectado, dé esta \
              dirección a quienes manejan los nodos: <strong>{address}</strong></p>\n</div>\n</html>\n"
         );
-        let fixed = [
+        let headers = [
             (header::CONTENT_TYPE, "text/html; charset=utf-8"),
-            (header::CACHE_CONTROL, NOW),
+            (header::CACHE_CONTROL, NO_CACHE),
             (header::CONTENT_SECURITY_POLICY, "default-src 'none'"),
         ];
-        (StatusCode::FORBIDDEN, fixed, html).into_response()
+        (StatusCode::FORBIDDEN, headers, html).into_response()
     }
 }
 
 impl From<OutsideAddress> for Problem {
     fn from(OutsideAddress(address): OutsideAddress) -> Self {
-        let sentence = format!(
+        let message = format!(
             "headquarters opens in its own networks only, and {address} is in none of them; `desks.networks` in the \
              configuration of the nodes names them"
         );
-        Self::new(StatusCode::FORBIDDEN, sentence)
+        Self::new(StatusCode::FORBIDDEN, message)
     }
 }
 

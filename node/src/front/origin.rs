@@ -27,12 +27,12 @@ pub(crate) fn is_own_page(
         let (_, address) = origin.split_once("://")?;
         Some(host_of(address))
     });
-    let asked = uri.authority().map(Authority::as_str);
-    let asked = asked.or_else(|| text(&header::HOST)).map(host_of);
+    let request_host = uri.authority().map(Authority::as_str);
+    let request_host = request_host.or_else(|| text(&header::HOST)).map(host_of);
     origin.is_some_and(|origin| {
         let hosts = hosts();
-        let mut own = hosts.iter().map(|host| host_of(host)).chain(asked);
-        own.any(|own| own.eq_ignore_ascii_case(origin))
+        let mut own_hosts = hosts.iter().map(|host| host_of(host)).chain(request_host);
+        own_hosts.any(|own_host| own_host.eq_ignore_ascii_case(origin))
     })
 }
 

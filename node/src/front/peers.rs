@@ -13,33 +13,33 @@ use tokio_rustls::server::TlsStream;
 use tokio_stream::wrappers::ReceiverStream;
 use tokio_util::sync::CancellationToken;
 
-use super::acceptor::shake_hands;
+use super::acceptor::handshake;
 use super::connections::{ConnectionLimits, Connections};
-use super::guarded::Guarded;
+use super::guarded::GuardedStream;
 use super::rate::{RateLimit, quota};
 use super::source::Source;
 use crate::identity::tls::TlsIdentity;
 
 /// The limits for this port's connections. Seven nodes with four connections each need 28. The limit allows three times
 /// as many, and the same number again for connections that have not shown a certificate yet.
-const RULES: ConnectionLimits = ConnectionLimits {
-    most: 192,
-    most_of_source: 128,
-    first_call: HANDSHAKE,
-    rest: Duration::from_mins(1),
+const LIMITS: ConnectionLimits = ConnectionLimits {
+    max_total: 192,
+    max_per_source: 128,
+    first_call_timeout: HANDSHAKE_TIMEOUT,
+    idle_timeout: Duration::from_mins(1),
 };
 
 /// How long a TLS handshake may take.
-const HANDSHAKE: Duration = Duration::from_secs(3);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Connections with a finished handshake that wait to be served.
-const WAITING: usize = 16;
+const ACCEPT_QUEUE: usize = 16;
 
 /// The pause after accepting a connection failed. The most likely reason is a lack of file descriptors.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// A connection from a caller with a node's certificate.
-pub(crate) type PeerStream = TlsStream<Guarded>;
+pub(crate) type PeerStream = TlsStream<GuardedStream>;
 
 /// Accepts connections on the current runtime until `stopping` is cancelled.
 pub(crate) fn incoming(
@@ -47,9 +47,9 @@ pub(crate) fn incoming(
     identity: TlsIdentity,
     stopping: CancellationToken,
 ) -> ReceiverStream<io::Result<PeerStream>> {
-    let (sender, receiver) = mpsc::channel(WAITING);
+    let (sender, receiver) = mpsc::channel(ACCEPT_QUEUE);
     let accepting = async move {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         // The limits for handshakes of one source, and of all sources together.
         let rate = RateLimit::new(quota(20, 100), quota(100, 200));
         let mut handshakes = JoinSet::new();
@@ -59,11 +59,11 @@ pub(crate) fn incoming(
                 accepted = listener.accept() => match accepted {
                     Ok((stream, from)) => {
                         if rate.allows(Source::new(from)) {
-                            let greeted = greet(stream, Arc::clone(&connections), identity.clone());
+                            let handshake = accept_peer(stream, Arc::clone(&connections), identity.clone());
                             let sender = sender.clone();
                             handshakes.spawn(async move {
-                                if let Ok(stream) = greeted.await {
-                                    let _gone = sender.send(Ok(stream)).await;
+                                if let Ok(stream) = handshake.await {
+                                    let _closed = sender.send(Ok(stream)).await;
                                 }
                             });
                         }
@@ -88,14 +88,14 @@ pub(crate) fn incoming(
     ReceiverStream::new(receiver)
 }
 
-async fn greet(
+async fn accept_peer(
     stream: TcpStream,
     connections: Arc<Connections>,
     identity: TlsIdentity,
 ) -> io::Result<PeerStream> {
     let from = stream.peer_addr()?;
-    let stream = Guarded::admit(&connections, stream, from)?;
-    let mut stream = shake_hands(&identity, stream, HANDSHAKE).await?;
-    stream.get_mut().0.keep();
+    let stream = GuardedStream::admit(&connections, stream, from)?;
+    let mut stream = handshake(&identity, stream, HANDSHAKE_TIMEOUT).await?;
+    stream.get_mut().0.mark_busy();
     Ok(stream)
 }

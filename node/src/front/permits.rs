@@ -14,8 +14,8 @@ use crate::process::lock;
 pub(crate) struct Permits {
     free: Arc<Semaphore>,
     /// The number of permits that each source has. Sources without permits are not listed.
-    taken: Mutex<HashMap<Source, usize>>,
-    of_source: usize,
+    in_use: Mutex<HashMap<Source, usize>>,
+    per_source: usize,
 }
 
 /// One permit. It becomes free when this is dropped.
@@ -33,32 +33,32 @@ struct Share {
 }
 
 impl Permits {
-    /// `all` permits in total, and at most `of_source` for one source.
-    pub(super) fn new(all: usize, of_source: usize) -> Arc<Self> {
+    /// `total` permits in total, and at most `per_source` for one source.
+    pub(super) fn new(total: usize, per_source: usize) -> Arc<Self> {
         Arc::new(Self {
-            free: Arc::new(Semaphore::new(all)),
-            taken: Mutex::default(),
-            of_source,
+            free: Arc::new(Semaphore::new(total)),
+            in_use: Mutex::default(),
+            per_source,
         })
     }
 
-    /// `all` permits in total, and at most half of them for one source.
-    pub(super) fn halved(all: usize) -> Arc<Self> {
-        Self::new(all, all.div_ceil(2))
+    /// `total` permits in total, and at most half of them for one source.
+    pub(super) fn halved(total: usize) -> Arc<Self> {
+        Self::new(total, total.div_ceil(2))
     }
 
     /// Takes a permit, if there is one for this source.
     pub(super) fn take(self: &Arc<Self>, source: Source) -> Result<Permit, RejectReason> {
-        self.take_within(source, self.of_source)
+        self.take_within(source, self.per_source)
     }
 
-    /// Like [`Self::take`], for a source that may have at most `most` permits.
+    /// Like [`Self::take`], for a source that may have at most `limit` permits.
     pub(super) fn take_within(
         self: &Arc<Self>,
         source: Source,
-        most: usize,
+        limit: usize,
     ) -> Result<Permit, RejectReason> {
-        let share = self.share(source, most.min(self.of_source));
+        let share = self.share(source, limit.min(self.per_source));
         let share = share.ok_or(RejectReason::Share)?;
         Ok(Permit {
             _permit: self.acquire()?,
@@ -84,10 +84,10 @@ impl Permits {
         permit.map_err(|_taken| RejectReason::InFlight)
     }
 
-    fn share(self: &Arc<Self>, source: Source, most: usize) -> Option<Share> {
-        let mut taken = lock(&self.taken);
-        let count = taken.entry(source).or_default();
-        if *count >= most {
+    fn share(self: &Arc<Self>, source: Source, limit: usize) -> Option<Share> {
+        let mut in_use = lock(&self.in_use);
+        let count = in_use.entry(source).or_default();
+        if *count >= limit {
             return None;
         }
         *count = count.saturating_add(1);
@@ -100,11 +100,11 @@ impl Permits {
 
 impl Drop for Share {
     fn drop(&mut self) {
-        let mut taken = lock(&self.permits.taken);
-        if let Some(count) = taken.get_mut(&self.source) {
+        let mut in_use = lock(&self.permits.in_use);
+        if let Some(count) = in_use.get_mut(&self.source) {
             *count = count.saturating_sub(1);
             if *count == 0 {
-                taken.remove(&self.source);
+                in_use.remove(&self.source);
             }
         }
     }
@@ -124,7 +124,7 @@ mod tests {
         assert_eq!(permits.take(source(3)).unwrap_err(), RejectReason::InFlight);
         assert_eq!(permits.take_for_node().unwrap_err(), RejectReason::InFlight);
         drop(held);
-        assert!(lock(&permits.taken).is_empty());
+        assert!(lock(&permits.in_use).is_empty());
         permits.take_for_node().unwrap();
         assert_eq!(
             permits.take_within(source(1), 0).unwrap_err(),

@@ -12,9 +12,9 @@ pub(crate) struct Policy {
     /// The form and size of its request.
     pub(crate) request: RequestBody,
     /// How long the response may take to begin after the request has arrived.
-    pub(crate) answered_within: Option<Duration>,
+    pub(crate) response_timeout: Option<Duration>,
     /// How long the call may take from its headers to the last byte of its response.
-    pub(crate) taken_within: Option<Duration>,
+    pub(crate) total_timeout: Option<Duration>,
     /// Whether the call can be answered only after the node has its election.
     pub(crate) needs_election: bool,
     /// Whether it adds to the log. Such calls are rejected while the node accepts no notes.
@@ -22,12 +22,12 @@ pub(crate) struct Policy {
     /// Whether pages of every web site may show the response. It is then public and does not depend on the caller.
     pub(crate) any_origin: bool,
     /// Which figures its response can contain. Only an embargo makes a difference of it.
-    pub(crate) shows: Shows,
+    pub(crate) disclosure: Disclosure,
 }
 
 /// The figures that a response can contain. `tests/cluster/embargo/decisions.txt` lists this for every call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Shows {
+pub(crate) enum Disclosure {
     /// None, except those that the caller has sent, and the work of a desk that has signed in.
     NoFigures,
     /// Published figures, of which there are none under an embargo. The handler checks requests for more.
@@ -98,26 +98,26 @@ pub(crate) const PART: usize = 64 * 1024;
 pub(crate) const LARGE: usize = replica::codec::MAX_COMMAND_BYTES.saturating_add(1024);
 
 /// How long a request may take to arrive.
-pub(crate) const ARRIVES: Duration = Duration::from_secs(20);
+pub(crate) const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// How long a response may take to begin. This is longer than the longest wait for a receipt.
-const ANSWERED: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The same for a change of members, which waits for a majority and for the previous change.
-const CARRIED_OUT: Duration = Duration::from_secs(45);
+const ORDER_TIMEOUT: Duration = Duration::from_secs(45);
 
 /// How long a slow client may take to read the response.
-const TAKEN: Duration = Duration::from_mins(1);
+const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
 const READ: Policy = Policy {
     class: Class::Read,
     request: RequestBody::Whole(SMALL),
-    answered_within: Some(ANSWERED),
-    taken_within: Some(TAKEN),
+    response_timeout: Some(RESPONSE_TIMEOUT),
+    total_timeout: Some(TOTAL_TIMEOUT),
     needs_election: false,
     writes: false,
     any_origin: false,
-    shows: Shows::Figures,
+    disclosure: Disclosure::Figures,
 };
 
 const RESULTS: Policy = Policy {
@@ -134,7 +134,7 @@ pub(crate) const REPORT: Policy = Policy {
 
 const WATCH: Policy = Policy {
     class: Class::Watch,
-    taken_within: None,
+    total_timeout: None,
     ..RESULTS
 };
 
@@ -158,21 +158,21 @@ const NOTE: Policy = Policy {
 const MANIFESTS: Policy = Policy {
     class: Class::Manifest,
     request: RequestBody::Whole(LARGE),
-    answered_within: Some(CARRIED_OUT),
+    response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
 
 const ORDER: Policy = Policy {
     class: Class::Order,
-    answered_within: Some(CARRIED_OUT),
+    response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
 
 const START: Policy = Policy {
     class: Class::Start,
     request: RequestBody::Whole(LARGE),
-    answered_within: None,
-    taken_within: None,
+    response_timeout: None,
+    total_timeout: None,
     ..READ
 };
 
@@ -228,26 +228,26 @@ pub(crate) const POSTED_NOTE: Policy = Policy {
 /// All requests on the operations port.
 pub(crate) const OPERATIONS: Policy = Policy {
     class: Class::Operations,
-    ..READ.open()
+    ..READ.no_figures()
 };
 
 /// The rules for unknown paths, which get an error response.
-pub(super) const UNKNOWN: Policy = PROBE.open();
+pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 
 /// The methods of gRPC.
 pub(crate) const METHODS: [(&str, Policy); 27] = [
-    ("/tally.v1.Submissions/Submit", NOTE.open()),
+    ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
     (
         "/tally.v1.Receipts/GetReceipt",
-        REPORT.showing(Shows::OneUnit),
+        REPORT.disclosing(Disclosure::OneUnit),
     ),
     (
         "/tally.v1.Results/GetResults",
-        RESULTS.showing(Shows::Released),
+        RESULTS.disclosing(Disclosure::Released),
     ),
     (
         "/tally.v1.Results/WatchResults",
-        WATCH.showing(Shows::Released),
+        WATCH.disclosing(Disclosure::Released),
     ),
     ("/tally.v1.Results/GetOutlook", RESULTS),
     ("/tally.v1.Exports/GetExport", RESULTS),
@@ -255,65 +255,74 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Canvass/GetCanvass", RESULTS),
     (
         "/tally.v1.Effects/GetEffect",
-        RESULTS.showing(Shows::Released),
+        RESULTS.disclosing(Disclosure::Released),
     ),
-    ("/tally.v1.Trace/GetUnit", RESULTS.showing(Shows::OneUnit)),
-    ("/tally.v1.Transparency/GetCheckpoint", READ.open()),
+    (
+        "/tally.v1.Trace/GetUnit",
+        RESULTS.disclosing(Disclosure::OneUnit),
+    ),
+    ("/tally.v1.Transparency/GetCheckpoint", READ.no_figures()),
     ("/tally.v1.Transparency/GetEntries", READ),
-    ("/tally.v1.Transparency/GetInclusionProof", READ.open()),
-    ("/tally.v1.Transparency/GetConsistencyProof", READ.open()),
-    ("/tally.v1.Status/GetStatus", REPORT.open()),
-    ("/tally.v1.Activity/GetActivity", REPORT.open()),
-    ("/tally.v1.Election/GetBundle", REPORT.open()),
-    ("/tally.v1.Election/Admit", MANIFESTS.open()),
-    ("/tally.v1.Election/Init", START.open()),
+    (
+        "/tally.v1.Transparency/GetInclusionProof",
+        READ.no_figures(),
+    ),
+    (
+        "/tally.v1.Transparency/GetConsistencyProof",
+        READ.no_figures(),
+    ),
+    ("/tally.v1.Status/GetStatus", REPORT.no_figures()),
+    ("/tally.v1.Activity/GetActivity", REPORT.no_figures()),
+    ("/tally.v1.Election/GetBundle", REPORT.no_figures()),
+    ("/tally.v1.Election/Admit", MANIFESTS.no_figures()),
+    ("/tally.v1.Election/Init", START.no_figures()),
     (
         "/tally.v1.Election/Recover",
         Policy {
             request: RequestBody::Stream,
-            ..START.open()
+            ..START.no_figures()
         },
     ),
-    ("/tally.v1.Election/Retire", MANIFESTS.open()),
-    ("/tally.v1.Cluster/Obey", ORDER.open()),
-    ("/tally.v1.Cluster/Join", MANIFESTS.open()),
+    ("/tally.v1.Election/Retire", MANIFESTS.no_figures()),
+    ("/tally.v1.Cluster/Obey", ORDER.no_figures()),
+    ("/tally.v1.Cluster/Join", MANIFESTS.no_figures()),
     (
         "/tally.v1.Cluster/Succeed",
         Policy {
             writes: true,
-            ..MANIFESTS.open()
+            ..MANIFESTS.no_figures()
         },
     ),
-    ("/grpc.health.v1.Health/Check", PROBE.open()),
+    ("/grpc.health.v1.Health/Check", PROBE.no_figures()),
     (
         "/grpc.health.v1.Health/Watch",
         Policy {
-            taken_within: None,
-            ..PROBE.open()
+            total_timeout: None,
+            ..PROBE.no_figures()
         },
     ),
     (
         "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
         Policy {
             request: RequestBody::Stream,
-            taken_within: None,
-            ..PROBE.open()
+            total_timeout: None,
+            ..PROBE.no_figures()
         },
     ),
 ];
 
 impl Policy {
-    /// The same rules for a call that shows [`Shows::NoFigures`].
-    pub(crate) const fn open(self) -> Self {
-        self.showing(Shows::NoFigures)
+    /// The same rules for a call that shows [`Disclosure::NoFigures`].
+    pub(crate) const fn no_figures(self) -> Self {
+        self.disclosing(Disclosure::NoFigures)
     }
 
-    pub(crate) const fn showing(self, shows: Shows) -> Self {
-        Self { shows, ..self }
+    pub(crate) const fn disclosing(self, disclosure: Disclosure) -> Self {
+        Self { disclosure, ..self }
     }
 
     /// The row of a method.
-    pub(super) fn of_method(path: &str) -> Option<Self> {
+    pub(super) fn for_method(path: &str) -> Option<Self> {
         let mut rows = METHODS.iter();
         rows.find(|(row, _)| *row == path)
             .map(|(_, policy)| *policy)

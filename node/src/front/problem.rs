@@ -17,11 +17,11 @@ use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
 use telemetry::RejectReason;
 
-use super::TurnedAway;
+use super::CallRejection;
 use crate::ReadError;
 
 /// For data that can change at any moment. Caches must check it for every request.
-pub(crate) const NOW: &str = "no-cache";
+pub(crate) const NO_CACHE: &str = "no-cache";
 
 /// The content type of notes, checkpoints, receipts and sentences.
 pub(crate) const TEXT: &str = "text/plain; charset=utf-8";
@@ -30,53 +30,57 @@ pub(crate) const TEXT: &str = "text/plain; charset=utf-8";
 const LEADER: &str = "tally-leader";
 
 /// When to retry, in seconds. This is the smallest value that the header allows.
-const SOON: HeaderValue = HeaderValue::from_static("1");
+const SHORT_RETRY: HeaderValue = HeaderValue::from_static("1");
 
 /// An error response.
 #[derive(Debug)]
 pub(crate) struct Problem {
     status: StatusCode,
-    sentence: String,
+    message: String,
     leader: Option<String>,
     embargo: Option<Box<EmbargoNotice>>,
 }
 
 impl Problem {
-    pub(crate) fn new(status: StatusCode, sentence: impl Into<String>) -> Self {
+    pub(crate) fn new(status: StatusCode, message: impl Into<String>) -> Self {
         Self {
             status,
-            sentence: sentence.into(),
+            message: message.into(),
             leader: None,
             embargo: None,
         }
     }
 
-    pub(crate) fn not_found(sentence: impl Into<String>) -> Self {
-        Self::new(StatusCode::NOT_FOUND, sentence)
+    pub(crate) fn not_found(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::NOT_FOUND, message)
     }
 
-    pub(crate) fn bad(sentence: impl Into<String>) -> Self {
-        Self::new(StatusCode::BAD_REQUEST, sentence)
+    pub(crate) fn bad_request(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::BAD_REQUEST, message)
     }
 
-    pub(crate) fn unavailable(sentence: impl Into<String>) -> Self {
-        Self::new(StatusCode::SERVICE_UNAVAILABLE, sentence)
+    pub(crate) fn unavailable(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::SERVICE_UNAVAILABLE, message)
     }
 
-    pub(crate) fn broken(sentence: impl Into<String>) -> Self {
-        Self::new(StatusCode::INTERNAL_SERVER_ERROR, sentence)
+    pub(crate) fn internal(message: impl Into<String>) -> Self {
+        Self::new(StatusCode::INTERNAL_SERVER_ERROR, message)
     }
 
     /// Adds the address of the leader, if it is known.
-    pub(crate) fn led_by(self, leader: Option<String>) -> Self {
+    pub(crate) fn with_leader(self, leader: Option<String>) -> Self {
         Self { leader, ..self }
     }
 }
 
 impl IntoResponse for Problem {
     fn into_response(self) -> Response {
-        let fixed = [(header::CONTENT_TYPE, TEXT), (header::CACHE_CONTROL, NOW)];
-        let mut response = (self.status, fixed, format!("{}\n", self.sentence)).into_response();
+        let fixed_headers = [
+            (header::CONTENT_TYPE, TEXT),
+            (header::CACHE_CONTROL, NO_CACHE),
+        ];
+        let mut response =
+            (self.status, fixed_headers, format!("{}\n", self.message)).into_response();
         let headers = response.headers_mut();
         if matches!(
             self.status,
@@ -84,7 +88,7 @@ impl IntoResponse for Problem {
                 | StatusCode::TOO_MANY_REQUESTS
                 | StatusCode::SERVICE_UNAVAILABLE
         ) {
-            headers.insert(header::RETRY_AFTER, SOON);
+            headers.insert(header::RETRY_AFTER, SHORT_RETRY);
         }
         if let Some(leader) = self
             .leader
@@ -132,30 +136,30 @@ impl From<RejectReason> for Problem {
     }
 }
 
-impl From<TurnedAway> for Problem {
-    fn from(reason: TurnedAway) -> Self {
+impl From<CallRejection> for Problem {
+    fn from(reason: CallRejection) -> Self {
         match reason {
-            TurnedAway::Rejected(reason) => reason.into(),
-            TurnedAway::Embargoed(notice) => {
+            CallRejection::Rejected(reason) => reason.into(),
+            CallRejection::Embargoed(notice) => {
                 let refused = Self::new(StatusCode::FORBIDDEN, notice.to_string());
                 let embargo = Some(notice);
                 Self { embargo, ..refused }
             }
-            TurnedAway::Unreadable => {
-                Self::broken("this node's state cannot be read; use another node")
+            CallRejection::Unreadable => {
+                Self::internal("this node's state cannot be read; use another node")
             }
-            TurnedAway::NoElection => {
+            CallRejection::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
-            TurnedAway::Late => Self::new(
+            CallRejection::Late => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
             ),
-            TurnedAway::TooLarge => Self::new(
+            CallRejection::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "the request is too large or was interrupted",
             ),
-            TurnedAway::ForeignPage => Self::new(
+            CallRejection::ForeignPage => Self::new(
                 StatusCode::FORBIDDEN,
                 "this request comes from a web page that is not this election's",
             ),
@@ -166,8 +170,8 @@ impl From<TurnedAway> for Problem {
 impl From<ReadError> for Problem {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => TurnedAway::Unreadable.into(),
-            ReadError::CutShort => {
+            ReadError::Fault(_) => CallRejection::Unreadable.into(),
+            ReadError::Interrupted => {
                 Self::unavailable("this node is shutting down; use another node")
             }
         }
@@ -184,7 +188,7 @@ mod tests {
         assert_eq!(answer.status(), StatusCode::TOO_MANY_REQUESTS);
         assert_eq!(answer.headers().get(header::RETRY_AFTER).unwrap(), "1");
 
-        let gone = Problem::unavailable("gone").led_by(Some("n2.example:7101".to_owned()));
+        let gone = Problem::unavailable("gone").with_leader(Some("n2.example:7101".to_owned()));
         let answer = gone.into_response();
         assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
         assert_eq!(answer.headers().get(header::RETRY_AFTER).unwrap(), "1");
@@ -200,10 +204,13 @@ mod tests {
         for problem in [
             Problem::not_found("not yet"),
             Problem::from(RejectReason::Draining),
-            Problem::from(ReadError::CutShort),
+            Problem::from(ReadError::Interrupted),
         ] {
             let answer = problem.into_response();
-            assert_eq!(answer.headers().get(header::CACHE_CONTROL).unwrap(), NOW);
+            assert_eq!(
+                answer.headers().get(header::CACHE_CONTROL).unwrap(),
+                NO_CACHE
+            );
         }
     }
 }

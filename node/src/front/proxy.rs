@@ -17,19 +17,19 @@ use tokio::time::timeout;
 use crate::config::Proxies;
 
 /// How long a proxy may take to send the header.
-const SAID_WITHIN: Duration = Duration::from_secs(5);
+const HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The shortest possible header: `PROXY UNKNOWN` with the end of its line.
-const SHORTEST: usize = 15;
+const MIN_HEADER_BYTES: usize = 15;
 
 /// The length of the fixed part of version 2. Its last two bytes are the length of the rest.
-const FIXED: usize = 16;
+const V2_FIXED_BYTES: usize = 16;
 
 /// The longest header that is read. It has the addresses, and what proxies add about TLS.
-const LONGEST: usize = 4 * 1024;
+const MAX_HEADER_BYTES: usize = 4 * 1024;
 
 /// The first byte of a TLS handshake.
-const HANDSHAKE: u8 = 0x16;
+const TLS_HANDSHAKE: u8 = 0x16;
 
 /// The machine that opened a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -56,28 +56,28 @@ pub(super) async fn caller(
     stream: &mut TcpStream,
 ) -> io::Result<ConnectionOrigin> {
     /// The first connection without a header is logged; later ones are not.
-    static TOLD: Once = Once::new();
+    static WARNING: Once = Once::new();
 
     let from = stream.peer_addr()?;
-    if !proxies.have(from.ip()) {
+    if !proxies.contains(from.ip()) {
         return Ok(ConnectionOrigin::Known(from));
     }
-    let said = timeout(SAID_WITHIN, async {
+    let origin = timeout(HEADER_TIMEOUT, async {
         let mut first = [0];
         stream.peek(&mut first).await?;
-        if first == [HANDSHAKE] {
+        if first == [TLS_HANDSHAKE] {
             return Ok(ConnectionOrigin::ProxyMachine(from));
         }
-        let said = announced(stream).await?;
-        Ok(ConnectionOrigin::Known(said.unwrap_or(from)))
+        let source = read_header(stream).await?;
+        Ok(ConnectionOrigin::Known(source.unwrap_or(from)))
     });
-    let said = said.await;
-    let said = said.unwrap_or_else(|_late| Err(io::Error::from(io::ErrorKind::TimedOut)));
-    let said = said.inspect_err(|error| {
+    let origin = origin.await;
+    let origin = origin.unwrap_or_else(|_late| Err(io::Error::from(io::ErrorKind::TimedOut)));
+    let origin = origin.inspect_err(|error| {
         tracing::warn!(proxy = %from, %error, "a proxy did not send a valid PROXY header");
     })?;
-    if matches!(said, ConnectionOrigin::ProxyMachine(_)) {
-        TOLD.call_once(|| {
+    if matches!(origin, ConnectionOrigin::ProxyMachine(_)) {
+        WARNING.call_once(|| {
             tracing::warn!(
                 proxy = %from.ip(),
                 "a connection from a proxy's address has no PROXY header and counts as that machine's own; if the \
@@ -85,27 +85,27 @@ pub(super) async fn caller(
             );
         });
     }
-    Ok(said)
+    Ok(origin)
 }
 
 /// Reads the header and nothing after it. `None` if the proxy itself calls, for a health check.
-async fn announced(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option<SocketAddr>> {
-    let mut header = vec![0; SHORTEST];
+async fn read_header(stream: &mut (impl AsyncRead + Unpin)) -> io::Result<Option<SocketAddr>> {
+    let mut header = vec![0; MIN_HEADER_BYTES];
     stream.read_exact(&mut header).await?;
     loop {
         match parse(&header) {
-            Ok((said, _length)) => return Ok(said.source_inet()),
+            Ok((parsed, _length)) => return Ok(parsed.source_inet()),
             Err(ParseError::Incomplete) => {}
             Err(error) => return Err(io::Error::new(io::ErrorKind::InvalidData, error)),
         }
-        let have = header.len();
-        let whole = length(&header);
-        if whole <= have || whole > LONGEST {
+        let read_len = header.len();
+        let total_len = length(&header);
+        if total_len <= read_len || total_len > MAX_HEADER_BYTES {
             let error = "the PROXY header is too long";
             return Err(io::Error::new(io::ErrorKind::InvalidData, error));
         }
-        header.resize(whole, 0);
-        let (_, rest) = header.split_at_mut(have);
+        header.resize(total_len, 0);
+        let (_, rest) = header.split_at_mut(read_len);
         stream.read_exact(rest).await?;
     }
 }
@@ -115,9 +115,9 @@ fn length(header: &[u8]) -> usize {
     if !header.starts_with(V2_SIGNATURE) {
         return header.len().saturating_add(1);
     }
-    match header.get(FIXED.saturating_sub(2)..FIXED) {
-        Some(&[high, low]) => FIXED.saturating_add(u16::from_be_bytes([high, low]).into()),
-        _ => FIXED,
+    match header.get(V2_FIXED_BYTES.saturating_sub(2)..V2_FIXED_BYTES) {
+        Some(&[high, low]) => V2_FIXED_BYTES.saturating_add(u16::from_be_bytes([high, low]).into()),
+        _ => V2_FIXED_BYTES,
     }
 }
 
@@ -133,8 +133,8 @@ mod tests {
     async fn read(header: &[u8]) -> (io::Result<Option<SocketAddr>>, Vec<u8>) {
         let bytes = [header, b"the first bytes of TLS"].concat();
         let mut stream = bytes.as_slice();
-        let said = announced(&mut stream).await;
-        (said, stream.to_vec())
+        let source = read_header(&mut stream).await;
+        (source, stream.to_vec())
     }
 
     #[tokio::test]
@@ -148,15 +148,15 @@ mod tests {
             (HeaderBuilder::v2_local(), None),
             (HeaderBuilder::v1_unknown(), None),
         ] {
-            let (said, rest) = read(&header.build()).await;
-            assert_eq!(said.unwrap(), expected);
+            let (origin, rest) = read(&header.build()).await;
+            assert_eq!(origin.unwrap(), expected);
             assert_eq!(rest, b"the first bytes of TLS");
         }
     }
 
     #[tokio::test]
     async fn invalid_proxy_header_is_an_error() {
-        let endless = format!("PROXY TCP4 {}", "1".repeat(2 * LONGEST));
+        let endless = format!("PROXY TCP4 {}", "1".repeat(2 * MAX_HEADER_BYTES));
         let too_long = [V2_SIGNATURE.as_slice(), &[0x21, 0x11, 0xff, 0xff]].concat();
         for header in [
             b"\x16\x03\x01 a handshake of TLS".as_slice(),

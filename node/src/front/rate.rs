@@ -11,42 +11,42 @@ use governor::{Quota, RateLimiter};
 use super::source::Source;
 
 /// The number of sources to remember. Above it, sources that could start a full burst again are removed.
-const REMEMBERED: usize = 4_096;
+const MAX_SOURCES: usize = 4_096;
 
 /// `per_second` calls a second on average, and `burst` at the same time.
 pub(crate) fn quota(per_second: u32, burst: u32) -> Quota {
-    let many = |count| NonZeroU32::new(count).unwrap_or(NonZeroU32::MIN);
-    Quota::per_second(many(per_second)).allow_burst(many(burst))
+    let non_zero = |count| NonZeroU32::new(count).unwrap_or(NonZeroU32::MIN);
+    Quota::per_second(non_zero(per_second)).allow_burst(non_zero(burst))
 }
 
 /// A rate limit for each source, and one for all sources together.
 #[derive(Debug)]
 pub(crate) struct RateLimit<C: Clock = DefaultClock> {
-    of_source: RateLimiter<Source, HashMapStateStore<Source>, C, NoOpMiddleware<C::Instant>>,
-    of_all: RateLimiter<NotKeyed, InMemoryState, C, NoOpMiddleware<C::Instant>>,
+    per_source: RateLimiter<Source, HashMapStateStore<Source>, C, NoOpMiddleware<C::Instant>>,
+    overall: RateLimiter<NotKeyed, InMemoryState, C, NoOpMiddleware<C::Instant>>,
 }
 
 impl RateLimit {
-    pub(crate) fn new(of_source: Quota, of_all: Quota) -> Self {
-        Self::with_clock(of_source, of_all, &DefaultClock::default())
+    pub(crate) fn new(per_source: Quota, overall: Quota) -> Self {
+        Self::with_clock(per_source, overall, &DefaultClock::default())
     }
 }
 
 impl<C: Clock + Clone> RateLimit<C> {
-    fn with_clock(of_source: Quota, of_all: Quota, clock: &C) -> Self {
+    fn with_clock(per_source: Quota, overall: Quota, clock: &C) -> Self {
         Self {
-            of_source: RateLimiter::hashmap_with_clock(of_source, clock.clone()),
-            of_all: RateLimiter::direct_with_clock(of_all, clock.clone()),
+            per_source: RateLimiter::hashmap_with_clock(per_source, clock.clone()),
+            overall: RateLimiter::direct_with_clock(overall, clock.clone()),
         }
     }
 
     /// Whether another call may come from this source. Calls over a source's own limit do not count towards the limit
     /// for all.
     pub(crate) fn allows(&self, source: Source) -> bool {
-        if self.of_source.len() >= REMEMBERED {
-            self.of_source.retain_recent();
+        if self.per_source.len() >= MAX_SOURCES {
+            self.per_source.retain_recent();
         }
-        self.of_source.check_key(&source).is_ok() && self.of_all.check().is_ok()
+        self.per_source.check_key(&source).is_ok() && self.overall.check().is_ok()
     }
 }
 

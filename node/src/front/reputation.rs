@@ -12,16 +12,16 @@ use crate::front::source::Source;
 use crate::process::lock;
 
 /// The number of entries of each kind. Each takes about a hundred bytes.
-const REMEMBERED: NonZeroUsize = NonZeroUsize::MIN.saturating_add(4_095);
+const CAPACITY: NonZeroUsize = NonZeroUsize::MIN.saturating_add(4_095);
 
 /// After this many invalid signatures, notes that name the same key from the same source count as strangers' notes.
-const FAILURES: u32 = 3;
+const MAX_FAILURES: u32 = 3;
 
 /// How long they count as strangers' notes, from the last invalid signature.
-const SUSPECT: Duration = Duration::from_mins(1);
+const SUSPECT_PERIOD: Duration = Duration::from_mins(1);
 
 /// How long an authentic note counts for its source, and for its key at that source.
-const PROVEN: Duration = Duration::from_hours(1);
+const PROVEN_PERIOD: Duration = Duration::from_hours(1);
 
 /// Recent results for sources, and for the keys that notes from a source name. The names of keys are public, so an
 /// invalid signature only affects notes with the same key from the same source. Other callers behind the same address
@@ -45,49 +45,49 @@ struct Failures {
 impl Default for Reputation {
     fn default() -> Self {
         Self(Mutex::new(ReputationTables {
-            failures: LruCache::new(REMEMBERED),
-            keys: LruCache::new(REMEMBERED),
-            sources: LruCache::new(REMEMBERED),
+            failures: LruCache::new(CAPACITY),
+            keys: LruCache::new(CAPACITY),
+            sources: LruCache::new(CAPACITY),
         }))
     }
 }
 
-fn within(moment: Option<&Instant>, span: Duration, now: Instant) -> bool {
+fn is_recent(moment: Option<&Instant>, span: Duration, now: Instant) -> bool {
     moment.is_some_and(|moment| now.saturating_duration_since(*moment) < span)
 }
 
 impl Reputation {
     /// Whether notes from this source that named this key had invalid signatures lately.
     pub(super) fn is_suspect(&self, source: Source, key: KeyId, now: Instant) -> bool {
-        let memory = lock(&self.0);
-        let failures = memory.failures.peek(&(source, key));
+        let tables = lock(&self.0);
+        let failures = tables.failures.peek(&(source, key));
         failures.is_some_and(|failures| {
-            failures.count >= FAILURES && within(Some(&failures.last), SUSPECT, now)
-        }) && !within(memory.keys.peek(&(source, key)), PROVEN, now)
+            failures.count >= MAX_FAILURES && is_recent(Some(&failures.last), SUSPECT_PERIOD, now)
+        }) && !is_recent(tables.keys.peek(&(source, key)), PROVEN_PERIOD, now)
     }
 
     /// Whether an authentic note came from this source lately.
     pub(super) fn is_proven(&self, source: Source, now: Instant) -> bool {
-        within(lock(&self.0).sources.peek(&source), PROVEN, now)
+        is_recent(lock(&self.0).sources.peek(&source), PROVEN_PERIOD, now)
     }
 
     /// Records that the key that a note named had not signed it.
-    pub(super) fn failed(&self, source: Source, key: KeyId, now: Instant) {
-        let mut memory = lock(&self.0);
-        let before = memory.failures.peek(&(source, key));
-        let recent = before.filter(|before| within(Some(&before.last), SUSPECT, now));
+    pub(super) fn record_failure(&self, source: Source, key: KeyId, now: Instant) {
+        let mut tables = lock(&self.0);
+        let before = tables.failures.peek(&(source, key));
+        let recent = before.filter(|before| is_recent(Some(&before.last), SUSPECT_PERIOD, now));
         let count = recent.map_or(0, |before| before.count).saturating_add(1);
-        memory
+        tables
             .failures
             .put((source, key), Failures { count, last: now });
     }
 
     /// Records an authentic note, with the key that it named, if any.
-    pub(super) fn authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
-        let mut memory = lock(&self.0);
-        memory.sources.put(source, now);
+    pub(super) fn record_authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
+        let mut tables = lock(&self.0);
+        tables.sources.put(source, now);
         if let Some(key) = key {
-            memory.keys.put((source, key), now);
+            tables.keys.put((source, key), now);
         }
     }
 }
@@ -104,17 +104,17 @@ mod tests {
     fn the_third_failure_makes_a_claim_suspect_until_a_minute_has_passed() {
         let (reputation, now) = (Reputation::default(), Instant::now());
         let here = source(1);
-        for n in 0..FAILURES {
+        for n in 0..MAX_FAILURES {
             assert!(!reputation.is_suspect(here, CHAIR, now), "after {n}");
-            reputation.failed(here, CHAIR, now);
+            reputation.record_failure(here, CHAIR, now);
         }
         assert!(reputation.is_suspect(here, CHAIR, now));
         assert!(!reputation.is_suspect(here, NEIGHBOUR, now));
         assert!(!reputation.is_suspect(source(2), CHAIR, now));
-        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT));
+        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT_PERIOD));
         // An old invalid signature does not count together with a new one.
-        reputation.failed(here, CHAIR, now + SUSPECT);
-        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT));
+        reputation.record_failure(here, CHAIR, now + SUSPECT_PERIOD);
+        assert!(!reputation.is_suspect(here, CHAIR, now + SUSPECT_PERIOD));
     }
 
     #[test]
@@ -122,12 +122,12 @@ mod tests {
         let (reputation, now) = (Reputation::default(), Instant::now());
         let here = source(1);
         assert!(!reputation.is_proven(here, now));
-        reputation.authentic(here, Some(CHAIR), now);
+        reputation.record_authentic(here, Some(CHAIR), now);
         assert!(reputation.is_proven(here, now));
-        for _ in 0..FAILURES {
-            reputation.failed(here, CHAIR, now);
+        for _ in 0..MAX_FAILURES {
+            reputation.record_failure(here, CHAIR, now);
         }
         assert!(!reputation.is_suspect(here, CHAIR, now));
-        assert!(!reputation.is_proven(here, now + PROVEN));
+        assert!(!reputation.is_proven(here, now + PROVEN_PERIOD));
     }
 }

@@ -9,7 +9,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue};
 pub(crate) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
 /// The longest id that is accepted from a caller.
-const LONGEST: usize = 64;
+const MAX_LENGTH: usize = 64;
 
 /// Creates ids.
 #[derive(Debug)]
@@ -28,12 +28,12 @@ impl RequestIds {
     }
 
     /// The id from the call, if a proxy has set one, or a new id.
-    pub(crate) fn of(&self, headers: &HeaderMap) -> HeaderValue {
-        let given = headers.get(REQUEST_ID).filter(|id| is_an_id(id.as_bytes()));
-        given.cloned().unwrap_or_else(|| self.make())
+    pub(crate) fn get_or_create(&self, headers: &HeaderMap) -> HeaderValue {
+        let from_proxy = headers.get(REQUEST_ID).filter(|id| is_an_id(id.as_bytes()));
+        from_proxy.cloned().unwrap_or_else(|| self.create())
     }
 
-    fn make(&self) -> HeaderValue {
+    fn create(&self) -> HeaderValue {
         let number = self.next.fetch_add(1, Ordering::Relaxed);
         let id = format!("{}-{number:x}", self.prefix);
         // The certificate ensures that a node's name is plain ASCII.
@@ -42,8 +42,8 @@ impl RequestIds {
 }
 
 fn is_an_id(text: &[u8]) -> bool {
-    let plain = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.:+/=".contains(byte);
-    (1..=LONGEST).contains(&text.len()) && text.iter().all(plain)
+    let is_allowed = |byte: &u8| byte.is_ascii_alphanumeric() || b"-_.:+/=".contains(byte);
+    (1..=MAX_LENGTH).contains(&text.len()) && text.iter().all(is_allowed)
 }
 
 #[cfg(test)]
@@ -53,14 +53,14 @@ mod tests {
     #[test]
     fn a_proxys_id_is_kept_and_anything_else_gets_a_new_one() {
         let ids = RequestIds::new("n1", 0x19b);
-        let of = |given: &str| {
+        let get_or_create = |from_proxy: &str| {
             let mut headers = HeaderMap::new();
-            headers.insert(REQUEST_ID, HeaderValue::from_str(given).unwrap());
-            ids.of(&headers)
+            headers.insert(REQUEST_ID, HeaderValue::from_str(from_proxy).unwrap());
+            ids.get_or_create(&headers)
         };
-        assert_eq!(of("7f3a-41"), "7f3a-41");
-        assert_eq!(ids.of(&HeaderMap::new()), "n1-19b-1");
-        assert_eq!(of("two words"), "n1-19b-2");
-        assert_eq!(of(&"a".repeat(65)), "n1-19b-3");
+        assert_eq!(get_or_create("7f3a-41"), "7f3a-41");
+        assert_eq!(ids.get_or_create(&HeaderMap::new()), "n1-19b-1");
+        assert_eq!(get_or_create("two words"), "n1-19b-2");
+        assert_eq!(get_or_create(&"a".repeat(65)), "n1-19b-3");
     }
 }

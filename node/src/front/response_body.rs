@@ -12,21 +12,21 @@ use super::Permit;
 use crate::front::connections::CallGuard;
 
 /// Responses are sent in pieces of this size, so that the node notices if the client stops reading.
-const PIECE: usize = 32 * 1024;
+const CHUNK_BYTES: usize = 32 * 1024;
 
 /// How far a client may fall behind: long enough for a phone that changes between cells.
-const PATIENCE: Duration = Duration::from_secs(10);
+const MAX_LAG: Duration = Duration::from_secs(10);
 
 /// How much of that time each piece restores. On average, a client must therefore read 32 KiB a second. The largest
 /// responses need this speed anyway to arrive within their limit of one minute.
-const EARNED: Duration = Duration::from_secs(1);
+const CREDIT_PER_CHUNK: Duration = Duration::from_secs(1);
 
 pub(crate) struct ResponseBody {
     body: Body,
     /// Data from the body that has not been sent yet.
-    rest: Bytes,
+    unsent: Bytes,
     /// The deadline for the next piece; `None` while the client waits for the node.
-    due: Option<Instant>,
+    deadline: Option<Instant>,
     call: Option<CallGuard>,
     _permit: Permit,
 }
@@ -35,26 +35,26 @@ impl ResponseBody {
     pub(crate) fn new(body: Body, call: Option<CallGuard>, permit: Permit) -> Self {
         Self {
             body,
-            rest: Bytes::new(),
-            due: None,
+            unsent: Bytes::new(),
+            deadline: None,
             call,
             _permit: permit,
         }
     }
 
-    fn set_due(&mut self, due: Option<Instant>) {
-        self.due = due;
+    fn set_deadline(&mut self, deadline: Option<Instant>) {
+        self.deadline = deadline;
         if let Some(call) = &self.call {
-            call.part_due(due);
+            call.part_due(deadline);
         }
     }
 
     /// The next frame of the body, or the rest of the last one.
-    fn poll_rest(
+    fn poll_chunk(
         &mut self,
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
-        if self.rest.is_empty() {
+        if self.unsent.is_empty() {
             let frame = ready!(Pin::new(&mut self.body).poll_frame(context));
             let data = match frame.map(|frame| frame.map(Frame::into_data)) {
                 None => return Poll::Ready(None),
@@ -62,19 +62,19 @@ impl ResponseBody {
                 Some(Ok(Err(other))) => return Poll::Ready(Some(Ok(other))),
                 Some(Ok(Ok(data))) => data,
             };
-            self.rest = data;
+            self.unsent = data;
         }
-        let piece = self.rest.len().min(PIECE);
-        let piece = self.rest.split_to(piece);
-        Poll::Ready(Some(Ok(Frame::data(piece))))
+        let chunk = self.unsent.len().min(CHUNK_BYTES);
+        let chunk = self.unsent.split_to(chunk);
+        Poll::Ready(Some(Ok(Frame::data(chunk))))
     }
 }
 
 /// The deadline for the piece after this one.
-fn next_due(due: Option<Instant>, now: Instant) -> Option<Instant> {
-    let latest = now.checked_add(PATIENCE)?;
-    let earned = due.and_then(|due| due.checked_add(EARNED));
-    Some(earned.map_or(latest, |earned| earned.min(latest)))
+fn next_deadline(deadline: Option<Instant>, now: Instant) -> Option<Instant> {
+    let latest = now.checked_add(MAX_LAG)?;
+    let extended = deadline.and_then(|deadline| deadline.checked_add(CREDIT_PER_CHUNK));
+    Some(extended.map_or(latest, |extended| extended.min(latest)))
 }
 
 impl HttpBody for ResponseBody {
@@ -86,27 +86,27 @@ impl HttpBody for ResponseBody {
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
-        let polled = self.poll_rest(context);
-        let due = match &polled {
+        let polled = self.poll_chunk(context);
+        let deadline = match &polled {
             Poll::Pending => None,
-            Poll::Ready(_) => next_due(self.due, Instant::now()),
+            Poll::Ready(_) => next_deadline(self.deadline, Instant::now()),
         };
-        self.set_due(due);
+        self.set_deadline(deadline);
         polled
     }
 
     fn is_end_stream(&self) -> bool {
-        self.rest.is_empty() && self.body.is_end_stream()
+        self.unsent.is_empty() && self.body.is_end_stream()
     }
 
     fn size_hint(&self) -> SizeHint {
-        let rest = u64::try_from(self.rest.len()).unwrap_or(u64::MAX);
+        let unsent = u64::try_from(self.unsent.len()).unwrap_or(u64::MAX);
         let body = self.body.size_hint();
         let mut hint = SizeHint::new();
-        if let Some(upper) = body.upper().and_then(|upper| upper.checked_add(rest)) {
+        if let Some(upper) = body.upper().and_then(|upper| upper.checked_add(unsent)) {
             hint.set_upper(upper);
         }
-        hint.set_lower(body.lower().saturating_add(rest));
+        hint.set_lower(body.lower().saturating_add(unsent));
         hint
     }
 }
@@ -135,7 +135,7 @@ mod tests {
             std::future::poll_fn(|context| Pin::new(&mut body).poll_frame(context)).await
         {
             let data = frame.unwrap().into_data().unwrap();
-            assert!(data.len() <= PIECE);
+            assert!(data.len() <= CHUNK_BYTES);
             got.extend_from_slice(&data);
             let left = u64::try_from(whole.len() - got.len()).unwrap();
             assert_eq!(body.size_hint().exact(), Some(left));
@@ -149,10 +149,10 @@ mod tests {
     /// is closed `after` that time.
     async fn is_closed(body: Body, times: usize, after: Duration) -> bool {
         let limits = ConnectionLimits {
-            most: 1,
-            most_of_source: 1,
-            first_call: Duration::MAX,
-            rest: Duration::MAX,
+            max_total: 1,
+            max_per_source: 1,
+            first_call_timeout: Duration::MAX,
+            idle_timeout: Duration::MAX,
         };
         let (connections, now) = (Connections::new(limits), Instant::now());
         let from = SocketAddr::from(([192, 0, 2, 1], 1));
@@ -171,9 +171,9 @@ mod tests {
 
     #[tokio::test]
     async fn a_client_that_stops_reading_loses_its_connection_and_one_that_waits_does_not() {
-        let large = || Body::from(vec![0; 10 * PIECE]);
-        assert!(!is_closed(large(), 1, PATIENCE / 2).await);
-        assert!(is_closed(large(), 1, PATIENCE).await);
+        let large = || Body::from(vec![0; 10 * CHUNK_BYTES]);
+        assert!(!is_closed(large(), 1, MAX_LAG / 2).await);
+        assert!(is_closed(large(), 1, MAX_LAG).await);
         let event = stream::iter([Ok::<_, Infallible>("an event")]);
         let events = Body::from_stream(event.chain(stream::pending()));
         assert!(!is_closed(events, 2, Duration::from_hours(1)).await);
@@ -182,11 +182,11 @@ mod tests {
     #[test]
     fn a_client_that_always_reads_a_little_falls_behind() {
         let mut now = Instant::now();
-        let mut due = next_due(None, now);
+        let mut deadline = next_deadline(None, now);
         let mut pieces = 0;
-        while due.is_some_and(|due| now < due) {
-            now += 2 * EARNED;
-            due = next_due(due, now);
+        while deadline.is_some_and(|deadline| now < deadline) {
+            now += 2 * CREDIT_PER_CHUNK;
+            deadline = next_deadline(deadline, now);
             pieces += 1;
         }
         assert_eq!(pieces, 10);

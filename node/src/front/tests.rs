@@ -9,12 +9,12 @@ const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 const NOTE: Policy = Policy {
     class: Class::Submission(Carrier::Grpc),
     request: policy::RequestBody::Whole(SMALL),
-    answered_within: None,
-    taken_within: None,
+    response_timeout: None,
+    total_timeout: None,
     needs_election: true,
     writes: true,
     any_origin: false,
-    shows: policy::Shows::NoFigures,
+    disclosure: policy::Disclosure::NoFigures,
 };
 
 const READ: Policy = Policy {
@@ -106,7 +106,7 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
     for _ in 0..3 {
         drop(note(&admission, 1, Some(other)).unwrap());
         let caller = admission.caller(NOTE.class, source(1), Claim::Key(other));
-        admission.judged(&caller, false);
+        admission.record_auth(&caller, false);
     }
     let _stranger = note(&admission, 3, None).unwrap();
     let suspect = note(&admission, 1, Some(other));
@@ -123,9 +123,9 @@ fn a_source_has_few_places_until_it_has_proved_itself() {
     while let Ok(permit) = chair(&admission) {
         held.push(permit);
     }
-    assert_eq!(held.len(), UNPROVEN);
+    assert_eq!(held.len(), UNPROVEN_PERMITS);
     let caller = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
-    admission.judged(&caller, true);
+    admission.record_auth(&caller, true);
     while let Ok(permit) = chair(&admission) {
         held.push(permit);
     }
@@ -173,7 +173,7 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     while let Ok(permit) = call(&admission, &look, 1, Claim::Nothing) {
         held.push(permit);
     }
-    assert_eq!(held.len(), VISITORS / 2);
+    assert_eq!(held.len(), VISITOR_PERMITS / 2);
     for claim in [Claim::Secret, Claim::Key(CHAIR)] {
         call(&admission, &act, 1, claim).unwrap();
     }
@@ -183,13 +183,13 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
 async fn strangers_wait_for_their_turn_and_nobody_else_does() {
     let admission = admission_with(Limits::default());
     let stranger = admission.caller(NOTE.class, source(1), Claim::Nothing);
-    let first = admission.turn(&stranger).await;
-    let _second = admission.turn(&stranger).await;
-    let third = admission.turn(&stranger);
+    let first = admission.wait_to_verify(&stranger).await;
+    let _second = admission.wait_to_verify(&stranger).await;
+    let third = admission.wait_to_verify(&stranger);
     tokio::pin!(third);
     assert!(futures::poll!(&mut third).is_pending());
     let chair = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
-    assert!(admission.turn(&chair).await.is_none());
+    assert!(admission.wait_to_verify(&chair).await.is_none());
     drop(first);
     assert!(third.await.is_some());
 }

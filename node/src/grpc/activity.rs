@@ -17,7 +17,7 @@ use crate::operations::test_reports;
 use crate::{Core, ReadFor};
 
 /// Any caller may ask, so the state is read at most this often.
-const LARGEST_AGE: Duration = Duration::from_millis(500);
+const MAX_AGE: Duration = Duration::from_millis(500);
 
 #[tonic::async_trait]
 impl Activity for Service {
@@ -27,7 +27,7 @@ impl Activity for Service {
     ) -> Result<Response<NodeActivity>, Status> {
         let core = &self.core;
         let read = core.read_tables(ReadFor::Chair, |core, tables| activity(core, tables));
-        let shared = self.activity.younger_than(LARGEST_AGE, read).await?;
+        let shared = self.activity.get_fresh(MAX_AGE, read).await?;
         let mut activity = NodeActivity::clone(&shared);
         if networks::check(&core.desks, request.extensions()).is_err() {
             activity.desks = None;
@@ -38,13 +38,13 @@ impl Activity for Service {
 
 fn activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
     let view = &View::new(tables);
-    let progress = Progress::of(view)?;
+    let progress = Progress::read(view)?;
     let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
     let zone = core.publisher.time_zone.clone();
     Ok(NodeActivity {
         title: title.unwrap_or_default(),
         time_zone: zone.map(|zone| zone.0).unwrap_or_default(),
-        precincts: progress.all,
+        precincts: progress.total,
         reported: progress.reported,
         stalled_seconds: progress.stalled_seconds(core, view)?,
         test_report_seconds: match test_reports::read(core, view)? {
@@ -60,9 +60,9 @@ fn activity<T: Tables>(core: &Core, tables: &T) -> Result<NodeActivity, Fault> {
 }
 
 fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fault> {
-    let waits = work::waits(core, tables)?;
+    let waiting = work::waiting_work(core, tables)?;
     let queue = |kind| {
-        let found = waits.queues.iter().find(|queue| queue.queue == kind);
+        let found = waiting.queues.iter().find(|queue| queue.queue == kind);
         found.map(|queue| node_activity::Queue {
             waiting: queue.waiting,
             oldest_seconds: queue.oldest_seconds.unwrap_or_default(),
@@ -72,10 +72,10 @@ fn desks<T: Tables>(core: &Core, tables: &T) -> Result<node_activity::Desks, Fau
         calls: queue(Queue::Calls),
         photographs: queue(Queue::Photos),
         reviews: queue(Queue::Review),
-        mailbox_silent_seconds: waits.mailbox_silent,
+        mailbox_silent_seconds: waiting.mailbox_silent,
     })
 }
 
 fn witnesses(core: &Core) -> Vec<node_activity::Witness> {
-    core.observed().witnesses.values().cloned().collect()
+    core.observations().witnesses.values().cloned().collect()
 }

@@ -13,9 +13,9 @@ use crate::Core;
 use crate::cosigning::receipts::{self, ReceiptLookup};
 
 /// All versions and their files; empty before the first version.
-pub(super) fn of<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, Fault> {
+pub(super) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, Fault> {
     let mut bundle = Bundle::default();
-    let mut named: BTreeSet<Hash> = BTreeSet::new();
+    let mut file_hashes: BTreeSet<Hash> = BTreeSet::new();
     for version in view.manifests()? {
         if let Some(note) = view.leaf(version.index)? {
             bundle.manifests.push(ManifestVersion {
@@ -25,10 +25,10 @@ pub(super) fn of<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle, F
             });
         }
         if let Some(manifest) = view.manifest_at(version.index.size_with())? {
-            named.extend(manifest.named_files());
+            file_hashes.extend(manifest.named_files());
         }
     }
-    for hash in named {
+    for hash in file_hashes {
         bundle.files.extend(view.file(&hash)?.map(Into::into));
     }
     for amend in view.amendments()? {

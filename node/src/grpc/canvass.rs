@@ -18,18 +18,21 @@ impl Canvass for Service {
     ) -> Result<Response<CanvassDocument>, Status> {
         let GetCanvassRequest { local, unreleased } = request.into_inner();
         confirm(&self.core, local).await?;
-        let shown = if unreleased {
+        let visibility = if unreleased {
             Shown::Everything
         } else {
             Shown::Released
         };
         let make = self.core.read_for_caller(move |_, view| {
-            let canvass = export::canvass::Canvass::read(view, shown)?;
+            let canvass = export::canvass::Canvass::read(view, visibility)?;
             let json = serde_json::json!(canvass).to_string().into();
             Ok((view.tree_size()?.get(), CanvassDocument { json }))
         });
         let size = self.core.applied_size().get();
-        let newest = self.canvass.get(shown, size, Duration::ZERO, make).await?;
+        let newest = self
+            .canvass
+            .get(visibility, size, Duration::ZERO, make)
+            .await?;
         Ok(Response::new(CanvassDocument::clone(&newest)))
     }
 }

@@ -21,24 +21,24 @@ use crate::cosigning::receipts::versions;
 use crate::front::Caller;
 use crate::grpc::status;
 use crate::orders::authority::{self, SignedOrder};
-use crate::orders::members::{self, members_of, not_done};
+use crate::orders::members::{self, cluster_status, order_refusal};
 use crate::orders::rules::{self, ManifestMembers};
-use crate::orders::{NotDone, OrderRefusal, freeze};
+use crate::orders::{OrderError, OrderRefusal, freeze};
 use crate::submission;
 
 impl Service {
-    async fn obey_order(&self, bytes: &[u8]) -> Result<Obeyed, NotDone> {
+    async fn handle_order(&self, bytes: &[u8]) -> Result<Obeyed, OrderError> {
         if BuildFreeze::is_meant(bytes) {
-            freeze::obey(&self.core, bytes).await?;
+            freeze::execute(&self.core, bytes).await?;
             return Ok(Obeyed::default());
         }
-        let examined = authority::examine(&self.core, bytes).await;
-        let _alone = self.core.orders.obeying.lock().await;
-        let given = examined?;
-        let SignedOrder { order, note, .. } = &given;
+        let verified = authority::verify(&self.core, bytes).await;
+        let _guard = self.core.orders.execution_lock.lock().await;
+        let signed_order = verified?;
+        let SignedOrder { order, note, .. } = &signed_order;
         tracing::info!(order = %order.verb, signer = signer(note), "an order");
-        obey(&self.core, order).await?;
-        Ok(obeyed(&self.core, &given))
+        execute(&self.core, order).await?;
+        Ok(order_result(&self.core, &signed_order))
     }
 }
 
@@ -48,13 +48,13 @@ impl Cluster for Service {
         &self,
         request: Request<OrderRequest>,
     ) -> Result<Response<OrderResponse>, Status> {
-        let result = match self.obey_order(&request.into_inner().order).await {
+        let result = match self.handle_order(&request.into_inner().order).await {
             Ok(obeyed) => order_response::Result::Obeyed(obeyed),
-            Err(NotDone::Disobeyed(why)) => {
+            Err(OrderError::Refused(why)) => {
                 tracing::warn!(code = why.code, %why, "an order was refused");
                 order_response::Result::Refused(why.into())
             }
-            Err(NotDone::Failed(status)) => return Err(status),
+            Err(OrderError::Failed(status)) => return Err(status),
         };
         Ok(Response::new(OrderResponse {
             result: Some(result),
@@ -62,23 +62,23 @@ impl Cluster for Service {
     }
 
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
-        if self.core.disk.admitted.is() {
+        if self.core.disk.admitted.is_admitted() {
             return Err(Status::already_exists(
                 "this node already takes part in a cluster",
             ));
         }
         let JoinRequest { order, bundle } = request.into_inner();
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
-        let examined = bundles::examine(&self.core, move |core| {
+        let verified = bundles::run_throttled(&self.core, move |core| {
             let (bundle, election) = recovery::open(core, bundle)?;
-            let result = authority::examine_join(core, &order, &election);
+            let result = authority::verify_join(core, &order, &election);
             Ok::<_, Status>((bundle, election, result))
         });
-        let (bundle, election, result) = examined.await?;
+        let (bundle, election, result) = verified.await?;
         let result = match result {
             Ok(()) => {
                 self.core.join()?;
-                versions::learn(&self.core, &bundle, &election).await;
+                versions::import_checkpoints(&self.core, &bundle, &election).await;
                 tracing::info!("an administrator and the leader have admitted this node");
                 join_response::Result::Joined(Joined {})
             }
@@ -94,10 +94,10 @@ impl Cluster for Service {
         request: Request<SucceedRequest>,
     ) -> Result<Response<SucceedResponse>, Status> {
         // A caller who submits a manifest need not have a key of this election.
-        let caller = Caller::of(request.extensions());
+        let caller = Caller::from_extensions(request.extensions());
         let SucceedRequest { manifest, files } = request.into_inner();
         let files = files.into_iter().map(Vec::from).collect();
-        let command = Command::manifest(self.core.stamp(), manifest, files);
+        let command = Command::manifest(self.core.command_time(), manifest, files);
         let outcome = submission::record(&self.core, &caller, command).await?;
         let result = if let Outcome::Refused { refusal, .. } = &outcome {
             Some(succeed_response::Result::Refused(Refusal::from(refusal)))
@@ -109,13 +109,13 @@ impl Cluster for Service {
     }
 }
 
-async fn obey(core: &Arc<Core>, order: &Order) -> Result<(), NotDone> {
+async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
     let expects = order.expects;
     match &order.verb {
         OrderVerb::Drain(ordinal) => drain(core, *ordinal, expects, true).await?,
         OrderVerb::Resume(ordinal) => drain(core, *ordinal, expects, false).await?,
         OrderVerb::ResumeCosigning(ordinal) => {
-            is_meant(core, *ordinal, expects)?;
+            check_target(core, *ordinal, expects)?;
             order::resume(core).await?;
         }
         OrderVerb::Transfer(ordinal) => transfer(core, *ordinal, expects).await?,
@@ -125,22 +125,22 @@ async fn obey(core: &Arc<Core>, order: &Order) -> Result<(), NotDone> {
             return Err(OrderRefusal::new("runs_already", what, advice).into());
         }
         verb @ (OrderVerb::Add { .. } | OrderVerb::Voters(_) | OrderVerb::Leave(_)) => {
-            let lines = lines(core).await?;
-            members::change(core, &lines, expects, verb).await?;
+            let members = manifest_members(core).await?;
+            members::change(core, &members, expects, verb).await?;
         }
     }
     Ok(())
 }
 
 /// The manifest's entries for nodes and spares, according to the leader's current log.
-async fn lines(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
+async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
     let confirmed = core.replica.read_barrier().await;
     confirmed.map_err(|error| {
         let leader = submission::leader_address(core);
-        status::led_by(status::unconfirmed(&error), leader.as_deref())
+        status::with_leader(status::unconfirmed(&error), leader.as_deref())
     })?;
-    let lines = core.read(|_, view| ManifestMembers::of(view)).await?;
-    lines.ok_or_else(status::not_initialized)
+    let members = core.read(|_, view| ManifestMembers::read(view)).await?;
+    members.ok_or_else(status::not_initialized)
 }
 
 async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
@@ -164,14 +164,16 @@ async fn transfer(core: &Arc<Core>, ordinal: u64, expects: u64) -> Result<(), Or
     }
     // A node that is cut off is also behind, but waiting does not help it. The replica names the cause.
     if !core.replica.links().is_cut_off(ordinal) {
-        rules::caught_up(ordinal, &members_of(core, None))?;
+        rules::check_caught_up(ordinal, &cluster_status(core, None))?;
     }
-    let handing = core.replica.transfer_leadership_to(ordinal);
-    handing.await.map_err(|error| not_done(core, &error))
+    let transfer_call = core.replica.transfer_leadership_to(ordinal);
+    transfer_call
+        .await
+        .map_err(|error| order_refusal(core, &error))
 }
 
 /// Checks that an order is for this node and for this run of its process.
-fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
+fn check_target(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal> {
     if ordinal != core.whoami.ordinal {
         return Err(OrderRefusal::new(
             "other_node",
@@ -182,7 +184,7 @@ fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal>
             "send it to the node that it names",
         ));
     }
-    if expects != core.run {
+    if expects != core.run_id {
         return Err(OrderRefusal::new(
             "overtaken",
             "this process started after the order was given",
@@ -193,27 +195,32 @@ fn is_meant(core: &Core, ordinal: u64, expects: u64) -> Result<(), OrderRefusal>
 }
 
 /// Prepares this node to be stopped, or reverts that.
-async fn drain(core: &Arc<Core>, ordinal: u64, expects: u64, on: bool) -> Result<(), OrderRefusal> {
-    is_meant(core, ordinal, expects)?;
-    if !on {
+async fn drain(
+    core: &Arc<Core>,
+    ordinal: u64,
+    expects: u64,
+    is_drain: bool,
+) -> Result<(), OrderRefusal> {
+    check_target(core, ordinal, expects)?;
+    if !is_drain {
         core.replica.stand_for_election(true);
         core.admission.resume();
         return Ok(());
     }
     core.replica.stand_for_election(false);
     // Leadership is handed over first. Otherwise this node would reject submissions that the next leader would accept.
-    let handed = core.replica.transfer_leadership().await;
-    if let Err(error) = handed {
+    let result = core.replica.transfer_leadership().await;
+    if let Err(error) = result {
         core.replica.stand_for_election(true);
-        return Err(not_done(core, &error));
+        return Err(order_refusal(core, &error));
     }
     core.admission.drain();
     Ok(())
 }
 
-fn obeyed(core: &Core, given: &SignedOrder) -> Obeyed {
-    let join = match given.order.verb {
-        OrderVerb::Add { .. } => countersigned(core, &given.note),
+fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
+    let join = match signed_order.order.verb {
+        OrderVerb::Add { .. } => countersign(core, &signed_order.note),
         OrderVerb::Found(_)
         | OrderVerb::Voters(_)
         | OrderVerb::Leave(_)
@@ -222,7 +229,7 @@ fn obeyed(core: &Core, given: &SignedOrder) -> Obeyed {
         | OrderVerb::Resume(_)
         | OrderVerb::ResumeCosigning(_) => Vec::new(),
     };
-    let unconfirmed = given.unconfirmed.map(|since| since.as_secs());
+    let unconfirmed = signed_order.unconfirmed.map(|since| since.as_secs());
     if let Some(seconds) = unconfirmed {
         tracing::warn!(
             seconds,
@@ -237,7 +244,7 @@ fn obeyed(core: &Core, given: &SignedOrder) -> Obeyed {
 }
 
 /// Adds this node's signature to an order, as proof that it was carried out.
-fn countersigned(core: &Core, note: &note::SignedNote) -> Vec<u8> {
+fn countersign(core: &Core, note: &note::SignedNote) -> Vec<u8> {
     let mut lines: Vec<SignatureLine> = note.signatures().to_vec();
     lines.push(core.disk.log_key.sign(note.text()));
     note::SignedNote::assemble(note.text(), lines).map_or_else(

@@ -18,18 +18,18 @@ impl Effects for Service {
         &self,
         request: Request<GetEffectRequest>,
     ) -> Result<Response<ActEffect>, Status> {
-        let access = Access::of(&request)?;
-        let question =
-            effect::Question::parse(request.get_ref()).map_err(|why| status::invalid(&why))?;
+        let access = Access::from_grpc(&request)?;
+        let effect_query =
+            effect::EffectQuery::parse(request.get_ref()).map_err(|why| status::invalid(&why))?;
         // The effects of these acts need no figure. The authority and `tally outbox send` have no key that reads.
         if !matches!(
-            question.leaf,
+            effect_query.leaf,
             None | Some(Leaf::Amend(_) | Leaf::Enrol(_) | Leaf::Publish(_) | Leaf::Hold(_))
         ) {
             access.check_all()?;
         }
         confirm(&self.core, false).await?;
-        let mut effect = effect::read(&self.core, ReadFor::Public, question).await?;
+        let mut effect = effect::read(&self.core, ReadFor::Public, effect_query).await?;
         // The effect of a publish has the totals and leaders that the embargo still hides.
         if access.check_all().is_err() {
             effect.totals.clear();

@@ -19,60 +19,62 @@ use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
 use crate::cluster::recovery;
 use crate::cosigning::stop::StopKind;
-use crate::front::TurnedAway;
-use crate::front::policy::ARRIVES;
+use crate::front::CallRejection;
+use crate::front::policy::ARRIVAL_TIMEOUT;
 use crate::grpc::status;
 use crate::identity::whoami;
-use crate::orders::{NotDone, OrderRefusal, authority};
+use crate::orders::{OrderError, OrderRefusal, authority};
 use crate::submission;
 use crate::{Core, ReadFor};
 
 impl Service {
     /// Reserves the start of a cluster on this node for one caller, whose order has already been checked.
-    fn alone(&self) -> Result<tokio::sync::MutexGuard<'_, ()>, Status> {
-        let alone = self.starting.try_lock();
-        alone.map_err(|_busy| Status::aborted("another start is already in progress on this node"))
+    fn lock_start(&self) -> Result<tokio::sync::MutexGuard<'_, ()>, Status> {
+        let guard = self.start_lock.try_lock();
+        guard.map_err(|_busy| Status::aborted("another start is already in progress on this node"))
     }
 
     /// Founds a cluster that continues a lost log. The log's leaves arrive in parts.
-    async fn take_over(
+    async fn continue_log(
         &self,
-        mut parts_of_log: tonic::Streaming<RecoverRequest>,
-    ) -> Result<InitResponse, NotDone> {
+        mut stream: tonic::Streaming<RecoverRequest>,
+    ) -> Result<InitResponse, OrderError> {
         // The first message has the same time limit as a whole request.
-        let first = timeout(ARRIVES, parts_of_log.message()).await;
-        let first = first.map_err(|_elapsed| TurnedAway::Late)??;
+        let first = timeout(ARRIVAL_TIMEOUT, stream.message()).await;
+        let first = first.map_err(|_elapsed| CallRejection::Late)??;
         let Some(recover_request::Part::Start(start)) = first.and_then(|first| first.part) else {
             return Err(Status::invalid_argument(
                 "the first message of a recovery must be its start",
             )
             .into());
         };
-        let (bundle, members, order) = parts(start)?;
-        let ordered_by = order.clone();
-        let examined = bundles::examine(&self.core, move |core| {
+        let (bundle, members, order) = split_request(start)?;
+        let order_copy = order.clone();
+        let checked = bundles::run_throttled(&self.core, move |core| {
             let succession = recovery::check(core, bundle, members)?;
-            ordered(core, &order, &succession.manifest, &succession.members)?;
-            Ok::<_, NotDone>(succession)
+            check_order(core, &order, &succession.manifest, &succession.members)?;
+            Ok::<_, OrderError>(succession)
         });
-        let succession = examined.await?;
-        let _alone = self.alone()?;
+        let succession = checked.await?;
+        let _guard = self.lock_start()?;
         succession.members.admit(&self.core)?;
-        let all = succession.members.found(&self.core).await?;
+        let support = succession.members.found(&self.core).await?;
         let mut index = 0_u64;
-        while let Some(part) = parts_of_log.message().await? {
+        while let Some(part) = stream.message().await? {
             let Some(recover_request::Part::Leaves(leaves)) = part.part else {
                 let what = "all later messages of a recovery must contain leaves";
                 return Err(Status::invalid_argument(what).into());
             };
             for entry in leaves.entries {
-                let place = LeafIndex::new(index);
-                succession.take(&self.core, place, entry.into()).await?;
+                let leaf = LeafIndex::new(index);
+                succession
+                    .import_leaf(&self.core, leaf, entry.into())
+                    .await?;
                 index = index.saturating_add(1);
             }
         }
-        authority::examine_succession(&self.core, &ordered_by, &succession.manifest).await?;
-        let outcome = succession.finish(&self.core, all).await?;
+        authority::verify_succession(&self.core, &order_copy, &succession.manifest).await?;
+        let outcome = succession.finish(&self.core, support).await?;
         Ok(answer(&self.core, &outcome))
     }
 }
@@ -89,7 +91,7 @@ impl Election for Service {
         )]
         let reading = self
             .core
-            .read_as(ReadFor::Chair, |core, view| bundle::of(core, view));
+            .read_as(ReadFor::Chair, |core, view| bundle::read(core, view));
         let bundle = reading.await?;
         if bundle.manifests.is_empty() {
             return Err(status::not_initialized());
@@ -101,19 +103,19 @@ impl Election for Service {
         let admitting = async {
             let mut request = request.into_inner();
             let refill = request.refill.take();
-            let (bundle, members, order) = parts(request)?;
-            let examined = bundles::examine(&self.core, move |core| {
-                let (manifest, members) = if goes_on_elsewhere(core, &bundle)? {
+            let (bundle, members, order) = split_request(request)?;
+            let checked = bundles::run_throttled(&self.core, move |core| {
+                let (manifest, members) = if is_successor_log(core, &bundle)? {
                     let succession = recovery::check(core, bundle, members)?;
                     (succession.manifest, succession.members)
                 } else {
                     let start = check(core, bundle, members)?;
                     (start.manifest, start.members)
                 };
-                ordered(core, &order, &manifest, &members)?;
-                Ok::<_, NotDone>(members)
+                check_order(core, &order, &manifest, &members)?;
+                Ok::<_, OrderError>(members)
             });
-            examined.await?.admit(&self.core)?;
+            checked.await?.admit(&self.core)?;
             if let Some(refill) = refill {
                 let leaves = refill.leaf_hashes.iter().map(|hash| status::hash(hash));
                 let leaves = leaves.collect::<Result<_, _>>()?;
@@ -121,38 +123,38 @@ impl Election for Service {
             }
             Ok(initialized(&self.core))
         };
-        answered(admitting.await)
+        to_response(admitting.await)
     }
 
     async fn init(&self, request: Request<InitRequest>) -> Result<Response<InitResponse>, Status> {
         let founding = async {
-            let (bundle, members, order) = parts(request.into_inner())?;
-            let examined = bundles::examine(&self.core, move |core| {
+            let (bundle, members, order) = split_request(request.into_inner())?;
+            let checked = bundles::run_throttled(&self.core, move |core| {
                 let start = check(core, bundle, members)?;
-                ordered(core, &order, &start.manifest, &start.members)?;
-                Ok::<_, NotDone>(start)
+                check_order(core, &order, &start.manifest, &start.members)?;
+                Ok::<_, OrderError>(start)
             });
-            let start = examined.await?;
-            let _alone = self.alone()?;
+            let start = checked.await?;
+            let _guard = self.lock_start()?;
             if self.core.initialized() && self.core.applied_size().get() > 0 {
                 let what = "this cluster already has an election";
                 return Err(Status::already_exists(what).into());
             }
             start.members.admit(&self.core)?;
             let level = start.members.found(&self.core).await?.level;
-            submission::open_for_notes(&self.core)?;
-            let command = Command::manifest(self.core.stamp(), start.note, start.files);
+            submission::check_open(&self.core)?;
+            let command = Command::manifest(self.core.command_time(), start.note, start.files);
             let outcome = submission::record_first(&self.core, command, level).await?;
             Ok(answer(&self.core, &outcome))
         };
-        answered(founding.await)
+        to_response(founding.await)
     }
 
     async fn recover(
         &self,
         request: Request<tonic::Streaming<RecoverRequest>>,
     ) -> Result<Response<InitResponse>, Status> {
-        answered(self.take_over(request.into_inner()).await)
+        to_response(self.continue_log(request.into_inner()).await)
     }
 
     async fn retire(
@@ -161,22 +163,22 @@ impl Election for Service {
     ) -> Result<Response<RetireResponse>, Status> {
         let bundle = request.into_inner().bundle;
         let bundle = bundle.ok_or_else(|| status::invalid("the bundle is missing"))?;
-        let examined = bundles::examine(&self.core, move |core| {
+        let checked = bundles::run_throttled(&self.core, move |core| {
             let (_, election) = recovery::open(core, bundle)?;
-            let own = &core.whoami.origin;
-            let recovered = election.recovery_of(own).ok_or_else(|| {
+            let origin = &core.whoami.origin;
+            let recovered = election.recovery_of(origin).ok_or_else(|| {
                 Status::failed_precondition("no version of the bundle recovers this node's log")
             })?;
             Ok::<_, Status>(format!(
-                "the log `{own}` was recovered from its first {} leaves under another origin",
+                "the log `{origin}` was recovered from its first {} leaves under another origin",
                 recovered.size
             ))
         });
-        let sentence = examined.await?;
-        self.core.stop_cosigning(StopKind::LogReplaced, &sentence);
-        self.core.disk.retired.retire(&sentence).map_err(|error| {
+        let message = checked.await?;
+        self.core.stop_cosigning(StopKind::LogReplaced, &message);
+        self.core.disk.retired.retire(&message).map_err(|error| {
             tracing::error!(%error, "the log was replaced, but this could not be saved to disk");
-            self.core.disk_failed(&error);
+            self.core.fail_on_disk_error(&error);
             Status::internal("this node has stopped, but could not save that to its disk")
         })?;
         Ok(Response::new(RetireResponse {}))
@@ -184,32 +186,34 @@ impl Election for Service {
 }
 
 /// The parts of a request to start a cluster.
-fn parts(request: InitRequest) -> Result<(Bundle, Vec<Member>, Bytes), Status> {
+fn split_request(request: InitRequest) -> Result<(Bundle, Vec<Member>, Bytes), Status> {
     let bundle = request.bundle;
     let bundle = bundle.ok_or_else(|| Status::invalid_argument("the bundle is missing"))?;
     Ok((bundle, request.members, request.order))
 }
 
 /// The answer to a request to start a cluster.
-fn answered(started: Result<InitResponse, NotDone>) -> Result<Response<InitResponse>, Status> {
+fn to_response(
+    started: Result<InitResponse, OrderError>,
+) -> Result<Response<InitResponse>, Status> {
     match started {
         Ok(response) => Ok(Response::new(response)),
-        Err(NotDone::Disobeyed(why)) => {
+        Err(OrderError::Refused(why)) => {
             tracing::warn!(code = why.code, %why, "a request to start a cluster was refused");
             Ok(Response::new(refused(why)))
         }
-        Err(NotDone::Failed(status)) => Err(status),
+        Err(OrderError::Failed(status)) => Err(status),
     }
 }
 
 /// Checks that an administrator of `manifest` has ordered a cluster of these members.
-fn ordered(
+fn check_order(
     core: &Core,
     order: &[u8],
     manifest: &Manifest,
     members: &InitialMembers,
 ) -> Result<(), OrderRefusal> {
-    authority::examine_founding(core, order, manifest, members.hash())
+    authority::verify_founding(core, order, manifest, members.hash())
 }
 
 fn refused(why: impl Into<Refusal>) -> InitResponse {
@@ -246,11 +250,11 @@ struct Start {
 
 /// Checks a request against the pinned manifest, this node's own line in it, and the members.
 fn check(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Start, Status> {
-    let (note, manifest) = pinned(core, &bundle)?;
-    whoami::check_own_line(&core.whoami, &core.disk.public, &manifest)
+    let (note, manifest) = pinned_manifest(core, &bundle)?;
+    whoami::check_node_line(&core.whoami, &core.disk.public, &manifest)
         .map_err(|error| Status::failed_precondition(error.to_string()))?;
     Ok(Start {
-        members: InitialMembers::of(&manifest, members)?,
+        members: InitialMembers::new(&manifest, members)?,
         files: bundle
             .files
             .into_iter()
@@ -264,13 +268,13 @@ fn check(core: &Core, bundle: Bundle, members: Vec<Member>) -> Result<Start, Sta
 
 /// Whether this node's log is the successor of a lost one. Only the first version shows that, because the first bundle
 /// also contains successors that were signed before the night.
-fn goes_on_elsewhere(core: &Core, bundle: &Bundle) -> Result<bool, Status> {
-    let (_, first) = pinned(core, bundle)?;
+fn is_successor_log(core: &Core, bundle: &Bundle) -> Result<bool, Status> {
+    let (_, first) = pinned_manifest(core, bundle)?;
     Ok(first.origin != core.whoami.origin)
 }
 
 /// The manifest that this node has pinned. The other versions are not parsed.
-fn pinned(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest), Status> {
+fn pinned_manifest(core: &Core, bundle: &Bundle) -> Result<(SignedNote, Manifest), Status> {
     for version in &bundle.manifests {
         let note = SignedNote::parse_within(&version.note, Limits::MANIFEST)
             .map_err(|error| status::invalid(&format!("the manifest: {error}")))?;

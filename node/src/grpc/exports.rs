@@ -1,4 +1,4 @@
-//! `Exports`: results as files and as a feed, from `issues.rs`.
+//! `Exports`: results as files and as a feed, from `export_cache.rs`.
 
 use std::pin::Pin;
 
@@ -12,7 +12,7 @@ use tonic::{Request, Response, Status};
 use super::Service;
 use super::results::confirm;
 use crate::figures::contest::{self, ContestNames};
-use crate::figures::issues::Issue;
+use crate::figures::export_cache::ExportSet;
 use crate::grpc::status;
 
 /// The number of file bytes in one message.
@@ -37,17 +37,17 @@ impl Exports for Service {
         status::one_or_all(&contest, all_contests)?;
         confirm(&self.core, local).await?;
         let contest = contest::choose(&self.core, &contest)?;
-        let issues = if all_contests {
-            self.issues.for_all_files(format).await?
+        let exports = if all_contests {
+            self.exports.for_all_files(format).await?
         } else {
-            vec![self.issues.for_file(format, contest).await?]
+            vec![self.exports.for_file(format, contest).await?]
         };
         let mut all = Vec::new();
-        for issue in issues {
-            let file = self.issues.file(&issue, format).await?.plain;
+        for export_set in exports {
+            let file = self.exports.file(&export_set, format).await?.plain;
             let head = ExportHead {
                 linearizable: !local,
-                ..head(&issue, format, &file)
+                ..head(&export_set, format, &file)
             };
             all.extend(chunks(head, file).map(Ok));
         }
@@ -64,7 +64,7 @@ impl Exports for Service {
             contest,
         } = request.into_inner();
         let contest = contest::choose(&self.core, &contest)?;
-        let page = self.issues.page(contest, cursor, limit.into()).await?;
+        let page = self.exports.page(contest, cursor, limit.into()).await?;
         Ok(Response::new(FeedPage {
             page: page.json,
             cursor: page.next,
@@ -73,19 +73,19 @@ impl Exports for Service {
     }
 }
 
-fn head(issue: &Issue, format: Download, file: &[u8]) -> ExportHead {
-    let log = issue.publication.log;
-    let ContestNames { own, others } = issue.contests.clone();
+fn head(export_set: &ExportSet, format: Download, file: &[u8]) -> ExportHead {
+    let log = export_set.publication.log;
+    let ContestNames { current, others } = export_set.contests.clone();
     ExportHead {
-        file_name: format.file_name(&issue.publication),
+        file_name: format.file_name(&export_set.publication),
         media_type: format.media_type().to_owned(),
         bytes: u64::try_from(file.len()).unwrap_or(u64::MAX),
         sha256: merkle::sha256(file).as_bytes().to_vec().into(),
         tree_size: log.size.get(),
         root: log.root.as_bytes().to_vec().into(),
         linearizable: false,
-        contest: own.id,
-        contest_name: own.name,
+        contest: current.id,
+        contest_name: current.name,
         other_contests: others,
     }
 }

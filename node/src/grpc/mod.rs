@@ -40,25 +40,25 @@ use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
 
 use crate::Core;
-use crate::figures::issues::Issues;
-use crate::figures::newest::Newest;
+use crate::figures::export_cache::ExportCache;
+use crate::figures::newest::ResponseCache;
 use crate::front::policy::LARGE;
 
 /// The shared data of the services. Each file of this folder implements one generated trait for it.
 #[derive(Debug)]
 pub(crate) struct Service {
     core: Arc<Core>,
-    issues: Arc<Issues>,
-    canvass: Newest<Shown, CanvassDocument>,
-    activity: Newest<(), NodeActivity>,
+    exports: Arc<ExportCache>,
+    canvass: ResponseCache<Shown, CanvassDocument>,
+    activity: ResponseCache<(), NodeActivity>,
     /// Allows only one start of a cluster at a time.
-    starting: Mutex<()>,
+    start_lock: Mutex<()>,
 }
 
 /// All services, and the handle for reporting their health.
 pub(crate) fn routes(
     core: &Arc<Core>,
-    issues: &Arc<Issues>,
+    exports: &Arc<ExportCache>,
 ) -> Result<(Routes, HealthReporter), tonic_reflection::server::Error> {
     let (reporter, health) = tonic_health::server::health_reporter();
     let reflection = tonic_reflection::server::Builder::configure()
@@ -67,10 +67,10 @@ pub(crate) fn routes(
         .build_v1()?;
     let service = Arc::new(Service {
         core: Arc::clone(core),
-        issues: Arc::clone(issues),
-        canvass: Newest::default(),
-        activity: Newest::default(),
-        starting: Mutex::default(),
+        exports: Arc::clone(exports),
+        canvass: ResponseCache::default(),
+        activity: ResponseCache::default(),
+        start_lock: Mutex::default(),
     });
     let service = || Arc::clone(&service);
     // Admission has already limited the size of requests, so the services accept the largest size.
@@ -93,7 +93,7 @@ pub(crate) fn routes(
 
 /// Reports to the health service whether the node is ready. `Status` and `Election` are always available. The other
 /// services, and the node as a whole, are available only if it is ready.
-pub(crate) async fn tell_health(reporter: &HealthReporter, ready: bool) {
+pub(crate) async fn report_health(reporter: &HealthReporter, ready: bool) {
     let status = if ready {
         ServingStatus::Serving
     } else {

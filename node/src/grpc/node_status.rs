@@ -16,10 +16,10 @@ use super::Service;
 use crate::figures::embargo;
 use crate::operations::path_test::{self, PathTest};
 use crate::operations::readiness::{self, ReadinessCheck};
-use crate::orders::members::members_of;
+use crate::orders::members::cluster_status;
 use crate::orders::rule_level::{self, NextLevel};
 use crate::orders::rules::ManifestMembers;
-use crate::process::installation::KeptBuilds;
+use crate::process::installation::SavedBuilds;
 use crate::{Core, ReadFor};
 
 #[tonic::async_trait]
@@ -47,12 +47,12 @@ impl StatusService for Service {
                 side_digest: view.side_digest()?.as_bytes().to_vec(),
                 rule_level: view.rule_level()?,
                 rehearsal: active.is_some_and(|active| active.is_rehearsal()),
-                lines: ManifestMembers::of(view)?,
+                members: ManifestMembers::read(view)?,
                 embargo: embargo::status(view, core.clock.seconds())?,
             })
         });
         let tree = tree.await?;
-        let checks = readiness::newest(core).await;
+        let checks = readiness::current(core).await;
         let mut status = message(core, tree, &checks);
         if let Some(test) = test {
             add_test(&mut status, test);
@@ -93,13 +93,13 @@ struct TreeStatus {
     side_digest: Vec<u8>,
     rule_level: RuleLevel,
     rehearsal: bool,
-    lines: Option<ManifestMembers>,
+    members: Option<ManifestMembers>,
     embargo: Option<Embargo>,
 }
 
 fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStatus {
     let whoami = &core.whoami;
-    let lines = tree.lines.as_ref();
+    let members = tree.members.as_ref();
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
     let stop = core.disk.cosigner.stopped();
     let stop = stop.as_ref();
@@ -129,12 +129,12 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
         cosigning_stopped: stop.map_or_else(String::new, |stop| stop.reason.clone()),
         version: crate::build().to_owned(),
         incarnation: core.disk.incarnation.to_string(),
-        run: core.run,
-        ready: readiness::passed(checks),
+        run: core.run_id,
+        ready: readiness::all_passed(checks),
         problems: checks.iter().filter_map(ReadinessCheck::problem).collect(),
         draining: core.admission.draining(),
-        manifest_version: lines.map_or(0, ManifestMembers::version),
-        admitted: core.disk.admitted.is(),
+        manifest_version: members.map_or(0, ManifestMembers::version),
+        admitted: core.disk.admitted.is_admitted(),
         peer_address: whoami.peer_address.as_str().to_owned(),
         api_address: whoami.api_address.as_str().to_owned(),
         has_leader: Some(core.has_leader()),
@@ -152,16 +152,16 @@ fn message(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> NodeStat
         rule_level: tree.rule_level.get(),
         known_rule_level: RuleLevel::NEWEST.get(),
         way_back_seconds: match rule_level::next(core, tree.rule_level) {
-            NextLevel::In(_, left) => Some(left.as_secs()),
+            NextLevel::In(_, remaining) => Some(remaining.as_secs()),
             NextLevel::Unknown | NextLevel::Upgrading => None,
         },
         embargo: tree.embargo,
-        ..members_of(core, lines)
+        ..cluster_status(core, members)
     }
 }
 
 /// The build that is installed on this machine, if it differs from the running one.
 fn installed_build() -> Option<String> {
-    let installed = KeptBuilds::of_this_program()?.installed();
+    let installed = SavedBuilds::for_this_program()?.installed();
     installed.filter(|build| build != crate::build())
 }

@@ -26,7 +26,7 @@ use crate::cluster::bootstrap;
 use crate::consensus::peer_calls::Support;
 use crate::cosigning::answer;
 use crate::cosigning::gossip;
-use crate::front::listeners::{ANSWER, ASK, HEADERS, STREAMS};
+use crate::front::listeners::{MAX_HEADER_BYTES, MAX_STREAMS, PING_INTERVAL, PING_TIMEOUT};
 use crate::front::peers::incoming;
 use crate::grpc::status;
 use crate::headquarters::images;
@@ -59,10 +59,10 @@ pub(crate) async fn serve(
         }
     };
     replica::grpc::server()
-        .max_concurrent_streams(Some(STREAMS))
-        .http2_max_header_list_size(Some(HEADERS))
-        .http2_keepalive_interval(Some(ASK))
-        .http2_keepalive_timeout(Some(ANSWER))
+        .max_concurrent_streams(Some(MAX_STREAMS))
+        .http2_max_header_list_size(Some(MAX_HEADER_BYTES))
+        .http2_keepalive_interval(Some(PING_INTERVAL))
+        .http2_keepalive_timeout(Some(PING_TIMEOUT))
         .add_service(raft.links_server())
         .add_service(raft.into_server())
         .add_service(peer.max_decoding_message_size(MAX_MESSAGE_BYTES))
@@ -85,8 +85,14 @@ impl Peer for PeerService {
         request: Request<ForwardRequest>,
     ) -> Result<Response<ForwardResponse>, Status> {
         let from = self.guard.check(&request)?;
-        self.core.completions.note_caller(from, self.core.uptime());
-        let _place = self.core.admission.forwarded().map_err(status::rejected)?;
+        self.core
+            .completions
+            .record_caller(from, self.core.uptime());
+        let _permit = self
+            .core
+            .admission
+            .admit_forwarded()
+            .map_err(status::rejected)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
         if let Some(parent) = parent.and_then(|parent| parent.to_str().ok()) {
@@ -96,7 +102,7 @@ impl Peer for PeerService {
         let command =
             replica::codec::read(command).map_err(|error| status::invalid(&error.to_string()))?;
         if authentic {
-            submission::examine_ahead(&self.core, &self.clients, &command.command);
+            submission::verify_ahead(&self.core, &self.clients, &command.command);
         }
         let recorded = submission::record_forwarded(&self.core, command, authentic);
         let recorded = recorded.instrument(span);
@@ -117,27 +123,27 @@ impl Peer for PeerService {
     ) -> Result<Response<CosignResponse>, Status> {
         let from = self.guard.check(&request)?;
         let request = request.into_inner();
-        let asked =
-            answer::asked(&request).ok_or_else(|| status::invalid("a root has 32 bytes"))?;
-        let (own_line, signed) = oneshot::channel();
+        let tree = answer::parse_request(&request)
+            .ok_or_else(|| status::invalid("a root has 32 bytes"))?;
+        let (line_sender, line_receiver) = oneshot::channel();
         // Without callers, it is enough to complete the last request if no checkpoint follows it.
-        if self.core.awaited.has_callers() {
+        if self.core.awaited_receipts.has_callers() {
             let (core, checkpoint) = (Arc::clone(&self.core), request.checkpoint.clone());
             self.clients
-                .spawn(gossip::complete(core, checkpoint, signed));
+                .spawn(gossip::complete(core, checkpoint, line_receiver));
         } else {
-            drop(signed);
+            drop(line_receiver);
         }
-        let answer = answer::answer(&self.core, from, asked).await;
+        let answer = answer::answer(&self.core, from, tree).await;
         match &answer {
             Ok(line) => {
-                if let Err(line) = own_line.send(line.clone()) {
+                if let Err(line) = line_sender.send(line.clone()) {
                     self.core.completions.defer(request.checkpoint, line);
                 }
             }
             Err(Refusal::Mismatch) => {
                 let core = Arc::clone(&self.core);
-                tokio::spawn(gossip::hear_asked(core, from, request.checkpoint));
+                tokio::spawn(gossip::compare_request(core, from, request.checkpoint));
             }
             Err(_) => {}
         }
@@ -150,10 +156,10 @@ impl Peer for PeerService {
     ) -> Result<Response<PublishResponse>, Status> {
         let from = self.guard.check(&request)?;
         let checkpoint = request.into_inner().checkpoint;
-        let learning = self
+        let read = self
             .core
-            .read(move |core, view| gossip::learn_published(core, view, from, &checkpoint));
-        learning.await?;
+            .read(move |core, view| gossip::receive_published(core, view, from, &checkpoint));
+        read.await?;
         Ok(self.guard.answer(PublishResponse {}))
     }
 
@@ -187,7 +193,11 @@ impl Peer for PeerService {
 
     async fn work(&self, request: Request<WorkRequest>) -> Result<Response<WorkResponse>, Status> {
         self.guard.check(&request)?;
-        let _place = self.core.admission.forwarded().map_err(status::rejected)?;
+        let _permit = self
+            .core
+            .admission
+            .admit_forwarded()
+            .map_err(status::rejected)?;
         let command = request.into_inner().command;
         let result = match work::propose(&self.core, command).await {
             Ok(answer) => {
@@ -210,7 +220,7 @@ impl Peer for PeerService {
     ) -> Result<Response<StoreImageResponse>, Status> {
         self.guard.check(&request)?;
         let StoreImageRequest { hash, bytes } = request.into_inner();
-        if !images::keep(&self.core, status::hash(&hash)?, bytes).await? {
+        if !images::store(&self.core, status::hash(&hash)?, bytes).await? {
             return Err(status::invalid("the bytes do not match the hash"));
         }
         Ok(self.guard.answer(StoreImageResponse {}))
@@ -233,8 +243,10 @@ impl Peer for PeerService {
         let from = self.guard.check(&request)?;
         let members = status::hash(&request.into_inner().members)?;
         let core = Arc::clone(&self.core);
-        let agreeing = blocking::run(move || bootstrap::agree(&core, members));
-        agreeing.await.map_err(|_cut_short| ReadError::CutShort)??;
+        let agreement = blocking::run(move || bootstrap::agree(&core, members));
+        agreement
+            .await
+            .map_err(|_interrupted| ReadError::Interrupted)??;
         tracing::info!(
             peer = from,
             "agreed to start with the members that it names"

@@ -9,17 +9,17 @@ use tonic::{Request, Response, Status};
 
 use super::Service;
 use crate::ReadFor;
-use crate::cosigning::receipts::{self, LeafPlace, ReceiptLookup};
+use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::front::access::Access;
 use crate::grpc::status;
 
 impl Service {
-    async fn place_of(&self, leaf: Leaf) -> Result<LeafPlace, Status> {
+    async fn locate(&self, leaf: Leaf) -> Result<LeafLocation, Status> {
         match leaf {
-            Leaf::LeafIndex(index) => Ok(LeafPlace::At(LeafIndex::new(index))),
+            Leaf::LeafIndex(index) => Ok(LeafLocation::At(LeafIndex::new(index))),
             Leaf::LeafHash(bytes) => {
                 let hash = LeafHash::from_hash(status::hash(&bytes)?);
-                Ok(receipts::place_of(&self.core, hash).await?)
+                Ok(receipts::locate(&self.core, hash).await?)
             }
             Leaf::Code(code) => {
                 let code = ShortCode::parse(&code)
@@ -29,8 +29,8 @@ impl Service {
                     .read_as(ReadFor::Chair, move |_, view| view.leaves_by_code(&code))
                     .await?;
                 match leaves.as_slice() {
-                    [] => Ok(LeafPlace::NotHere),
-                    [leaf] => Ok(LeafPlace::At(leaf.index)),
+                    [] => Ok(LeafLocation::NotHere),
+                    [leaf] => Ok(LeafLocation::At(leaf.index)),
                     // The code has 80 bits of a hash, so two leaves with the same code do not occur by accident.
                     [_, _, ..] => Err(Status::failed_precondition(
                         "several leaves have this code; name the leaf by its hash",
@@ -43,7 +43,7 @@ impl Service {
                     .core
                     .read_as(ReadFor::Chair, move |_, view| view.leaf_by_text(&hash))
                     .await?;
-                Ok(leaf.map_or(LeafPlace::NotHere, |leaf| LeafPlace::At(leaf.index)))
+                Ok(leaf.map_or(LeafLocation::NotHere, |leaf| LeafLocation::At(leaf.index)))
             }
         }
     }
@@ -55,7 +55,7 @@ impl Receipts for Service {
         &self,
         request: Request<GetReceiptRequest>,
     ) -> Result<Response<GetReceiptResponse>, Status> {
-        let access = Access::of(&request)?;
+        let access = Access::from_grpc(&request)?;
         let GetReceiptRequest { leaf, level } = request.into_inner();
         let level = match v1::Level::try_from(level) {
             Ok(v1::Level::Receipt) => ReceiptLevel::Receipt,
@@ -63,12 +63,12 @@ impl Receipts for Service {
             Err(_unknown) => return Err(status::invalid("there is no such level")),
         };
         let leaf = leaf.ok_or_else(|| status::invalid("the leaf is missing"))?;
-        let place = self.place_of(leaf).await?;
-        let result = match place {
-            LeafPlace::Absent | LeafPlace::NotHere => {
+        let location = self.locate(leaf).await?;
+        let result = match location {
+            LeafLocation::Absent | LeafLocation::NotHere => {
                 get_receipt_response::Result::Unknown(v1::Unknown {})
             }
-            LeafPlace::At(index) => {
+            LeafLocation::At(index) => {
                 match receipts::find(&self.core, index, level, ReadFor::Chair).await? {
                     ReceiptLookup::Receipt(receipt) => {
                         access.check_leaf(&self.core, index)?;
@@ -84,7 +84,7 @@ impl Receipts for Service {
         let mut response = Response::new(GetReceiptResponse {
             result: Some(result),
         });
-        if matches!(place, LeafPlace::Absent) {
+        if matches!(location, LeafLocation::Absent) {
             response.metadata_mut().insert(proto::CONFIRMED, 1.into());
         }
         Ok(response)

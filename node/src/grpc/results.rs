@@ -27,54 +27,54 @@ use tonic_prost::ProstCodec;
 use tower::service_fn;
 
 use super::shared_answer::{SharedAnswer, SharedCodec};
-use crate::figures::newest::{Newest, PACE};
-use crate::figures::outlook::{self, Questions};
-use crate::figures::{Detail, KEPT_SNAPSHOTS, contest, snapshot};
+use crate::figures::newest::{PACE, ResponseCache};
+use crate::figures::outlook::{self, QuestionFilter};
+use crate::figures::{CACHED_SNAPSHOTS, Detail, contest, snapshot};
 use crate::front::access::Access;
 use crate::grpc::status;
 use crate::{Core, ReadError};
 
 /// The number of units that are listed for each area: the default and the maximum.
 const OPEN_UNITS: usize = 50;
-const MOST_OPEN_UNITS: usize = 2_000;
+const MAX_OPEN_UNITS: usize = 2_000;
 
 #[derive(Debug, Clone)]
 pub(crate) struct ResultsService {
     core: Arc<Core>,
     /// The newest snapshot of each kind, encoded.
-    newest: Arc<Newest<Kind, Bytes>>,
+    newest: Arc<ResponseCache<SnapshotKey, Bytes>>,
 }
 
 /// A kind of snapshot: its level of detail, which reports it contains, and its contest or `None` for all.
-type Kind = (Detail, Shown, Option<ContestId>);
+type SnapshotKey = (Detail, Shown, Option<ContestId>);
 
 /// The pause between two snapshots for one client grows by this for each client. All clients together therefore get at
 /// most a thousand snapshots a second, which takes a small part of one core.
-const PACE_EACH: Duration = Duration::from_millis(1);
+const PACE_PER_WATCHER: Duration = Duration::from_millis(1);
 
 impl ResultsService {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
-            newest: Arc::new(Newest::at_most(KEPT_SNAPSHOTS)),
+            newest: Arc::new(ResponseCache::with_capacity(CACHED_SNAPSHOTS)),
         }
     }
 
     async fn snapshot(
         &self,
-        (detail, shown, contest): Kind,
+        (detail, visibility, contest): SnapshotKey,
         linearizable: bool,
     ) -> Result<SharedAnswer, ReadError> {
-        let make = self.core.read_for_caller(move |core, view| {
-            let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
-            Ok((made.tree_size, Bytes::from(made.encode_to_vec())))
+        let compute = self.core.read_for_caller(move |core, view| {
+            let snapshot = snapshot::read(core, &view.of_contest(contest), detail, visibility)?;
+            Ok((snapshot.tree_size, Bytes::from(snapshot.encode_to_vec())))
         });
         let size = self.core.applied_size().get();
-        let kind = (detail, shown, contest);
-        let common = self.newest.get(kind, size, Duration::ZERO, make).await?;
+        let key = (detail, visibility, contest);
+        let common = self.newest.get(key, size, Duration::ZERO, compute).await?;
         Ok(SharedAnswer {
             common: Bytes::clone(&common),
-            own: ResultsSnapshot {
+            per_caller: ResultsSnapshot {
                 linearizable,
                 leader_heard_ms_ago: snapshot::confirmed_ms_ago(&self.core),
                 ..ResultsSnapshot::default()
@@ -83,14 +83,14 @@ impl ResultsService {
     }
 }
 
-fn kind(
+fn snapshot_key(
     access: &Access,
     units: bool,
     unreleased: bool,
     contest: Option<ContestId>,
-) -> Result<Kind, Status> {
+) -> Result<SnapshotKey, Status> {
     let detail = if units { Detail::Units } else { Detail::Areas };
-    Ok((detail, access.shown(unreleased)?, contest))
+    Ok((detail, access.visibility(unreleased)?, contest))
 }
 
 /// Lets a majority confirm that this node's state is current, unless the caller asked for local data.
@@ -98,7 +98,7 @@ pub(super) async fn confirm(core: &Arc<Core>, local: bool) -> Result<(), Status>
     if local {
         return Ok(());
     }
-    let confirmed = crate::consensus::barrier::pass(core).await;
+    let confirmed = crate::consensus::barrier::wait(core).await;
     confirmed.map_err(|error| status::unconfirmed(&error))
 }
 
@@ -148,7 +148,7 @@ impl ResultsService {
         &self,
         request: Request<GetResultsRequest>,
     ) -> Result<Response<SharedAnswer>, Status> {
-        let access = Access::of(&request)?;
+        let access = Access::from_grpc(&request)?;
         let GetResultsRequest {
             units,
             local,
@@ -158,9 +158,9 @@ impl ResultsService {
         } = request.into_inner();
         status::one_or_all(&contest, all_contests)?;
         let contest = contest::choose(&self.core, &contest)?.filter(|_| !all_contests);
-        let kind = kind(&access, units, unreleased, contest)?;
+        let key = snapshot_key(&access, units, unreleased, contest)?;
         confirm(&self.core, local).await?;
-        let snapshot = self.snapshot(kind, !local).await?;
+        let snapshot = self.snapshot(key, !local).await?;
         Ok(Response::new(snapshot))
     }
 
@@ -176,17 +176,18 @@ impl ResultsService {
         let wants_all = contest.is_empty();
         let contest = contest::choose(&self.core, &contest)?;
         confirm(&self.core, local).await?;
-        let listed = match usize::try_from(units).unwrap_or(MOST_OPEN_UNITS) {
+        let limit = match usize::try_from(units).unwrap_or(MAX_OPEN_UNITS) {
             0 => OPEN_UNITS,
-            asked => asked.min(MOST_OPEN_UNITS),
+            requested => requested.min(MAX_OPEN_UNITS),
         };
         let mut outlook = self
             .core
             .read_for_caller(move |_, view| {
-                let (own, shown) = (view.of_contest(contest), Shown::Everything);
-                let mut outlook = outlook::of(&own, shown, Questions::All, listed)?;
+                let (contest_view, visibility) = (view.of_contest(contest), Shown::Everything);
+                let mut outlook =
+                    outlook::read(&contest_view, visibility, QuestionFilter::All, limit)?;
                 if wants_all && contest.is_some() {
-                    outlook.outcomes = outlook::outcomes(&view.of_contest(None), shown)?;
+                    outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;
                 }
                 Ok(outlook)
             })
@@ -199,18 +200,21 @@ impl ResultsService {
         &self,
         request: Request<WatchResultsRequest>,
     ) -> Result<Response<ReceiverStream<Result<SharedAnswer, Status>>>, Status> {
-        let access = Access::of(&request)?;
+        let access = Access::from_grpc(&request)?;
         let WatchResultsRequest {
             units,
             unreleased,
             contest,
         } = request.into_inner();
         let contest = contest::choose(&self.core, &contest)?;
-        let (service, kind) = (self.clone(), kind(&access, units, unreleased, contest)?);
+        let (service, key) = (
+            self.clone(),
+            snapshot_key(&access, units, unreleased, contest)?,
+        );
         // The channel holds one snapshot for a slow reader. The next one is made after that has been taken.
         let (sender, receiver) = tokio::sync::mpsc::channel(1);
         // The task ends when its reader disconnects or the node drains.
-        tokio::spawn(async move { watch(&service, &access, kind, &sender).await });
+        tokio::spawn(async move { watch(&service, &access, key, &sender).await });
         Ok(Response::new(ReceiverStream::new(receiver)))
     }
 }
@@ -219,7 +223,7 @@ impl ResultsService {
 async fn watch(
     service: &ResultsService,
     access: &Access,
-    kind: Kind,
+    key: SnapshotKey,
     sender: &tokio::sync::mpsc::Sender<Result<SharedAnswer, Status>>,
 ) {
     let core = &service.core;
@@ -228,8 +232,8 @@ async fn watch(
     loop {
         let size = applied.borrow_and_update().tree_size;
         if sent != Some(size) {
-            let snapshot = service.snapshot(kind, false).await.map_err(Status::from);
-            let allowed = access.check_again(core, kind.1).map_err(Status::from);
+            let snapshot = service.snapshot(key, false).await.map_err(Status::from);
+            let allowed = access.check_again(core, key.1).map_err(Status::from);
             let snapshot = allowed.and(snapshot);
             let failed = snapshot.is_err();
             if sender.send(snapshot).await.is_err() || failed {
@@ -238,11 +242,11 @@ async fn watch(
             sent = Some(size);
         }
         let paced = async {
-            tokio::time::sleep(pace(core.admission.followers())).await;
+            tokio::time::sleep(pace(core.admission.watcher_count())).await;
             applied.changed().await.is_ok()
         };
         tokio::select! {
-            going_on = paced => if !going_on { return },
+            is_running = paced => if !is_running { return },
             () = sender.closed() => return,
             () = core.draining.cancelled() => return,
         }
@@ -250,9 +254,9 @@ async fn watch(
 }
 
 /// The pause between two snapshots for one of this many clients.
-fn pace(followers: usize) -> Duration {
-    let followers = u32::try_from(followers).unwrap_or(u32::MAX);
-    PACE.max(PACE_EACH.saturating_mul(followers))
+fn pace(watchers: usize) -> Duration {
+    let watchers = u32::try_from(watchers).unwrap_or(u32::MAX);
+    PACE.max(PACE_PER_WATCHER.saturating_mul(watchers))
 }
 
 #[cfg(test)]

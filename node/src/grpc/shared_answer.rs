@@ -15,7 +15,7 @@ use tonic_prost::ProstCodec;
 #[derive(Debug, Clone)]
 pub(super) struct SharedAnswer {
     pub(super) common: Bytes,
-    pub(super) own: ResultsSnapshot,
+    pub(super) per_caller: ResultsSnapshot,
 }
 
 /// Decodes requests of type `R`, and encodes responses in two parts.
@@ -46,7 +46,7 @@ impl Encoder for SharedEncoder {
 
     fn encode(&mut self, answer: SharedAnswer, into: &mut EncodeBuf<'_>) -> Result<(), Status> {
         into.put(answer.common);
-        let written = answer.own.encode(into);
+        let written = answer.per_caller.encode(into);
         written.map_err(|error| Status::internal(error.to_string()))
     }
 }

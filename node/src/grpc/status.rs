@@ -18,11 +18,11 @@ use tonic::Status;
 use tonic::metadata::MetadataValue;
 
 use crate::ReadError;
-use crate::figures::contest::NotChosen;
-use crate::figures::issues::NotIssued;
-use crate::front::{SOON, TurnedAway, retry_after};
-use crate::headquarters::images::NotTaken;
-use crate::submission::NotRecorded;
+use crate::figures::contest::ContestError;
+use crate::figures::export_cache::ExportError;
+use crate::front::{CallRejection, SHORT_RETRY, retry_after};
+use crate::headquarters::images::ImageError;
+use crate::submission::RecordError;
 
 /// The header for when to retry, in milliseconds. gRPC defines its name.
 const PUSHBACK: &str = "grpc-retry-pushback-ms";
@@ -72,56 +72,56 @@ pub(crate) fn one_or_all(contest: &str, all_contests: bool) -> Result<(), Status
     Ok(())
 }
 
-impl From<TurnedAway> for Status {
-    fn from(reason: TurnedAway) -> Self {
+impl From<CallRejection> for Status {
+    fn from(reason: CallRejection) -> Self {
         match reason {
-            TurnedAway::Rejected(reason) => rejected(reason),
-            TurnedAway::Embargoed(notice) => notice.to_status(),
-            TurnedAway::Unreadable => Self::data_loss("this node's state cannot be read"),
-            TurnedAway::NoElection => not_initialized(),
-            TurnedAway::Late => Self::deadline_exceeded("the call did not arrive in time"),
-            TurnedAway::TooLarge => {
+            CallRejection::Rejected(reason) => rejected(reason),
+            CallRejection::Embargoed(notice) => notice.to_status(),
+            CallRejection::Unreadable => Self::data_loss("this node's state cannot be read"),
+            CallRejection::NoElection => not_initialized(),
+            CallRejection::Late => Self::deadline_exceeded("the call did not arrive in time"),
+            CallRejection::TooLarge => {
                 Self::invalid_argument("the request is too large or was interrupted")
             }
-            TurnedAway::ForeignPage => Self::permission_denied(
+            CallRejection::ForeignPage => Self::permission_denied(
                 "the request comes from a web page that is not this election's",
             ),
         }
     }
 }
 
-impl From<NotChosen> for Status {
-    fn from(error: NotChosen) -> Self {
-        let sentence = error.to_string();
+impl From<ContestError> for Status {
+    fn from(error: ContestError) -> Self {
+        let message = error.to_string();
         match error {
-            NotChosen::Read(error) => error.into(),
-            NotChosen::Unknown { .. } | NotChosen::OnlyOne { .. } => Self::not_found(sentence),
+            ContestError::Read(error) => error.into(),
+            ContestError::Unknown { .. } | ContestError::OnlyOne { .. } => Self::not_found(message),
         }
     }
 }
 
-impl From<NotTaken> for Status {
-    fn from(error: NotTaken) -> Self {
+impl From<ImageError> for Status {
+    fn from(error: ImageError) -> Self {
         let text = error.to_string();
         match error {
-            NotTaken::Unknown | NotTaken::OtherSize => Self::invalid_argument(text),
-            NotTaken::NoRoom | NotTaken::NotWritten => Self::resource_exhausted(text),
-            NotTaken::NotRecorded(error) => error.into(),
-            NotTaken::Read(error) => error.into(),
+            ImageError::Unknown | ImageError::OtherSize => Self::invalid_argument(text),
+            ImageError::NoRoom | ImageError::NotWritten => Self::resource_exhausted(text),
+            ImageError::Record(error) => error.into(),
+            ImageError::Read(error) => error.into(),
         }
     }
 }
 
-impl From<NotRecorded> for Status {
-    fn from(error: NotRecorded) -> Self {
+impl From<RecordError> for Status {
+    fn from(error: RecordError) -> Self {
         let text = error.to_string();
         match error {
-            NotRecorded::Unavailable { leader, .. } => {
-                let status = with_pushback(Self::unavailable(text), SOON);
-                led_by(status, leader.as_deref())
+            RecordError::Unavailable { leader, .. } => {
+                let status = with_pushback(Self::unavailable(text), SHORT_RETRY);
+                with_leader(status, leader.as_deref())
             }
-            NotRecorded::Retired => Self::failed_precondition(text),
-            NotRecorded::Stopped(_) => Self::data_loss(text),
+            RecordError::Retired => Self::failed_precondition(text),
+            RecordError::Stopped(_) => Self::data_loss(text),
         }
     }
 }
@@ -129,21 +129,21 @@ impl From<NotRecorded> for Status {
 impl From<ReadError> for Status {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => TurnedAway::Unreadable.into(),
-            ReadError::CutShort => Self::unavailable("this node is shutting down"),
+            ReadError::Fault(_) => CallRejection::Unreadable.into(),
+            ReadError::Interrupted => Self::unavailable("this node is shutting down"),
         }
     }
 }
 
-impl From<NotIssued> for Status {
-    fn from(error: NotIssued) -> Self {
-        let sentence = error.to_string();
+impl From<ExportError> for Status {
+    fn from(error: ExportError) -> Self {
+        let message = error.to_string();
         match error {
-            NotIssued::Read(error) => error.into(),
-            NotIssued::Undated => Self::unavailable(sentence),
-            NotIssued::Unsound(_) => Self::data_loss(sentence),
-            NotIssued::BeyondLog => Self::invalid_argument(sentence),
-            NotIssued::Unwritten => Self::internal(sentence),
+            ExportError::Read(error) => error.into(),
+            ExportError::Undated => Self::unavailable(message),
+            ExportError::Invalid(_) => Self::data_loss(message),
+            ExportError::BeyondLog => Self::invalid_argument(message),
+            ExportError::WriteFailed => Self::internal(message),
         }
     }
 }
@@ -156,13 +156,13 @@ pub(crate) fn unconfirmed(error: &replica::Error) -> Status {
         | replica::Error::Unavailable { .. }
         | replica::Error::Overtaken { .. }
         | replica::Error::Invalid { .. } => {
-            with_pushback(Status::unavailable(error.to_string()), SOON)
+            with_pushback(Status::unavailable(error.to_string()), SHORT_RETRY)
         }
     }
 }
 
 /// Adds the address of the leader, if it is known.
-pub(crate) fn led_by(mut status: Status, leader: Option<&str>) -> Status {
+pub(crate) fn with_leader(mut status: Status, leader: Option<&str>) -> Status {
     if let Some(leader) = leader.and_then(|leader| MetadataValue::try_from(leader).ok()) {
         status.metadata_mut().insert(LEADER, leader);
     }
@@ -186,7 +186,7 @@ mod tests {
         assert_eq!(status.metadata().get(PUSHBACK).unwrap(), "250");
 
         let leader = Some("n2.example:7101".to_owned());
-        let status = Status::from(NotRecorded::Unavailable {
+        let status = Status::from(RecordError::Unavailable {
             what: "gone".to_owned(),
             leader,
         });

@@ -17,16 +17,16 @@ impl Submissions for Service {
         &self,
         request: Request<SubmitRequest>,
     ) -> Result<Response<SubmitResponse>, Status> {
-        let caller = Caller::of(request.extensions());
+        let caller = Caller::from_extensions(request.extensions());
         let SubmitRequest { note, wait_ms } = request.into_inner();
-        let answer = submission::take(&self.core, &caller, note, patience(wait_ms)).await?;
+        let answer = submission::submit(&self.core, &caller, note, max_wait(wait_ms)).await?;
         Ok(Response::new(answer.into()))
     }
 }
 
-fn patience(wait_ms: u32) -> Duration {
+fn max_wait(wait_ms: u32) -> Duration {
     match wait_ms {
         0 => DEFAULT_WAIT,
-        given => Duration::from_millis(given.into()).min(LONGEST_WAIT),
+        millis => Duration::from_millis(millis.into()).min(LONGEST_WAIT),
     }
 }

@@ -17,7 +17,7 @@ impl Trace for Service {
         &self,
         request: Request<GetUnitRequest>,
     ) -> Result<Response<UnitTrace>, Status> {
-        let access = Access::of(&request)?;
+        let access = Access::from_grpc(&request)?;
         let GetUnitRequest {
             unit,
             local,

@@ -29,21 +29,21 @@ use replica::ReplicaStatus;
 use store::StateDb;
 use tokio::time::{sleep, timeout};
 
-use super::work::{RemainingWork, next_look, read};
+use super::work::{RemainingWork, read, wait_for_check};
 use crate::Core;
 
 /// The interval between two checks.
 const PERIOD: Duration = Duration::from_secs(1);
 
 /// How long consensus may take to make a snapshot, and to cut off the log.
-const PATIENCE: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The pause between two looks at the snapshots' folders.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// Why the data is not erased yet. The node tries again.
 #[derive(Debug, thiserror::Error)]
-enum NotErased {
+enum EraseError {
     #[error("old rows are still being read")]
     StillRead,
     #[error("consensus did not make a snapshot in time")]
@@ -51,7 +51,7 @@ enum NotErased {
     #[error("the log is kept for a node that lacks it")]
     LogKept,
     #[error("the node is stopping")]
-    CutShort,
+    Interrupted,
     #[error(transparent)]
     Replica(#[from] replica::Error),
     #[error(transparent)]
@@ -62,8 +62,8 @@ enum NotErased {
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
-        let left = erase_if_ordered(&core).await;
-        next_look(&mut applied, PERIOD, left).await;
+        let remaining = erase_if_ordered(&core).await;
+        wait_for_check(&mut applied, PERIOD, remaining).await;
     }
 }
 
@@ -88,7 +88,7 @@ async fn erase_if_ordered(core: &Arc<Core>) -> RemainingWork {
 }
 
 /// The last erasure, and whether this node's files still contain its data.
-pub(crate) fn forgotten_here<T: Tables>(
+pub(crate) fn last_erasure<T: Tables>(
     core: &Core,
     work: &Headquarters<'_, T>,
 ) -> Result<Option<ForgottenHere>, Fault> {
@@ -106,40 +106,40 @@ fn is_erased(state: &StateDb, times: u64) -> bool {
     mark.is_ok_and(|mark| mark.is_some_and(|mark| mark == times.to_string().as_bytes()))
 }
 
-async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, times: u64) -> Result<(), NotErased> {
+async fn erase(core: &Arc<Core>, state: &Arc<StateDb>, times: u64) -> Result<(), EraseError> {
     // The deletions must be in the database before it is rewritten.
-    let (rows, rewriting) = (Arc::clone(core.replica.state()), Arc::clone(state));
-    rewritten(move || rows.write().and_then(|()| rewriting.rewrite())).await?;
+    let (rows, database) = (Arc::clone(core.replica.state()), Arc::clone(state));
+    run_rewrite(move || rows.write().and_then(|()| database.rewrite())).await?;
     cut_log(core).await?;
     let log = Arc::clone(&core.disk.log);
-    rewritten(move || log.rewrite()).await?;
+    run_rewrite(move || log.rewrite()).await?;
 
-    let announced = read(core, |work| work.images()).await;
-    let announced = announced.map_err(|_fatal| NotErased::CutShort)?;
-    let kept = announced
+    let images = read(core, |work| work.images()).await;
+    let images = images.map_err(|_fatal| EraseError::Interrupted)?;
+    let to_keep = images
         .iter()
         .filter_map(|image| Some(*b64::decode_hash(&image.hash)?.as_bytes()));
-    let kept: BTreeSet<[u8; 32]> = kept.collect();
-    let (disk, state) = (Arc::clone(core), Arc::clone(state));
+    let to_keep: BTreeSet<[u8; 32]> = to_keep.collect();
+    let (core, state) = (Arc::clone(core), Arc::clone(state));
     on_disk(move || {
-        disk.disk.directory.delete_states_set_aside()?;
-        disk.metrics.states_set_aside.set(0);
-        disk.disk.images.retain(&kept)?;
+        core.disk.directory.delete_states_set_aside()?;
+        core.metrics.states_set_aside.set(0);
+        core.disk.images.retain(&to_keep)?;
         state.set_erased(times.to_string().as_bytes())
     })
     .await
 }
 
 /// Makes a snapshot of the rewritten state, and cuts off the log up to it.
-async fn cut_log(core: &Arc<Core>) -> Result<(), NotErased> {
+async fn cut_log(core: &Arc<Core>) -> Result<(), EraseError> {
     let old = snapshots(core).await?;
-    let upto = core.replica.status().applied.unwrap_or_default();
+    let last_applied = core.replica.status().applied.unwrap_or_default();
     core.replica.snapshot().await?;
-    reached(core, |status| status.snapshot >= Some(upto))
+    wait_for_status(core, |status| status.snapshot >= Some(last_applied))
         .await
-        .ok_or(NotErased::NoSnapshot)?;
-    core.replica.cut_log(upto).await?;
-    if reached(core, |status| status.purged >= Some(upto))
+        .ok_or(EraseError::NoSnapshot)?;
+    core.replica.cut_log(last_applied).await?;
+    if wait_for_status(core, |status| status.purged >= Some(last_applied))
         .await
         .is_none()
     {
@@ -147,7 +147,7 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), NotErased> {
         if core.leads() {
             core.replica.transfer_leadership().await?;
         }
-        return Err(NotErased::LogKept);
+        return Err(EraseError::LogKept);
     }
     // The status does not show a new snapshot that ends at the same entry as the old one, so it may still be in the
     // making. And a snapshot that is being sent to another node is kept until the transfer ends.
@@ -157,34 +157,37 @@ async fn cut_log(core: &Arc<Core>) -> Result<(), NotErased> {
         }
         Ok(())
     };
-    let replaced = timeout(PATIENCE, replaced).await;
-    replaced.unwrap_or(Err(NotErased::StillRead))
+    let replaced = timeout(TIMEOUT, replaced).await;
+    replaced.unwrap_or(Err(EraseError::StillRead))
 }
 
 /// Waits until the replica's status satisfies the condition; `None` if that takes too long.
-async fn reached(core: &Core, is_there: impl Fn(&ReplicaStatus) -> bool + Send) -> Option<()> {
-    timeout(PATIENCE, core.replica.reached(is_there)).await.ok()
+async fn wait_for_status(
+    core: &Core,
+    condition: impl Fn(&ReplicaStatus) -> bool + Send,
+) -> Option<()> {
+    timeout(TIMEOUT, core.replica.reached(condition)).await.ok()
 }
 
 /// The folders of the snapshots on this disk.
-async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, NotErased> {
+async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {
     let core = Arc::clone(core);
     on_disk(move || core.disk.directory.snapshots_kept()).await
 }
 
-async fn rewritten(
+async fn run_rewrite(
     work: impl FnOnce() -> Result<bool, store::Error> + Send + 'static,
-) -> Result<(), NotErased> {
+) -> Result<(), EraseError> {
     if on_disk(work).await? {
         Ok(())
     } else {
-        Err(NotErased::StillRead)
+        Err(EraseError::StillRead)
     }
 }
 
 async fn on_disk<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, store::Error> + Send + 'static,
-) -> Result<T, NotErased> {
+) -> Result<T, EraseError> {
     let done = crate::process::blocking::run(work).await;
-    Ok(done.map_err(|_cut_short| NotErased::CutShort)??)
+    Ok(done.map_err(|_interrupted| EraseError::Interrupted)??)
 }

@@ -17,10 +17,10 @@ use store::{ArrivedBytes, HashedFiles};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
-use super::work::{RemainingWork, carry, next_look, read};
+use super::work::{RemainingWork, forward_to_leader, read, wait_for_check};
 use crate::consensus::barrier;
-use crate::process::start_error::in_full;
-use crate::submission::NotRecorded;
+use crate::process::start_error::error_chain;
+use crate::submission::RecordError;
 use crate::{Core, ReadError};
 
 /// The interval between two checks for missing images.
@@ -39,7 +39,7 @@ pub(crate) enum UploadState {
 
 /// Why an image is refused.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotTaken {
+pub(crate) enum ImageError {
     /// No request has announced the image.
     #[error("no request names this image; send the request first")]
     Unknown,
@@ -56,32 +56,33 @@ pub(crate) enum NotTaken {
     NotWritten,
     /// This node or its cluster cannot record the image.
     #[error(transparent)]
-    NotRecorded(#[from] NotRecorded),
+    Record(#[from] RecordError),
     /// The state cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
 }
 
 /// Stores the next part of an image that was announced.
-pub(crate) async fn take(
+pub(crate) async fn append_part(
     core: &Arc<Core>,
     hash: Hash,
-    at: u64,
+    offset: u64,
     part: Bytes,
-) -> Result<UploadState, NotTaken> {
+) -> Result<UploadState, ImageError> {
     let name = b64::encode_hash(&hash);
-    let known = read(core, move |work| work.image(&name)).await?;
-    let known = known.ok_or(NotTaken::Unknown)?;
-    if known.stored {
+    let announced = read(core, move |work| work.image(&name)).await?;
+    let announced = announced.ok_or(ImageError::Unknown)?;
+    if announced.stored {
         return Ok(UploadState::Stored);
     }
-    check_room(core)?;
-    let append = move |images: &HashedFiles| images.append(hash.as_bytes(), known.bytes, at, &part);
+    check_space(core)?;
+    let append =
+        move |images: &HashedFiles| images.append(hash.as_bytes(), announced.bytes, offset, &part);
     match on_disk(core, append).await? {
-        ArrivedBytes::Part(here) => Ok(UploadState::Part(here)),
+        ArrivedBytes::Part(received) => Ok(UploadState::Part(received)),
         ArrivedBytes::Wrong => Ok(UploadState::Wrong),
         ArrivedBytes::Whole => {
-            spread(core, hash).await?;
+            replicate(core, hash).await?;
             Ok(UploadState::Stored)
         }
     }
@@ -91,34 +92,38 @@ pub(crate) async fn take(
 async fn on_disk<T: Send + 'static>(
     core: &Arc<Core>,
     work: impl FnOnce(&HashedFiles) -> Result<T, store::Error> + Send + 'static,
-) -> Result<T, NotTaken> {
-    let owner = Arc::clone(core);
-    match core.image_turns.run(move || work(&owner.disk.images)).await {
+) -> Result<T, ImageError> {
+    let task_core = Arc::clone(core);
+    match core
+        .image_permits
+        .run(move || work(&task_core.disk.images))
+        .await
+    {
         Ok(Ok(done)) => Ok(done),
         Ok(Err(error)) => {
             core.metrics.images_refused.increment(ImageRefusal::Disk);
             tracing::warn!(
-                error = in_full(&error),
+                error = error_chain(&error),
                 "the disk failed to read or write a photograph"
             );
-            Err(NotTaken::NotWritten)
+            Err(ImageError::NotWritten)
         }
-        Err(_cut_short) => Err(ReadError::CutShort.into()),
+        Err(_interrupted) => Err(ReadError::Interrupted.into()),
     }
 }
 
 /// Refuses images long before the disk is too full for reports.
-fn check_room(core: &Core) -> Result<(), NotTaken> {
-    if core.admission.has_room_for_images() {
+fn check_space(core: &Core) -> Result<(), ImageError> {
+    if core.admission.has_image_space() {
         return Ok(());
     }
     core.metrics.images_refused.increment(ImageRefusal::NoRoom);
-    Err(NotTaken::NoRoom)
+    Err(ImageError::NoRoom)
 }
 
 /// Copies a complete image to a majority of the nodes, and then records that it is stored.
-async fn spread(core: &Arc<Core>, hash: Hash) -> Result<(), NotTaken> {
-    let bytes = image(core, hash).await?.ok_or(NotTaken::NotWritten)?;
+async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
+    let bytes = image(core, hash).await?.ok_or(ImageError::NotWritten)?;
     let voters = core
         .replica
         .read_status(|status| status.members.voters.clone());
@@ -137,7 +142,7 @@ async fn spread(core: &Arc<Core>, hash: Hash) -> Result<(), NotTaken> {
         match sending.join_next().await {
             Some(Ok(Ok(()))) => holders = holders.saturating_add(1),
             Some(Ok(Err(error))) => tracing::debug!(error, "a node did not store an image"),
-            Some(Err(_cut_short)) => {}
+            Some(Err(_interrupted)) => {}
             None => {
                 return Err(unavailable("too few nodes could store the image"));
             }
@@ -148,26 +153,26 @@ async fn spread(core: &Arc<Core>, hash: Hash) -> Result<(), NotTaken> {
     let stored = Command::Stored {
         image: b64::encode_hash(&hash),
     };
-    match carry(core, &stored).await? {
+    match forward_to_leader(core, &stored).await? {
         Answer::Done { .. } => Ok(()),
         Answer::Refused(refusal) => Err(unavailable(&refusal.to_string())),
     }
 }
 
-fn unavailable(what: &str) -> NotTaken {
+fn unavailable(what: &str) -> ImageError {
     let (what, leader) = (what.to_owned(), None);
-    NotRecorded::Unavailable { what, leader }.into()
+    RecordError::Unavailable { what, leader }.into()
 }
 
 /// The bytes of an image, if this disk has them.
-pub(crate) async fn image(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, NotTaken> {
+pub(crate) async fn image(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
     let bytes = on_disk(core, move |images| images.read(hash.as_bytes())).await?;
     Ok(bytes.map(Bytes::from))
 }
 
 /// Stores an image from another node if the log has announced it with this size. Returns false if its bytes do not
 /// match the hash.
-pub(crate) async fn keep(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<bool, NotTaken> {
+pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<bool, ImageError> {
     let announced = || {
         let name = b64::encode_hash(&hash);
         read(core, move |work| work.image(&name))
@@ -175,29 +180,29 @@ pub(crate) async fn keep(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<b
     let mut known = announced().await?;
     if known.is_none() {
         // The other node may have applied more of the log than this one.
-        let _ = barrier::pass(core).await;
+        let _ = barrier::wait(core).await;
         known = announced().await?;
     }
-    let known = known.ok_or(NotTaken::Unknown)?;
+    let known = known.ok_or(ImageError::Unknown)?;
     if u64::try_from(bytes.len()) != Ok(known.bytes) {
-        return Err(NotTaken::OtherSize);
+        return Err(ImageError::OtherSize);
     }
-    check_room(core)?;
+    check_space(core)?;
     on_disk(core, move |images| images.put(hash.as_bytes(), &bytes)).await
 }
 
 /// The bytes of an image, from this disk or from another node.
-pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, NotTaken> {
+pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
     if let Some(bytes) = image(core, hash).await? {
         return Ok(Some(bytes));
     }
-    for (peer, _) in core.others() {
+    for (peer, _) in core.other_members() {
         let Ok(Some(bytes)) = core.peers.fetch_image(peer, hash).await else {
             continue;
         };
-        match keep(core, hash, bytes.clone()).await {
+        match store(core, hash, bytes.clone()).await {
             // An image can be shown even if this disk cannot store it.
-            Ok(true) | Err(NotTaken::NoRoom | NotTaken::NotWritten) => return Ok(Some(bytes)),
+            Ok(true) | Err(ImageError::NoRoom | ImageError::NotWritten) => return Ok(Some(bytes)),
             Ok(false) => {}
             Err(error) => return Err(error),
         }
@@ -207,34 +212,34 @@ pub(crate) async fn find(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, 
 
 /// Fetches images that this disk lacks, because the node is new or was stopped when they arrived.
 pub(crate) async fn run(core: Arc<Core>) {
-    let mut here = BTreeSet::new();
+    let mut present = BTreeSet::new();
     let mut applied = core.replica.applied_watch();
     loop {
-        let left = fetch_missing(&core, &mut here).await;
-        next_look(&mut applied, PERIOD, left).await;
+        let remaining = fetch_missing(&core, &mut present).await;
+        wait_for_check(&mut applied, PERIOD, remaining).await;
     }
 }
 
-async fn fetch_missing(core: &Arc<Core>, here: &mut BTreeSet<String>) -> RemainingWork {
-    if !core.admission.has_room_for_images() {
+async fn fetch_missing(core: &Arc<Core>, present: &mut BTreeSet<String>) -> RemainingWork {
+    if !core.admission.has_image_space() {
         return RemainingWork::Something;
     }
     let Ok(images) = read(core, |work| work.images()).await else {
         return RemainingWork::Something;
     };
-    let mut left = RemainingWork::Nothing;
+    let mut remaining = RemainingWork::Nothing;
     let stored = images.into_iter().filter(|image| image.stored);
     for KnownImage { hash: name, .. } in stored {
-        let Some(hash) = b64::decode_hash(&name).filter(|_| !here.contains(&name)) else {
+        let Some(hash) = b64::decode_hash(&name).filter(|_| !present.contains(&name)) else {
             continue;
         };
         if core.disk.images.has(hash.as_bytes())
             || find(core, hash).await.is_ok_and(|found| found.is_some())
         {
-            here.insert(name);
+            present.insert(name);
         } else {
-            left = RemainingWork::Something;
+            remaining = RemainingWork::Something;
         }
     }
-    left
+    remaining
 }

@@ -17,10 +17,10 @@ use note::b64;
 use crate::process::lock;
 
 /// How long a person may take to answer with the key.
-const VALID: Duration = Duration::from_mins(3);
+const LIFETIME: Duration = Duration::from_mins(3);
 
 /// The number of bytes before the hash.
-const DRAWN: usize = 24;
+const PREFIX_BYTES: usize = 24;
 
 /// The challenges of this node.
 #[derive(Debug)]
@@ -50,31 +50,31 @@ fn random<const BYTES: usize>() -> Option<[u8; BYTES]> {
 
 impl Challenges {
     /// Creates a challenge for one answer, in base64.
-    pub(crate) fn draw(&self, now: Instant) -> Option<String> {
-        let drawn = [&random::<16>()?[..], &self.millis(now).to_be_bytes()].concat();
-        let hash = self.hash(&drawn)?;
-        Some(b64::encode([&drawn[..], hash.as_bytes()].concat()))
+    pub(crate) fn new_challenge(&self, now: Instant) -> Option<String> {
+        let prefix = [&random::<16>()?[..], &self.millis(now).to_be_bytes()].concat();
+        let hash = self.hash(&prefix)?;
+        Some(b64::encode([&prefix[..], hash.as_bytes()].concat()))
     }
 
     /// Accepts a challenge if this node created it recently and it has not been answered before.
-    fn take(&self, challenge: &[u8], now: Instant) -> bool {
-        let Some((drawn, hash)) = challenge.split_at_checked(DRAWN) else {
+    fn redeem(&self, challenge: &[u8], now: Instant) -> bool {
+        let Some((prefix, hash)) = challenge.split_at_checked(PREFIX_BYTES) else {
             return false;
         };
-        let own = self.hash(drawn);
+        let expected = self.hash(prefix);
         // The hashes of both are compared, so that the duration of the comparison reveals nothing.
-        if own.is_none_or(|own| sha256(own.as_bytes()) != sha256(hash)) {
+        if expected.is_none_or(|expected| sha256(expected.as_bytes()) != sha256(hash)) {
             return false;
         }
-        let at = drawn.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
+        let at = prefix.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
         let age = self.millis(now).saturating_sub(at);
         let mut answered = lock(&self.answered);
-        answered.retain(|_, at| now.saturating_duration_since(*at) < VALID);
-        u128::from(age) < VALID.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
+        answered.retain(|_, at| now.saturating_duration_since(*at) < LIFETIME);
+        u128::from(age) < LIFETIME.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
     }
 
-    fn hash(&self, drawn: &[u8]) -> Option<merkle::Hash> {
-        Some(sha256(&[&self.secret?[..], drawn].concat()))
+    fn hash(&self, prefix: &[u8]) -> Option<merkle::Hash> {
+        Some(sha256(&[&self.secret?[..], prefix].concat()))
     }
 
     fn millis(&self, now: Instant) -> u64 {
@@ -85,13 +85,13 @@ impl Challenges {
     /// The key that a signed-in person adds, if its challenge is valid.
     pub(crate) fn added(&self, added: &AddedKey, now: Instant) -> Option<SecurityKey> {
         let (key, challenge) = SecurityKey::added(added)?;
-        self.take(&challenge, now).then_some(key)
+        self.redeem(&challenge, now).then_some(key)
     }
 
     /// Whether a key has answered a challenge of this node.
     pub(crate) fn is_answered(&self, touch: &Touch, key: &SecurityKey, now: Instant) -> bool {
         let challenge = key.signed(touch);
-        challenge.is_some_and(|challenge| self.take(&challenge, now))
+        challenge.is_some_and(|challenge| self.redeem(&challenge, now))
     }
 }
 
@@ -137,12 +137,12 @@ mod tests {
     fn challenges_that_nobody_answers_keep_no_key_out() {
         let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let (challenges, now) = (Challenges::default(), Instant::now());
-        let first = challenges.draw(now).unwrap();
+        let first = challenges.new_challenge(now).unwrap();
         for _ in 0..2_000 {
-            challenges.draw(now).unwrap();
+            challenges.new_challenge(now).unwrap();
         }
         assert!(challenges.added(&token.add(&first), now).is_some());
-        let last = challenges.draw(now).unwrap();
+        let last = challenges.new_challenge(now).unwrap();
         assert!(challenges.added(&token.add(&last), now).is_some());
     }
 
@@ -150,13 +150,13 @@ mod tests {
     fn a_challenge_is_answered_once_and_by_a_touch() {
         let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let (challenges, now) = (Challenges::default(), Instant::now());
-        let challenge = challenges.draw(now).unwrap();
+        let challenge = challenges.new_challenge(now).unwrap();
         let added = token.add(&challenge);
         let credential = challenges.added(&added, now).unwrap();
         assert_eq!(credential.site, "report.example");
         assert_eq!(challenges.added(&added, now), None, "answered twice");
-        let late = challenges.draw(now).unwrap();
-        let after = now + VALID;
+        let late = challenges.new_challenge(now).unwrap();
+        let after = now + LIFETIME;
         assert_eq!(challenges.added(&token.add(&late), after), None);
         for length in [0, 32, 56] {
             let strange = token.add(&b64::encode(vec![1; length]));
@@ -164,7 +164,7 @@ mod tests {
         }
 
         // A signature of other bytes is not valid.
-        let challenge = challenges.draw(now).unwrap();
+        let challenge = challenges.new_challenge(now).unwrap();
         let touch = Touch {
             id: credential.id.clone(),
             client_data: b64::encode(Token::client_data("webauthn.get", &challenge)),

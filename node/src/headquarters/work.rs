@@ -22,77 +22,79 @@ use tokio::sync::watch;
 use tokio::time::sleep;
 
 use crate::consensus::barrier;
-use crate::submission::{NotRecorded, by_leader, open_for_notes, unavailable};
+use crate::submission::{RecordError, check_open, on_leader, unavailable};
 use crate::{Core, ReadError, ReadFor};
 
 /// Brings a command from a caller to its answer. Only commands that the state accepts are proposed, so that invalid
 /// cards, sessions and signatures cost a check and never a log entry.
-pub(crate) fn take<'a>(
+pub(crate) fn submit<'a>(
     core: &'a Arc<Core>,
     command: &'a Command,
-) -> BoxFuture<'a, Result<Answer, NotRecorded>> {
+) -> BoxFuture<'a, Result<Answer, RecordError>> {
     Box::pin(async move {
         if refusal(core, command).await?.is_some() {
             // This node may not have applied a card, a session or a key that the other nodes already have.
-            let passed = barrier::pass(core).await;
-            passed.map_err(|error| unavailable(core, error.to_string()))?;
+            let result = barrier::wait(core).await;
+            result.map_err(|error| unavailable(core, error.to_string()))?;
             if let Some(refusal) = refusal(core, command).await? {
                 return Ok(Answer::Refused(refusal));
             }
         }
-        carry(core, command).await
+        forward_to_leader(core, command).await
     })
 }
 
-async fn refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, NotRecorded> {
+async fn refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>, RecordError> {
     let command = serde_json::to_vec(command).unwrap_or_default();
     let clock = core.now().get();
-    let judging = core.read_tables(ReadFor::Chair, move |_, tables| {
+    let check = core.read_tables(ReadFor::Chair, move |_, tables| {
         headquarters::refusal(tables, clock, &command)
     });
-    let judged = judging.await;
-    judged.map_err(|error| NotRecorded::Stopped(error.to_string()))
+    let result = check.await;
+    result.map_err(|error| RecordError::Stopped(error.to_string()))
 }
 
 /// Brings a command to its answer, on whichever node leads.
-pub(crate) fn carry<'a>(
+pub(crate) fn forward_to_leader<'a>(
     core: &'a Arc<Core>,
     command: &Command,
-) -> BoxFuture<'a, Result<Answer, NotRecorded>> {
+) -> BoxFuture<'a, Result<Answer, RecordError>> {
     let command = Bytes::from(serde_json::to_vec(command).unwrap_or_default());
     Box::pin(async move {
-        open_for_notes(core)?;
-        let here = || propose(core, command.clone());
-        let there = |peer| core.peers.work(peer, command.clone());
-        by_leader(core, here, there).await
+        check_open(core)?;
+        let local = || propose(core, command.clone());
+        let remote = |peer| core.peers.work(peer, command.clone());
+        on_leader(core, local, remote).await
     })
 }
 
 /// Proposes a command on this node, which must be the leader.
 pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, replica::Error> {
-    let ready = ready(core).await;
-    ready.map_err(|what| replica::Error::Invalid { what })?;
-    core.replica.propose_work(core.stamp(), command).await
+    let support = check_support(core).await;
+    support.map_err(|what| replica::Error::Invalid { what })?;
+    core.replica
+        .propose_work(core.command_time(), command)
+        .await
 }
 
 /// Checks that every node applies headquarters' work. An earlier release skips it, and would have only part of the work
 /// after an upgrade. So the work starts only when all members have reported that they support it. From then on, it
 /// continues even if some of them are unreachable.
-async fn ready(core: &Arc<Core>) -> Result<(), String> {
-    let silent: Vec<String> = {
-        let observed = core.observed();
-        let others = core.others().into_iter();
-        let silent = others.filter(|(peer, _)| !observed.knows_work(*peer));
-        silent.map(|(_, node)| node.name).collect()
+async fn check_support(core: &Arc<Core>) -> Result<(), String> {
+    let unsupported: Vec<String> = {
+        let observations = core.observations();
+        let others = core.other_members().into_iter();
+        let unsupported = others.filter(|(peer, _)| !observations.supports_work(*peer));
+        unsupported.map(|(_, node)| node.name).collect()
     };
-    if silent.is_empty() {
+    if unsupported.is_empty() {
         return Ok(());
     }
     match read(core, |work| work.is_open()).await {
         Ok(true) => Ok(()),
         Ok(false) => Err(format!(
             "headquarters can start only when every node runs a release that supports it: start or upgrade {}",
-            silent.join(" and ")
+            unsupported.join(" and ")
         )),
         Err(error) => Err(error.to_string()),
     }
@@ -106,13 +108,13 @@ pub(super) enum RemainingWork {
 }
 
 /// Waits until the next check is due: after a pause, and if nothing is left to do, also until new entries were applied.
-pub(super) async fn next_look(
+pub(super) async fn wait_for_check(
     applied: &mut watch::Receiver<Progress>,
     pause: Duration,
-    left: RemainingWork,
+    remaining: RemainingWork,
 ) {
     sleep(pause).await;
-    if left == RemainingWork::Nothing {
+    if remaining == RemainingWork::Nothing {
         // This fails when consensus ends, and with it this node.
         let _ended = applied.changed().await;
     }
@@ -127,7 +129,7 @@ pub(crate) struct WaitingWork {
 }
 
 /// Reads the waiting work. Units under review in the ledger count as waiting, unless a reviewer is working on them.
-pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
+pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, Fault> {
     let work = Headquarters::new(tables, core.now().get());
     let mut queues = work.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
@@ -135,14 +137,16 @@ pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, F
         let units = View::new(tables).counts()?.held;
         review.waiting = review.waiting.max(units.saturating_sub(review.held));
         let unattended = units > 0 && review.held == 0;
-        let since = core.observed().note_reviews(unattended, core.uptime());
+        let since = core
+            .observations()
+            .record_reviews(unattended, core.uptime());
         let since = since.map(|since| since.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(since);
     }
     Ok(WaitingWork {
         queues,
         mailbox_silent: match work.mailbox_silent()? {
-            None => mailbox_silent_since_recovery(core, tables, &work)?,
+            None => mailbox_idle_since_recovery(core, tables, &work)?,
             silent => silent,
         },
     })
@@ -150,7 +154,7 @@ pub(crate) fn waits<T: Tables>(core: &Core, tables: &T) -> Result<WaitingWork, F
 
 /// For how long no program has read the mailbox since the log was recovered, in seconds. The previous log may have had
 /// such a program, but the new log has no record of it.
-fn mailbox_silent_since_recovery<T: Tables>(
+fn mailbox_idle_since_recovery<T: Tables>(
     core: &Core,
     tables: &T,
     work: &Headquarters<'_, T>,

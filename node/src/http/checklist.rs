@@ -15,21 +15,21 @@ use crate::front::answer;
 use crate::front::problem::Problem;
 use crate::headquarters::http::room::machines;
 use crate::headquarters::http::signed_in::SignedIn;
-use crate::headquarters::http::waiting::Waiting;
+use crate::headquarters::http::waiting::WaitingCache;
 use crate::operations::{readiness as health, test_reports};
 use crate::orders::administrators;
-use crate::orders::members::members_of;
+use crate::orders::members::cluster_status;
 use crate::process::lock;
 use crate::{Core, ReadFor};
 
 /// `GET /v1/headquarters/readiness`. Findings name machines and their weaknesses, so only supervisors get them.
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     State(shared): State<Arc<Mutex<SharedFindings>>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
-    let mut list = own_list(&core, &waiting).await?;
+    let mut list = node_checklist(&core, &waiting).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
         list = list.with(lock(&shared).current(core.clock.seconds().get()));
     }
@@ -39,30 +39,30 @@ pub(crate) async fn list(
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
 pub(crate) async fn findings(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     State(shared): State<Arc<Mutex<SharedFindings>>>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let malformed = || Problem::bad("this is not a signed note with findings");
+    let malformed = || Problem::bad_request("this is not a signed note with findings");
     let note = SignedNote::parse(&body).ok().ok_or_else(malformed)?;
     let findings: Findings = parse_signed_text(note.text()).ok_or_else(malformed)?;
     let signed = core.read_for_caller(move |_, view| administrators::have_signed(view, &note));
     if !signed.await? {
-        let sentence = "the key is not that of an administrator of this election";
-        return Err(Problem::new(StatusCode::FORBIDDEN, sentence));
+        let message = "the key is not that of an administrator of this election";
+        return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
     let (genesis, now) = (
         b64::encode_hash(&core.whoami.genesis),
         core.clock.seconds().get(),
     );
-    let kept = lock(&shared).keep(findings, &genesis, now);
-    kept.map_err(|error| Problem::bad(error.to_string()))?;
-    let list = own_list(&core, &waiting).await?;
+    let result = lock(&shared).keep(findings, &genesis, now);
+    result.map_err(|error| Problem::bad_request(error.to_string()))?;
+    let list = node_checklist(&core, &waiting).await?;
     let list = list.with(lock(&shared).current(now));
     Ok(answer::json(&list))
 }
 
-async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Problem> {
+async fn node_checklist(core: &Arc<Core>, waiting: &WaitingCache) -> Result<Readiness, Problem> {
     let people = waiting.headcount(core).await?;
     let (canary, has_safeguards) = core
         .read_tables(ReadFor::Chair, |core, tables| {
@@ -70,11 +70,11 @@ async fn own_list(core: &Arc<Core>, waiting: &Waiting) -> Result<Readiness, Prob
             Ok((test_reports::read(core, &view)?, view.has_safeguards()?))
         })
         .await?;
-    let checks = health::newest(core).await;
+    let checks = health::current(core).await;
     let faults = checks
         .iter()
         .filter_map(|it| it.problem().or_else(|| it.warning()));
-    let members = members_of(core, None).members.into_iter();
+    let members = cluster_status(core, None).members.into_iter();
     let cluster = ClusterFacts {
         machines: machines(core),
         faults: faults

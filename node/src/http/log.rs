@@ -31,7 +31,7 @@ pub(super) async fn tile(
     State(core): State<Arc<Core>>,
     Path(path): Path<String>,
 ) -> Result<Response, Problem> {
-    piece(core, &format!("tile/{path}")).await
+    tile_response(core, &format!("tile/{path}")).await
 }
 
 /// `GET /tile/entries/<N>[.p/<W>]`
@@ -39,16 +39,16 @@ pub(super) async fn entries(
     State(core): State<Arc<Core>>,
     Path(path): Path<String>,
 ) -> Result<Response, Problem> {
-    piece(core, &format!("tile/entries/{path}")).await
+    tile_response(core, &format!("tile/entries/{path}")).await
 }
 
-async fn piece(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
-    let piece = Piece::parse(path)?;
+async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
+    let kind = TileKind::parse(path)?;
     let (published, bytes) = core
         .read_for_caller(move |core, view| {
             let published = core.disk.checkpoints.newest_size_within(view.tree_size()?);
-            let bytes = if piece.fits(published) {
-                piece.bytes(view)?
+            let bytes = if kind.fits(published) {
+                kind.bytes(view)?
             } else {
                 None
             };
@@ -64,12 +64,12 @@ async fn piece(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
 
 /// The content that a path under `/tile/` names.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Piece {
+enum TileKind {
     Hashes(Tile),
     Entries(EntryBundle),
 }
 
-impl Piece {
+impl TileKind {
     fn parse(path: &str) -> Result<Self, Problem> {
         let hashes = Tile::parse(path).map(Self::Hashes);
         hashes
@@ -116,7 +116,7 @@ pub(super) async fn consistency(
     let applied = core.applied_size();
     let checkpoint = match to {
         Some(to) if to > applied => Ok(None),
-        Some(to) => core.disk.checkpoints.of_size(to),
+        Some(to) => core.disk.checkpoints.at_size(to),
         None => core.disk.checkpoints.newest_within(applied),
     };
     let checkpoint = checkpoint
@@ -130,8 +130,9 @@ pub(super) async fn consistency(
     let proof = core
         .read_for_caller(move |_, view| receipts::consistency(view, from, to))
         .await?;
-    let proof = proof
-        .ok_or_else(|| Problem::bad(format!("`from` is {from}, which is beyond `to`, {to}")))?;
+    let proof = proof.ok_or_else(|| {
+        Problem::bad_request(format!("`from` is {from}, which is beyond `to`, {to}"))
+    })?;
     let body = AddCheckpoint {
         old: from,
         proof,
@@ -143,20 +144,20 @@ pub(super) async fn consistency(
 /// The sizes in a query.
 fn sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>), Problem> {
     let size = |name: &str| {
-        let given = query.get(name).map(|text| {
+        let value = query.get(name).map(|text| {
             note::parse_decimal(text)
                 .map(TreeSize::new)
-                .ok_or_else(|| Problem::bad(format!("`{name}` is a number of leaves")))
+                .ok_or_else(|| Problem::bad_request(format!("`{name}` is a number of leaves")))
         });
-        given.transpose()
+        value.transpose()
     };
     let from = size("from")?.ok_or_else(|| {
-        Problem::bad("`from` is missing: the number of leaves of the smaller tree")
+        Problem::bad_request("`from` is missing: the number of leaves of the smaller tree")
     })?;
     Ok((from, size("to")?))
 }
 
 fn unreadable(error: &std::io::Error) -> Problem {
     tracing::error!(%error, "the published checkpoints cannot be read");
-    Problem::broken("this node's published checkpoints cannot be read; use another node")
+    Problem::internal("this node's published checkpoints cannot be read; use another node")
 }

@@ -34,13 +34,13 @@ use self::events::EventCache;
 use self::page::PageCache;
 use self::results::ResultsCache;
 use crate::Core;
-use crate::figures::issues::Issues;
+use crate::figures::export_cache::ExportCache;
 use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
+use crate::front::is_grpc;
 use crate::front::policy::{PAGE, PROBE, Policies, Policy};
 use crate::front::problem::Problem;
-use crate::front::speaks_grpc;
-use crate::headquarters::http::waiting::Waiting;
+use crate::headquarters::http::waiting::WaitingCache;
 
 use crate::headquarters::security_keys::Challenges;
 use crate::identity::tls::TlsIdentity;
@@ -52,24 +52,28 @@ const OPENAPI: &str = include_str!("../../../client/web/openapi.json");
 #[derive(Debug, Clone)]
 pub(crate) struct Shared {
     core: Arc<Core>,
-    issues: Arc<Issues>,
+    exports: Arc<ExportCache>,
     cache: Arc<ResultsCache>,
     events: Arc<EventCache>,
     page: Arc<PageCache>,
     papers: Arc<PaperCache>,
     timeline: Arc<TimelineReader>,
-    waiting: Arc<Waiting>,
+    waiting: Arc<WaitingCache>,
     challenges: Arc<Challenges>,
     findings: Arc<Mutex<SharedFindings>>,
     certificate: Arc<TlsIdentity>,
 }
 
 impl Shared {
-    pub(crate) fn new(core: &Arc<Core>, issues: &Arc<Issues>, certificate: TlsIdentity) -> Self {
+    pub(crate) fn new(
+        core: &Arc<Core>,
+        exports: &Arc<ExportCache>,
+        certificate: TlsIdentity,
+    ) -> Self {
         let papers = Arc::default();
         Self {
             core: Arc::clone(core),
-            issues: Arc::clone(issues),
+            exports: Arc::clone(exports),
             cache: Arc::default(),
             events: Arc::default(),
             page: Arc::new(PageCache::new(Arc::clone(&papers))),
@@ -93,28 +97,28 @@ macro_rules! parts {
     )*};
 }
 
-parts!(core: Core, issues: Issues, cache: ResultsCache, events: EventCache, page: PageCache,
-    papers: PaperCache, timeline: TimelineReader, waiting: Waiting, challenges: Challenges,
+parts!(core: Core, exports: ExportCache, cache: ResultsCache, events: EventCache, page: PageCache,
+    papers: PaperCache, timeline: TimelineReader, waiting: WaitingCache, challenges: Challenges,
     findings: Mutex<SharedFindings>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.
 fn pages() -> Vec<(&'static str, Policy, MethodRouter<Shared>)> {
     vec![
-        ("/", PAGE.open(), get(pages::page)),
-        ("/report", PAGE.open(), get(pages::page)),
-        ("/check", PAGE.open(), get(pages::page)),
-        ("/feeds", PAGE.open(), get(pages::page)),
+        ("/", PAGE.no_figures(), get(pages::page)),
+        ("/report", PAGE.no_figures(), get(pages::page)),
+        ("/check", PAGE.no_figures(), get(pages::page)),
+        ("/feeds", PAGE.no_figures(), get(pages::page)),
         (
             "/disputes",
-            PAGE.open(),
+            PAGE.no_figures(),
             get(async || Redirect::to("/#disputes")),
         ),
-        ("/desk", PAGE.open(), get(pages::desk)),
-        ("/assets/{*path}", PAGE.open(), get(pages::page)),
-        ("/worker.js", PAGE.open(), get(pages::page)),
-        ("/tally.webmanifest", PAGE.open(), get(pages::page)),
-        ("/livez", PROBE.open(), get(async || "ok\n")),
-        ("/readyz", PROBE.open(), get(node_status::readyz)),
+        ("/desk", PAGE.no_figures(), get(pages::desk)),
+        ("/assets/{*path}", PAGE.no_figures(), get(pages::page)),
+        ("/worker.js", PAGE.no_figures(), get(pages::page)),
+        ("/tally.webmanifest", PAGE.no_figures(), get(pages::page)),
+        ("/livez", PROBE.no_figures(), get(async || "ok\n")),
+        ("/readyz", PROBE.no_figures(), get(node_status::readyz)),
     ]
 }
 
@@ -131,7 +135,7 @@ pub(crate) fn router(shared: &Shared) -> (Router, Policies) {
 
 /// The response for an unknown path. Callers of gRPC get a gRPC error.
 pub(crate) async fn unknown(request: Request) -> Response {
-    if speaks_grpc(request.headers()) {
+    if is_grpc(request.headers()) {
         return Status::unimplemented("this node has no such service").into_http();
     }
     let path = request.uri().path();
@@ -165,7 +169,7 @@ mod tests {
             crate::front::policy::METHODS.map(|(path, policy)| (policy, "grpc", path.to_owned()));
         let calls = routes.chain(pages).chain(methods);
         let served: BTreeSet<String> = calls
-            .map(|(policy, method, call)| format!("{:?} {method} {call}", policy.shows))
+            .map(|(policy, method, call)| format!("{:?} {method} {call}", policy.disclosure))
             .collect();
         let lines = include_str!("../../../tests/cluster/embargo/decisions.txt").lines();
         let decided = lines
@@ -194,8 +198,8 @@ mod tests {
         let answer = asked(None).await;
         assert_eq!(answer.status(), StatusCode::NOT_FOUND);
         let body = axum::body::to_bytes(answer.into_body(), 1_000).await;
-        let sentence = String::from_utf8(body.unwrap().to_vec()).unwrap();
-        assert!(sentence.contains("`/tiles/0/000`"), "{sentence}");
+        let message = String::from_utf8(body.unwrap().to_vec()).unwrap();
+        assert!(message.contains("`/tiles/0/000`"), "{message}");
 
         let answer = asked(Some("application/grpc+proto")).await;
         assert_eq!(answer.status(), StatusCode::OK);

@@ -68,9 +68,9 @@ pub(super) async fn readyz(
 ) -> (StatusCode, &'static str) {
     let mut checks = readiness::checks(&core);
     if options.contains_key("alone") {
-        checks = readiness::alone(checks);
+        checks = readiness::local_only(checks);
     }
-    if readiness::passed(&checks) {
+    if readiness::all_passed(&checks) {
         (StatusCode::OK, "ok\n")
     } else {
         (StatusCode::SERVICE_UNAVAILABLE, "not ready\n")
@@ -82,7 +82,7 @@ pub(super) async fn status(
     State(core): State<Arc<Core>>,
     State(certificate): State<Arc<TlsIdentity>>,
 ) -> Result<Response, Problem> {
-    let checks = readiness::newest(&core).await;
+    let checks = readiness::current(&core).await;
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
     let active = core.active_manifest_now()?;
@@ -103,7 +103,7 @@ pub(super) async fn status(
         version: crate::VERSION,
         leads: core.leads(),
         has_leader: core.has_leader(),
-        ready: readiness::passed(&checks),
+        ready: readiness::all_passed(&checks),
         tree_size,
         checkpoint_size: core.disk.checkpoints.newest_size().get(),
         time: core.clock.seconds().get(),
@@ -135,7 +135,7 @@ fn directories(core: &Core) -> Vec<String> {
 }
 
 /// Security keys work only at domain names, so numeric addresses and wildcards are left out.
-fn page_hosts(certified: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
+fn page_hosts(certificate_hosts: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
     let domain = |address: &str| Some(Url::parse(address).ok()?.domain()?.to_owned());
     let domains = |hosts: &[String]| -> BTreeSet<String> {
         let hosts = hosts.iter();
@@ -143,7 +143,7 @@ fn page_hosts(certified: &[String], pages: &[String], nodes: &[String]) -> Vec<S
             .filter_map(|host| domain(&format!("https://{host}")))
             .collect()
     };
-    let mut hosts = &domains(certified) - &domains(nodes);
+    let mut hosts = &domains(certificate_hosts) - &domains(nodes);
     hosts.extend(pages.iter().filter_map(|page| domain(page)));
     hosts.retain(|host| host.contains('.') && !host.contains('*'));
     hosts.into_iter().collect()
@@ -156,9 +156,13 @@ mod tests {
     #[test]
     fn page_hosts_are_the_names_that_no_node_owns() {
         let list = |text: &str| text.split(' ').map(str::to_owned).collect::<Vec<_>>();
-        let certified = list("n1.example report.example *.example localhost 10.0.0.1 ::1");
+        let certificate_hosts = list("n1.example report.example *.example localhost 10.0.0.1 ::1");
         let pages = list("https://report2.example/ http://127.0.0.1:7104");
-        let hosts = page_hosts(&certified, &pages, &list("n1.example:7100 n2.example:7100"));
+        let hosts = page_hosts(
+            &certificate_hosts,
+            &pages,
+            &list("n1.example:7100 n2.example:7100"),
+        );
         assert_eq!(hosts, ["report.example", "report2.example"]);
     }
 }

@@ -16,7 +16,7 @@ use super::{election, node_status, receipts, routes, submit, units};
 use crate::figures::timeline::TimelineJson;
 use crate::figures::unit::UnitRow;
 use crate::front::claim::NoteJson;
-use crate::front::policy::Shows;
+use crate::front::policy::Disclosure;
 use crate::headquarters::http::{acts, images, preview, sheets, sign_in};
 
 #[test]
@@ -116,8 +116,8 @@ fn signed_notes() -> Map<String, Value> {
 
 fn operation(route: &Route) -> Value {
     let in_path = route.path.split('/').filter_map(path_parameter);
-    let in_path = in_path.map(|one| parameter("path", one));
-    let in_query = route.query.iter().map(|one| parameter("query", *one));
+    let in_path = in_path.map(|param| parameter("path", param));
+    let in_query = route.query.iter().map(|param| parameter("query", *param));
     // Without this header a receipt comes as a file, which a generated client would read as JSON.
     let is_receipt = |(_, _, form): &(_, _, Schema)| matches!(form, Schema::Named("Receipt"));
     let accept = route.responses.iter().any(is_receipt).then(|| {
@@ -130,11 +130,11 @@ fn operation(route: &Route) -> Value {
         "operationId": operation_id(route),
         "summary": route.summary,
         "parameters": in_path.chain(in_query).chain(accept).collect::<Value>(),
-        "x-under-embargo": match route.policy.shows {
-            Shows::NoFigures => "open",
-            Shows::Released => "open, without figures",
-            Shows::OneUnit => "for headquarters, readers and the unit's own keys",
-            Shows::Figures => "for headquarters and readers",
+        "x-under-embargo": match route.policy.disclosure {
+            Disclosure::NoFigures => "open",
+            Disclosure::Released => "open, without figures",
+            Disclosure::OneUnit => "for headquarters, readers and the unit's own keys",
+            Disclosure::Figures => "for headquarters and readers",
         },
         "responses": { "default": {
             "description": "A sentence with the problem and what to do. After 408, 429 or 503, wait as `Retry-After` says",
@@ -161,9 +161,9 @@ fn operation(route: &Route) -> Value {
         route.path
     );
     if !route.security.is_empty() {
-        let way =
+        let requirement =
             |scheme: Option<&str>| scheme.map_or_else(|| json!({}), |name| json!({ name: [] }));
-        operation["security"] = route.security.iter().copied().map(way).collect();
+        operation["security"] = route.security.iter().copied().map(requirement).collect();
     }
     operation
 }
@@ -171,7 +171,7 @@ fn operation(route: &Route) -> Value {
 /// The name of the route's function in generated clients. It follows from the path, so it never changes.
 fn operation_id(route: &Route) -> String {
     let path = route.path.replace("/v1", "").replace('{', "by/");
-    let words = path.split(|letter: char| !letter.is_ascii_alphanumeric());
+    let words = path.split(|character: char| !character.is_ascii_alphanumeric());
     let words = [route.method]
         .into_iter()
         .chain(words.filter(|word| !word.is_empty()));
@@ -180,7 +180,7 @@ fn operation_id(route: &Route) -> String {
 
 fn path_parameter(segment: &'static str) -> Option<Parameter> {
     let name = segment.strip_prefix('{')?.trim_matches(['*', '}']);
-    let (schema, meaning) = match name {
+    let (schema, description) = match name {
         "unit" => (Schema::Text, "The id of a unit in the roster"),
         "key" => (
             Schema::Pattern("^[0-9a-f]{64}$"),
@@ -201,7 +201,7 @@ fn path_parameter(segment: &'static str) -> Option<Parameter> {
         "at" => (Schema::Number, "The offset of this part, in bytes"),
         "version" => (Schema::Number, "The number of a manifest, from 1"),
         "format" => (
-            Schema::Words(&["press", "csv", "csv-wide", "json", "nist"]),
+            Schema::Enum(&["press", "csv", "csv-wide", "json", "nist"]),
             "The format. Generated clients should use the paths for CSV, which name it",
         ),
         "path" => (
@@ -213,15 +213,15 @@ fn path_parameter(segment: &'static str) -> Option<Parameter> {
     Some(Parameter {
         name,
         schema,
-        meaning,
+        description,
         is_required: true,
     })
 }
 
-fn parameter(place: &str, parameter: Parameter) -> Value {
+fn parameter(location: &str, parameter: Parameter) -> Value {
     json!({
-        "name": parameter.name, "in": place, "required": parameter.is_required,
-        "description": parameter.meaning, "schema": schema(parameter.schema),
+        "name": parameter.name, "in": location, "required": parameter.is_required,
+        "description": parameter.description, "schema": schema(parameter.schema),
     })
 }
 
@@ -232,7 +232,7 @@ fn schema(form: Schema) -> Value {
         Schema::Flag => json!({ "type": "boolean" }),
         Schema::Number => json!({ "type": "integer", "minimum": 0 }),
         Schema::Pattern(pattern) => json!({ "type": "string", "pattern": pattern }),
-        Schema::Words(words) => json!({ "type": "string", "enum": words }),
+        Schema::Enum(words) => json!({ "type": "string", "enum": words }),
         Schema::Object => json!({ "type": "object" }),
         Schema::Named(name) => reference(name),
         Schema::List(name) => json!({ "type": "array", "items": reference(name) }),
@@ -293,7 +293,7 @@ fn own_schemas() -> Schemas {
         results["required"]
             .as_array_mut()
             .unwrap()
-            .retain(|own| own != name);
+            .retain(|required_name| required_name != name);
     }
     schemas.extend(messages);
     schemas
@@ -308,16 +308,16 @@ fn add_field(object: &mut Value, name: &str, field: Value, is_required: bool) {
 
 /// The names of the schemas that the document refers to, also through other schemas.
 fn used_schemas(document: &Value, schemas: &Schemas) -> BTreeSet<String> {
-    let (mut used, mut open) = (BTreeSet::new(), vec![document]);
-    while let Some(value) = open.pop() {
+    let (mut used, mut pending) = (BTreeSet::new(), vec![document]);
+    while let Some(value) = pending.pop() {
         let target = value.get("$ref").and_then(Value::as_str);
         if let Some((_, name)) = target.and_then(|target| target.rsplit_once('/'))
             && used.insert(name.to_owned())
         {
-            open.extend(schemas.get(name));
+            pending.extend(schemas.get(name));
         }
-        open.extend(value.as_object().into_iter().flat_map(Map::values));
-        open.extend(value.as_array().into_iter().flatten());
+        pending.extend(value.as_object().into_iter().flat_map(Map::values));
+        pending.extend(value.as_array().into_iter().flatten());
     }
     used
 }

@@ -12,17 +12,17 @@ use serde::Serialize;
 
 use crate::Core;
 use crate::figures::Compressed;
-use crate::front::answer::{JSON, NOW, TaggedContent, takes};
+use crate::front::answer::{JSON, NO_CACHE, TaggedContent, accepts_encoding};
 use crate::front::problem::Problem;
 
 /// JSON, plain and compressed, with a tag that changes with its content.
 #[derive(Debug)]
-pub(super) struct PackedJson {
+pub(super) struct CompressedJson {
     tag: merkle::Hash,
     bytes: Compressed,
 }
 
-impl PackedJson {
+impl CompressedJson {
     /// Reads a value from one state and encodes it. Also returns the size of the tree that it was read from.
     pub(super) async fn read<V: Serialize>(
         core: &Arc<Core>,
@@ -32,7 +32,7 @@ impl PackedJson {
             Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
         let (size, packed) = reading.await?;
-        let packed = packed.map_err(|error| Problem::broken(error.to_string()))?;
+        let packed = packed.map_err(|error| Problem::internal(error.to_string()))?;
         Ok((size, packed))
     }
 
@@ -45,19 +45,22 @@ impl PackedJson {
     }
 
     /// The response to a request with these headers. It has no body if the client already has the current version.
-    pub(super) fn answer(&self, asked: &HeaderMap) -> Response {
+    pub(super) fn answer(&self, headers: &HeaderMap) -> Response {
         let tagged = TaggedContent {
             tag: self.tag,
-            keep: NOW,
-            kind: JSON,
+            cache_control: NO_CACHE,
+            content_type: JSON,
         };
-        tagged.answer(asked, || smaller(&self.bytes, asked))
+        tagged.answer(headers, || smallest_encoding(&self.bytes, headers))
     }
 }
 
 /// The smallest form that the caller can read, and its encoding.
-pub(super) fn smaller(bytes: &Compressed, asked: &HeaderMap) -> (Option<&'static str>, Bytes) {
-    if takes(asked, "gzip") {
+pub(super) fn smallest_encoding(
+    bytes: &Compressed,
+    headers: &HeaderMap,
+) -> (Option<&'static str>, Bytes) {
+    if accepts_encoding(headers, "gzip") {
         (Some("gzip"), bytes.gzip.clone())
     } else {
         (None, bytes.plain.clone())
@@ -72,7 +75,7 @@ mod tests {
 
     #[test]
     fn a_client_with_the_file_gets_no_body_and_others_get_an_encoding_they_accept() {
-        let packed = PackedJson::json(&vec!["a"; 100]).unwrap();
+        let packed = CompressedJson::json(&vec!["a"; 100]).unwrap();
         let with = |name, value: &str| {
             let mut headers = HeaderMap::new();
             headers.insert(name, value.parse().unwrap());

@@ -12,9 +12,9 @@ use export::Shown;
 use export::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 use ledger::{Fault, Tables, View};
 
-use super::packed::PackedJson;
-use crate::caching::Published;
-use crate::figures::newest::Newest;
+use super::packed::CompressedJson;
+use crate::caching::PublishedHeaders;
+use crate::figures::newest::ResponseCache;
 use crate::figures::papers::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::answer;
@@ -26,7 +26,7 @@ use crate::{Core, ReadFor};
 
 /// The largest age of a document that was made for another reader. A cache adds up to three seconds, and a hold must
 /// be visible within five.
-const FRESH: Duration = Duration::from_millis(500);
+const MAX_AGE: Duration = Duration::from_millis(500);
 
 /// The number of corrections on the front page.
 const NEWEST_CORRECTIONS: usize = 4;
@@ -34,7 +34,7 @@ const NEWEST_CORRECTIONS: usize = 4;
 /// The last documents.
 #[derive(Debug)]
 pub(super) struct PageCache {
-    documents: Newest<(Document, Option<ContestId>), PackedJson>,
+    documents: ResponseCache<(Document, Option<ContestId>), CompressedJson>,
     colours: Mutex<Colours>,
     papers: Arc<PaperCache>,
 }
@@ -53,7 +53,7 @@ pub(super) enum Document {
 impl PageCache {
     pub(super) fn new(papers: Arc<PaperCache>) -> Self {
         Self {
-            documents: Newest::default(),
+            documents: ResponseCache::default(),
             colours: Mutex::default(),
             papers,
         }
@@ -81,52 +81,54 @@ impl PageCache {
         Contests::read(view, &colours)
     }
 
-    async fn make(
+    async fn compute(
         self: Arc<Self>,
         core: &Arc<Core>,
         timeline: &TimelineReader,
         (document, contest): (Document, Option<ContestId>),
-    ) -> Result<(u64, PackedJson), Problem> {
+    ) -> Result<(u64, CompressedJson), Problem> {
         match document {
             Document::Totals => {
-                PackedJson::read(core, move |core, view| {
+                CompressedJson::read(core, move |core, view| {
                     self.totals(core, &view.of_contest(contest))
                 })
                 .await
             }
             Document::Counties => {
-                PackedJson::read(core, move |_, view| {
+                CompressedJson::read(core, move |_, view| {
                     Counties::read(&view.of_contest(contest))
                 })
                 .await
             }
             Document::Precincts => {
-                PackedJson::read(core, move |_, view| {
+                CompressedJson::read(core, move |_, view| {
                     Precincts::read(&view.of_contest(contest))
                 })
                 .await
             }
-            Document::Contests => PackedJson::read(core, move |_, view| self.contests(view)).await,
+            Document::Contests => {
+                CompressedJson::read(core, move |_, view| self.contests(view)).await
+            }
             Document::Corrections | Document::AllCorrections => {
                 let is_all = document == Document::AllCorrections;
-                let most = if is_all {
+                let limit = if is_all {
                     usize::MAX
                 } else {
                     NEWEST_CORRECTIONS
                 };
                 let timeline = timeline.read(core).await?;
                 let size = timeline.size().get();
-                let read = PackedJson::read(core, move |_, view| {
+                let read = CompressedJson::read(core, move |_, view| {
                     timeline
                         .corrections()
-                        .newest(&view.of_contest(contest), most)
+                        .newest(&view.of_contest(contest), limit)
                 });
                 Ok((size, read.await?.1))
             }
             Document::Disputes => {
                 let timeline = timeline.read(core).await?;
                 let size = timeline.size().get();
-                let read = PackedJson::read(core, move |_, view| {
+                let read = CompressedJson::read(core, move |_, view| {
                     timeline
                         .disputes()
                         .list(&view.of_contest(contest), Shown::Released)
@@ -142,7 +144,7 @@ type Parts = (
     State<Arc<Core>>,
     State<Arc<PageCache>>,
     State<Arc<TimelineReader>>,
-    Published,
+    PublishedHeaders,
     HeaderMap,
 );
 
@@ -152,10 +154,10 @@ pub(super) async fn document(
     contest: Option<ContestId>,
     (State(core), State(cache), State(timeline), published, headers): Parts,
 ) -> Result<Response, Problem> {
-    let kind = (document, contest);
-    let make = Arc::clone(&cache).make(&core, &timeline, kind);
+    let key = (document, contest);
+    let compute = Arc::clone(&cache).compute(&core, &timeline, key);
     let size = core.applied_size().get();
-    let newest = cache.documents.get(kind, size, FRESH, make).await?;
+    let newest = cache.documents.get(key, size, MAX_AGE, compute).await?;
     Ok((published, newest.answer(&headers)).into_response())
 }
 
@@ -163,14 +165,14 @@ pub(super) async fn document(
 pub(super) async fn precinct(
     State(core): State<Arc<Core>>,
     Path(unit): Path<String>,
-    published: Published,
+    published: PublishedHeaders,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
     let reading = core.read_tables(ReadFor::Public, move |_, tables| {
         let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {
             return Ok(None);
         };
-        let released = scans::of_unit(tables, &id)?.into_iter();
+        let released = scans::released_scans(tables, &id)?.into_iter();
         precinct.scans.extend(released.map(|scan| Scan {
             original: scan.original,
             copy: scan.copy,

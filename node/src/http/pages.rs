@@ -12,7 +12,7 @@ use bytes::Bytes;
 use pages::{PageFile, PageFiles};
 
 use crate::Core;
-use crate::front::answer::{FOR_EVER, SHARED, TaggedContent, takes};
+use crate::front::answer::{IMMUTABLE, SHARED_CACHE, TaggedContent, accepts_encoding};
 use crate::front::networks;
 
 /// The page that is shown if the pages were not built.
@@ -27,7 +27,7 @@ const OTHER_VERSION: &str = include_str!("../../../client/web/pages/other-versio
 const NEVER_SHARED: &str = "private, no-cache";
 
 /// The encodings for which a compressed file exists, the smallest first.
-const PACKED: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
+const ENCODINGS: [(&str, &str); 2] = [("br", ".br"), ("gzip", ".gz")];
 
 /// `GET /desk`: headquarters, for callers in its networks.
 pub(super) async fn desk(
@@ -46,7 +46,7 @@ pub(super) async fn desk(
 pub(super) async fn page(
     State(core): State<Arc<Core>>,
     uri: Uri,
-    asked_headers: HeaderMap,
+    request_headers: HeaderMap,
 ) -> Response {
     let path = match uri.path() {
         "/" => "board.html",
@@ -57,23 +57,23 @@ pub(super) async fn page(
         path => path.trim_start_matches('/'),
     };
     let Some(file) = PageFiles::get(path) else {
-        if is_script_of_page(path, &asked_headers) {
+        if is_script_of_page(path, &request_headers) {
             let headers = [
                 (header::CONTENT_TYPE, media_type(path)),
                 (header::CACHE_CONTROL, "no-store"),
             ];
             return (headers, OTHER_VERSION).into_response();
         }
-        let sentence = if is_page(path) {
+        let message = if is_page(path) {
             NOT_BUILT
         } else {
             "this part of a page does not exist\n"
         };
         let kind = [(header::CONTENT_TYPE, media_type(path))];
-        return (StatusCode::NOT_FOUND, kind, sentence).into_response();
+        return (StatusCode::NOT_FOUND, kind, message).into_response();
     };
     let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.plain_pages));
-    let response = sent(path, file, policy.as_deref(), &asked_headers);
+    let response = file_response(path, file, policy.as_deref(), &request_headers);
     let Some(policy) = policy else {
         return response;
     };
@@ -85,15 +85,15 @@ pub(super) async fn page(
         ("referrer-policy", "no-referrer"),
         ("cross-origin-opener-policy", "same-origin"),
     ];
-    let strict = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
-    let strict = is_public(&uri, &asked_headers).then_some(strict);
-    (policy, isolated, strict, response).into_response()
+    let hsts = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
+    let hsts = is_public(&uri, &request_headers).then_some(hsts);
+    (policy, isolated, hsts, response).into_response()
 }
 
 /// Whether a page requests a script that this node does not have, in order to run it. A service worker requests the
 /// same files to cache them, and must learn that they are missing.
-fn is_script_of_page(path: &str, asked: &HeaderMap) -> bool {
-    let destination = asked.get("sec-fetch-dest");
+fn is_script_of_page(path: &str, request_headers: &HeaderMap) -> bool {
+    let destination = request_headers.get("sec-fetch-dest");
     path.starts_with("assets/")
         && Path::new(path).extension().is_some_and(|kind| kind == "js")
         && destination.is_some_and(|destination| destination == "script")
@@ -101,28 +101,34 @@ fn is_script_of_page(path: &str, asked: &HeaderMap) -> bool {
 
 /// The file in the smallest form that the browser accepts, or no body if the browser has the current version. The tag
 /// of a page also depends on its policy, which contains the addresses of the nodes.
-fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> Response {
+fn file_response(
+    path: &str,
+    file: PageFile,
+    policy: Option<&str>,
+    request_headers: &HeaderMap,
+) -> Response {
     let mut hash = file.hash;
     if let Some(policy) = policy {
         hash = merkle::sha256(&[hash.as_bytes(), policy.as_bytes()].concat());
     }
     // The names of files in `assets` change with their content.
-    let keep = match path {
-        _ if path.starts_with("assets/") => FOR_EVER,
-        "board.html" | "feeds.html" => SHARED,
+    let cache_control = match path {
+        _ if path.starts_with("assets/") => IMMUTABLE,
+        "board.html" | "feeds.html" => SHARED_CACHE,
         _ => NEVER_SHARED,
     };
     let tagged = TaggedContent {
         tag: hash,
-        keep,
-        kind: media_type(path),
+        cache_control,
+        content_type: media_type(path),
     };
-    tagged.answer(asked, || {
-        let mut packed = PACKED.iter().filter_map(|(encoding, ending)| {
-            let packed = takes(asked, encoding).then(|| PageFiles::get(&format!("{path}{ending}")));
-            Some((Some(*encoding), packed??))
+    tagged.answer(request_headers, || {
+        let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
+            let compressed = accepts_encoding(request_headers, encoding)
+                .then(|| PageFiles::get(&format!("{path}{suffix}")));
+            Some((Some(*encoding), compressed??))
         });
-        let (encoding, file) = packed.next().unwrap_or((None, file));
+        let (encoding, file) = compressed.next().unwrap_or((None, file));
         (encoding, Bytes::from_owner(file.data))
     })
 }
@@ -130,8 +136,10 @@ fn sent(path: &str, file: PageFile, policy: Option<&str>, asked: &HeaderMap) -> 
 /// Whether the page was requested at a public address, which has no port. Browsers that have visited such an address do
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
-fn is_public(uri: &Uri, asked: &HeaderMap) -> bool {
-    let host = asked.get(header::HOST).and_then(|host| host.to_str().ok());
+fn is_public(uri: &Uri, request_headers: &HeaderMap) -> bool {
+    let host = request_headers
+        .get(header::HOST)
+        .and_then(|host| host.to_str().ok());
     let authority = uri.authority().map(Authority::as_str);
     authority
         .or(host)
@@ -176,10 +184,13 @@ mod tests {
             ("n1.example:7100", false),
             ("[::1]", false),
         ] {
-            let mut asked = HeaderMap::new();
-            assert!(!is_public(&Uri::from_static("/report"), &asked));
-            asked.insert(header::HOST, HeaderValue::from_static(address));
-            assert_eq!(is_public(&Uri::from_static("/report"), &asked), expected);
+            let mut request_headers = HeaderMap::new();
+            assert!(!is_public(&Uri::from_static("/report"), &request_headers));
+            request_headers.insert(header::HOST, HeaderValue::from_static(address));
+            assert_eq!(
+                is_public(&Uri::from_static("/report"), &request_headers),
+                expected
+            );
         }
     }
 
@@ -196,16 +207,16 @@ mod tests {
 
     #[test]
     fn only_a_page_gets_another_script_than_it_asks_for() {
-        let asked = |destination: &'static str| {
+        let request_headers = |destination: &'static str| {
             let value = HeaderValue::from_static(destination);
             HeaderMap::from_iter([(HeaderName::from_static("sec-fetch-dest"), value)])
         };
         for (path, headers, expected) in [
-            ("assets/main-0123.js", asked("script"), true),
-            ("assets/main-0123.js", asked("empty"), false),
+            ("assets/main-0123.js", request_headers("script"), true),
+            ("assets/main-0123.js", request_headers("empty"), false),
             ("assets/main-0123.js", HeaderMap::new(), false),
-            ("assets/tally-0123.css", asked("style"), false),
-            ("worker.js", asked("script"), false),
+            ("assets/tally-0123.css", request_headers("style"), false),
+            ("worker.js", request_headers("script"), false),
         ] {
             assert_eq!(is_script_of_page(path, &headers), expected, "{path}");
         }

@@ -16,10 +16,10 @@ use receipt::{ReceiptLevel, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
 
 use crate::cosigning::checkpoints::Grade;
-use crate::cosigning::receipts::{self, LeafPlace, ReceiptLookup};
+use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::figures::trace;
 use crate::front::access::Access;
-use crate::front::answer::{self, Form};
+use crate::front::answer::{self, ReceiptFormat};
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
@@ -36,15 +36,15 @@ pub(super) async fn receipt(
 ) -> Result<Response, Problem> {
     let level = match query.get("level") {
         None => ReceiptLevel::Receipt,
-        Some(word) => ReceiptLevel::parse(word)
-            .ok_or_else(|| Problem::bad("a level is `receipt` or `final`"))?,
+        Some(text) => ReceiptLevel::parse(text)
+            .ok_or_else(|| Problem::bad_request("a level is `receipt` or `final`"))?,
     };
-    let leaf = match Handle::parse(&handle)? {
-        Handle::Code(code) => find(&core, code).await?,
-        Handle::Hash(hash) => match receipts::place_of(&core, hash).await? {
-            LeafPlace::At(index) => LeafRef { index, hash },
-            LeafPlace::NotHere => return Err(Problem::not_found(NOT_HERE)),
-            LeafPlace::Absent => {
+    let leaf = match LeafName::parse(&handle)? {
+        LeafName::Code(code) => find(&core, code).await?,
+        LeafName::Hash(hash) => match receipts::locate(&core, hash).await? {
+            LeafLocation::At(index) => LeafRef { index, hash },
+            LeafLocation::NotHere => return Err(Problem::not_found(NOT_HERE)),
+            LeafLocation::Absent => {
                 let problem = Problem::not_found("the log has no such leaf");
                 return Ok(([(proto::CONFIRMED, "1")], problem).into_response());
             }
@@ -52,23 +52,25 @@ pub(super) async fn receipt(
     };
     access.check_leaf(&core, leaf.index)?;
     match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
-        ReceiptLookup::Receipt(receipt) => written(&core, receipt, Form::asked(&headers)).await,
+        ReceiptLookup::Receipt(receipt) => {
+            receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await
+        }
         ReceiptLookup::Pending => Ok(pending(leaf)),
         ReceiptLookup::Unknown => Err(Problem::not_found("this node has no such leaf")),
     }
 }
 
 /// A receipt in the requested form.
-pub(super) async fn written(
+pub(super) async fn receipt_response(
     core: &Arc<Core>,
     receipt: Bytes,
-    form: Form,
+    format: ReceiptFormat,
 ) -> Result<Response, Problem> {
-    let mut response = match form {
-        Form::File => answer::text(receipt),
-        Form::Json => {
+    let mut response = match format {
+        ReceiptFormat::File => answer::text(receipt),
+        ReceiptFormat::Json => {
             let receipt = UnverifiedReceipt::parse(&receipt).map_err(|error| {
-                Problem::broken(format!("request the file instead of JSON: {error}"))
+                Problem::internal(format!("request the file instead of JSON: {error}"))
             })?;
             let level = level(core, &receipt).await?;
             answer::json(&ReceiptJson::new(&receipt, level))
@@ -112,18 +114,18 @@ pub(super) fn pending(leaf: LeafRef) -> Response {
 
 /// The ways to name a leaf.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Handle {
+enum LeafName {
     Hash(LeafHash),
     Code(ShortCode),
 }
 
-impl Handle {
+impl LeafName {
     fn parse(text: &str) -> Result<Self, Problem> {
         if let Some(hash) = Hash::from_hex(text) {
             return Ok(Self::Hash(LeafHash::from_hash(hash)));
         }
         ShortCode::parse(text).map(Self::Code).map_err(|error| {
-            Problem::bad(format!(
+            Problem::bad_request(format!(
                 "name a receipt by a leaf hash of 64 lower-case hex digits or by a spoken \
                  code: {error}"
             ))
@@ -261,7 +263,10 @@ mod tests {
     #[test]
     fn a_leaf_is_asked_for_by_its_hash_or_its_code() {
         let hash = merkle::leaf_hash(b"a report");
-        assert_eq!(Handle::parse(&hash.to_hex()).unwrap(), Handle::Hash(hash));
+        assert_eq!(
+            LeafName::parse(&hash.to_hex()).unwrap(),
+            LeafName::Hash(hash)
+        );
         let code = ShortCode::of_leaf(&hash);
         let spoken = code.to_string();
         for text in [
@@ -270,7 +275,11 @@ mod tests {
             spoken.replace('-', " "),
             spoken.replace('-', ""),
         ] {
-            assert_eq!(Handle::parse(&text).unwrap(), Handle::Code(code), "{text}");
+            assert_eq!(
+                LeafName::parse(&text).unwrap(),
+                LeafName::Code(code),
+                "{text}"
+            );
         }
     }
 
@@ -280,14 +289,14 @@ mod tests {
         let last = if code.ends_with('0') { "1" } else { "0" };
         let misread = format!("{}{last}", code.get(..code.len() - 1).unwrap());
         let upper = merkle::leaf_hash(b"a report").to_hex().to_uppercase();
-        for (text, sentence) in [
+        for (text, message) in [
             (misread.as_str(), "misread"),
             (upper.as_str(), "lower-case"),
             ("12", "18 letters"),
             ("", "18 letters"),
         ] {
-            let problem = Handle::parse(text).unwrap_err();
-            assert!(format!("{problem:?}").contains(sentence), "{problem:?}");
+            let problem = LeafName::parse(text).unwrap_err();
+            assert!(format!("{problem:?}").contains(message), "{problem:?}");
             let answer = problem.into_response();
             assert_eq!(answer.status(), StatusCode::BAD_REQUEST, "{text}");
         }

@@ -11,21 +11,21 @@ use caucus::ContestId;
 use export::Shown;
 use export::canvass::Canvass;
 
-use super::packed::PackedJson;
+use super::packed::CompressedJson;
 use crate::Core;
-use crate::caching::Published;
+use crate::caching::PublishedHeaders;
 use crate::figures::contest_query::ChosenContest;
-use crate::figures::newest::Newest;
-use crate::figures::outlook::{self, Questions};
+use crate::figures::newest::ResponseCache;
+use crate::figures::outlook::{self, QuestionFilter};
 use crate::figures::snapshot::{self, published};
 use crate::figures::timeline_reader::TimelineReader;
-use crate::figures::{Detail, KEPT_SNAPSHOTS};
+use crate::figures::{CACHED_SNAPSHOTS, Detail};
 use crate::front::access::Access;
 use crate::front::problem::Problem;
 
 /// The largest age of the complete results, the outlook and the timeline. A cache adds up to three seconds, and a hold
 /// must be visible within five.
-const FRESH_ENOUGH: Duration = Duration::from_secs(1);
+const MAX_AGE: Duration = Duration::from_secs(1);
 
 /// The number of units listed for each area.
 const OPEN_UNITS: usize = 20;
@@ -36,19 +36,19 @@ const HELD_UNITS: usize = 200;
 /// The last responses.
 #[derive(Debug)]
 pub(super) struct ResultsCache {
-    results: Newest<(Detail, Shown, Option<ContestId>), PackedJson>,
-    outlook: Newest<(Questions, Shown, Option<ContestId>), PackedJson>,
-    canvass: Newest<Shown, PackedJson>,
-    timeline: Newest<Option<ContestId>, PackedJson>,
+    results: ResponseCache<(Detail, Shown, Option<ContestId>), CompressedJson>,
+    outlook: ResponseCache<(QuestionFilter, Shown, Option<ContestId>), CompressedJson>,
+    canvass: ResponseCache<Shown, CompressedJson>,
+    timeline: ResponseCache<Option<ContestId>, CompressedJson>,
 }
 
 impl Default for ResultsCache {
     fn default() -> Self {
         Self {
-            results: Newest::at_most(KEPT_SNAPSHOTS),
-            outlook: Newest::default(),
-            canvass: Newest::default(),
-            timeline: Newest::default(),
+            results: ResponseCache::with_capacity(CACHED_SNAPSHOTS),
+            outlook: ResponseCache::default(),
+            canvass: ResponseCache::default(),
+            timeline: ResponseCache::default(),
         }
     }
 }
@@ -60,7 +60,7 @@ pub(super) async fn results(
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ChosenContest(contest): ChosenContest,
-    marks: Published,
+    cache_headers: PublishedHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let units = flag(&query, "units")?;
@@ -70,17 +70,17 @@ pub(super) async fn results(
         (false, true) => Detail::Areas,
         (false, false) => Detail::Statewide,
     };
-    let shown = shown(&access, &query)?;
-    let make = PackedJson::read(&core, move |core, view| {
-        let made = snapshot::read(core, &view.of_contest(contest), detail, shown)?;
-        Ok(published(&made))
+    let visibility = visibility(&access, &query)?;
+    let compute = CompressedJson::read(&core, move |core, view| {
+        let snapshot = snapshot::read(core, &view.of_contest(contest), detail, visibility)?;
+        Ok(published(&snapshot))
     });
     let size = core.applied_size().get();
     let newest = cache
         .results
-        .get((detail, shown, contest), size, FRESH_ENOUGH, make);
+        .get((detail, visibility, contest), size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
-    Ok((marks.only_if(shown == Shown::Released), answer).into_response())
+    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
 /// `GET /v1/outlook`
@@ -90,28 +90,28 @@ pub(super) async fn outlook(
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
     ChosenContest(contest): ChosenContest,
-    marks: Published,
+    cache_headers: PublishedHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let shown = shown(&access, &query)?;
-    let (shown, questions, listed) = match query.get("question").map(String::as_str) {
-        None => (shown, Questions::All, OPEN_UNITS),
+    let visibility = visibility(&access, &query)?;
+    let (visibility, questions, limit) = match query.get("question").map(String::as_str) {
+        None => (visibility, QuestionFilter::All, OPEN_UNITS),
         // Reviewers settle these units before they are released.
-        Some("held") => (Shown::Everything, Questions::Held, HELD_UNITS),
+        Some("held") => (Shown::Everything, QuestionFilter::Held, HELD_UNITS),
         Some(other) => {
-            let sentence = format!("`question` is held or left out, not `{other}`");
-            return Err(Problem::bad(sentence));
+            let message = format!("`question` is held or left out, not `{other}`");
+            return Err(Problem::bad_request(message));
         }
     };
-    let make = PackedJson::read(&core, move |_, view| {
-        outlook::of(&view.of_contest(contest), shown, questions, listed)
+    let compute = CompressedJson::read(&core, move |_, view| {
+        outlook::read(&view.of_contest(contest), visibility, questions, limit)
     });
     let size = core.applied_size().get();
     let newest = cache
         .outlook
-        .get((questions, shown, contest), size, FRESH_ENOUGH, make);
+        .get((questions, visibility, contest), size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
-    Ok((marks.only_if(shown == Shown::Released), answer).into_response())
+    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
 /// `GET /v1/canvass?unreleased=`
@@ -120,15 +120,15 @@ pub(super) async fn canvass(
     State(cache): State<Arc<ResultsCache>>,
     Extension(access): Extension<Access>,
     Query(query): Query<BTreeMap<String, String>>,
-    marks: Published,
+    cache_headers: PublishedHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let shown = shown(&access, &query)?;
-    let make = PackedJson::read(&core, move |_, view| Canvass::read(view, shown));
+    let visibility = visibility(&access, &query)?;
+    let compute = CompressedJson::read(&core, move |_, view| Canvass::read(view, visibility));
     let size = core.applied_size().get();
-    let newest = cache.canvass.get(shown, size, FRESH_ENOUGH, make);
+    let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
     let answer = newest.await?.answer(&headers);
-    Ok((marks.only_if(shown == Shown::Released), answer).into_response())
+    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
 }
 
 /// `GET /v1/timeline`: the course of the night.
@@ -137,24 +137,27 @@ pub(super) async fn timeline(
     State(cache): State<Arc<ResultsCache>>,
     State(reader): State<Arc<TimelineReader>>,
     ChosenContest(contest): ChosenContest,
-    marks: Published,
+    cache_headers: PublishedHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let make = async {
+    let compute = async {
         let timeline = reader.read(&core).await?;
         let size = timeline.size().get();
-        let read = PackedJson::read(&core, move |_, view| {
+        let read = CompressedJson::read(&core, move |_, view| {
             timeline.to_json(&view.of_contest(contest))
         });
         read.await.map(|(_, packed)| (size, packed))
     };
     let size = core.applied_size().get();
-    let newest = cache.timeline.get(contest, size, FRESH_ENOUGH, make);
-    Ok((marks, newest.await?.answer(&headers)).into_response())
+    let newest = cache.timeline.get(contest, size, MAX_AGE, compute);
+    Ok((cache_headers, newest.await?.answer(&headers)).into_response())
 }
 
-pub(super) fn shown(access: &Access, query: &BTreeMap<String, String>) -> Result<Shown, Problem> {
-    Ok(access.shown(flag(query, "unreleased")?)?)
+pub(super) fn visibility(
+    access: &Access,
+    query: &BTreeMap<String, String>,
+) -> Result<Shown, Problem> {
+    Ok(access.visibility(flag(query, "unreleased")?)?)
 }
 
 /// Reads `name=true` or `name=false`; false if it is missing.
@@ -162,7 +165,9 @@ fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     match query.get(name).map(String::as_str) {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),
-        Some(_) => Err(Problem::bad(format!("`{name}` is `true` or `false`"))),
+        Some(_) => Err(Problem::bad_request(format!(
+            "`{name}` is `true` or `false`"
+        ))),
     }
 }
 

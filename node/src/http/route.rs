@@ -37,7 +37,7 @@ pub(super) struct Route {
 pub(super) struct Parameter {
     pub(super) name: &'static str,
     pub(super) schema: Schema,
-    pub(super) meaning: &'static str,
+    pub(super) description: &'static str,
     pub(super) is_required: bool,
 }
 
@@ -50,7 +50,7 @@ pub(super) enum Schema {
     Number,
     /// Text that matches a regular expression.
     Pattern(&'static str),
-    Words(&'static [&'static str]),
+    Enum(&'static [&'static str]),
     /// JSON whose format has a specification of its own.
     Object,
     /// JSON that matches a schema of the document.
@@ -115,21 +115,21 @@ impl Route {
         mut self,
         name: &'static str,
         schema: Schema,
-        meaning: &'static str,
+        description: &'static str,
     ) -> Self {
         self.query.push(Parameter {
             name,
             schema,
-            meaning,
+            description,
             is_required: false,
         });
         self
     }
 
     /// Adds the parameter that `ChosenContest` reads.
-    pub(super) fn of_contest(self) -> Self {
-        let meaning = "The id of a contest, if the election has several; by default the first";
-        self.query("contest", Schema::Text, meaning)
+    pub(super) fn contest_query(self) -> Self {
+        let description = "The id of a contest, if the election has several; by default the first";
+        self.query("contest", Schema::Text, description)
     }
 
     /// Makes the parameter that was added last a required one.
@@ -140,7 +140,7 @@ impl Route {
         self
     }
 
-    pub(super) fn takes(mut self, media: &'static str, schema: Schema) -> Self {
+    pub(super) fn accepts(mut self, media: &'static str, schema: Schema) -> Self {
         self.request.push((media, schema));
         self
     }

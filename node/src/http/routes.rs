@@ -4,7 +4,7 @@
 use headquarters::COPY_MEDIA_TYPES;
 
 use super::page::Document;
-use super::route::Schema::{AnyOf, Bytes, Flag, Named, Number, Object, Text, Words};
+use super::route::Schema::{AnyOf, Bytes, Enum, Flag, Named, Number, Object, Text};
 use super::route::{BYTES, Route, TEXT};
 use super::{
     OPENAPI, checklist, election, events, feed, log, node_status, page, receipts, results, submit,
@@ -12,7 +12,7 @@ use super::{
 };
 use crate::figures::contest_query::NamedContest;
 use crate::front::answer::{self, JSON};
-use crate::front::policy::Shows::{OneUnit, Released};
+use crate::front::policy::Disclosure::{OneUnit, Released};
 use crate::front::policy::{
     DESK, EVENTS, PHOTOGRAPH, POSTED_NOTE, PUBLIC, PUBLIC_RESULTS, REPORT, SHEET, WORK,
 };
@@ -48,7 +48,7 @@ pub(super) fn all() -> impl Iterator<Item = Route> {
 /// The log, and the files that are needed to verify it.
 fn public_log() -> Vec<Route> {
     vec![
-        Route::get("/checkpoint", PUBLIC.open(), log::checkpoint)
+        Route::get("/checkpoint", PUBLIC.no_figures(), log::checkpoint)
             .summary("The newest cosigned head of the log")
             .text(),
         Route::get("/tile/{*path}", PUBLIC, log::tile)
@@ -58,7 +58,7 @@ fn public_log() -> Vec<Route> {
             .summary("Leaves of the log, exactly as signed")
             .compressed()
             .bytes(&[BYTES]),
-        Route::get("/v1/consistency", PUBLIC.open(), log::consistency)
+        Route::get("/v1/consistency", PUBLIC.no_figures(), log::consistency)
             .summary("The proof that one published tree begins with another")
             .query("from", Number, "The number of leaves of the smaller tree")
             .required()
@@ -68,13 +68,17 @@ fn public_log() -> Vec<Route> {
                 "The number of leaves of the larger tree; the newest by default",
             )
             .text(),
-        Route::get("/v1/manifests", REPORT.open(), election::manifests)
+        Route::get("/v1/manifests", REPORT.no_figures(), election::manifests)
             .summary("Every version of the election's manifest")
             .list("ManifestVersion"),
-        Route::get("/v1/manifests/{version}", REPORT.open(), election::manifest)
-            .summary("A manifest, exactly as signed")
-            .text(),
-        Route::get("/v1/files/{hash}", REPORT.open(), election::file)
+        Route::get(
+            "/v1/manifests/{version}",
+            REPORT.no_figures(),
+            election::manifest,
+        )
+        .summary("A manifest, exactly as signed")
+        .text(),
+        Route::get("/v1/files/{hash}", REPORT.no_figures(), election::file)
             .summary("Rules, roster, roll or a policy, by the hash in a manifest")
             .text(),
     ]
@@ -83,9 +87,9 @@ fn public_log() -> Vec<Route> {
 /// The results in every form.
 fn results() -> Vec<Route> {
     vec![
-        Route::get("/v1/results", PUBLIC_RESULTS.showing(Released), results::results)
+        Route::get("/v1/results", PUBLIC_RESULTS.disclosing(Released), results::results)
             .summary("The results of the night on each basis, by district, county and pool")
-            .of_contest()
+            .contest_query()
             .query(
                 "areas",
                 Flag,
@@ -94,17 +98,17 @@ fn results() -> Vec<Route> {
             .query("units", Flag, "true: also every unit that has reported")
             .query("unreleased", Flag, UNRELEASED)
             .json("ResultsSnapshot"),
-        Route::get("/v1/results/events", EVENTS.showing(Released), events::results)
+        Route::get("/v1/results/events", EVENTS.disclosing(Released), events::results)
             .summary(EVENTS_SUMMARY)
-            .of_contest()
+            .contest_query()
             .query("unreleased", Flag, UNRELEASED)
             .returns(&[200], "text/event-stream", Text),
         Route::get("/v1/outlook", PUBLIC_RESULTS, results::outlook)
             .summary("The results that can still change: each margin with the open questions")
-            .of_contest()
+            .contest_query()
             .query(
                 "question",
-                Words(&["held"]),
+                Enum(&["held"]),
                 "held: only units under review, released or not, two hundred at most",
             )
             .query("unreleased", Flag, UNRELEASED)
@@ -113,15 +117,15 @@ fn results() -> Vec<Route> {
             .summary("The state of every unit's paper, and whether unchecked units could change an outcome")
             .query("unreleased", Flag, UNRELEASED)
             .json("Canvass"),
-        Route::get("/v1/timeline", PUBLIC_RESULTS.showing(Released), results::timeline)
+        Route::get("/v1/timeline", PUBLIC_RESULTS.disclosing(Released), results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
-            .of_contest()
+            .contest_query()
             .json("Timeline"),
         Route::get("/v1/feed", PUBLIC_RESULTS, feed::page)
             .summary("The changes since a leaf: `precinct-tally/feed/v1`")
-            .of_contest()
+            .contest_query()
             .query(
                 "cursor",
                 Number,
@@ -135,7 +139,7 @@ fn results() -> Vec<Route> {
             .json("FeedPage"),
         Route::get("/v1/exports/{format}", PUBLIC_RESULTS, feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
-            .of_contest()
+            .contest_query()
             .returns(&[200], JSON, Object)
             .returns(&[200], "text/csv", Text),
     ]
@@ -145,14 +149,14 @@ fn results() -> Vec<Route> {
 fn results_page() -> Vec<Route> {
     let document = |path, document| {
         let handler = move |NamedContest(contest), parts| page::document(document, contest, parts);
-        Route::get(path, PUBLIC_RESULTS.showing(Released), handler).query(
+        Route::get(path, PUBLIC_RESULTS.disclosing(Released), handler).query(
             "contest",
             Text,
             PAGE_CONTEST,
         )
     };
     vec![
-        Route::get("/v1/contests", PUBLIC_RESULTS.showing(Released), |parts| {
+        Route::get("/v1/contests", PUBLIC_RESULTS.disclosing(Released), |parts| {
             page::document(Document::Contests, None, parts)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
@@ -160,7 +164,7 @@ fn results_page() -> Vec<Route> {
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
             .json("PageTotals"),
-        Route::get("/v1/page/events", EVENTS.showing(Released), events::page)
+        Route::get("/v1/page/events", EVENTS.disclosing(Released), events::page)
             .summary("For the results page: the totals as server-sent events")
             .query("contest", Text, PAGE_CONTEST)
             .returns(&[200], "text/event-stream", Text),
@@ -181,7 +185,7 @@ fn results_page() -> Vec<Route> {
             .json("PagePrecincts"),
         Route::get(
             "/v1/page/precinct/{unit}",
-            PUBLIC_RESULTS.showing(Released),
+            PUBLIC_RESULTS.disclosing(Released),
             page::precinct,
         )
         .summary("For the results page: one unit, with its sheet if it is published")
@@ -193,7 +197,7 @@ fn results_page() -> Vec<Route> {
 /// Units, their records and their cards.
 fn units() -> Vec<Route> {
     vec![
-        Route::get("/v1/units", PUBLIC_RESULTS.open(), units::list)
+        Route::get("/v1/units", PUBLIC_RESULTS.no_figures(), units::list)
             .summary("Units to choose from, two hundred at most unless `standing` is given")
             .query(
                 "county",
@@ -202,7 +206,7 @@ fn units() -> Vec<Route> {
             )
             .query(
                 "standing",
-                Words(&["silent", "received", "verified", "held"]),
+                Enum(&["silent", "received", "verified", "held"]),
                 "All units with this standing",
             )
             .query("search", Text, "Words in its name, id or county")
@@ -210,7 +214,7 @@ fn units() -> Vec<Route> {
             .list("UnitRow"),
         Route::get(
             "/v1/units/{unit}",
-            PUBLIC_RESULTS.showing(OneUnit),
+            PUBLIC_RESULTS.disclosing(OneUnit),
             units::unit,
         )
         .summary("All records of one unit, with the signed notes behind them")
@@ -223,13 +227,13 @@ fn units() -> Vec<Route> {
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS, scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
             .bytes(&COPY_MEDIA_TYPES),
-        Route::get("/v1/units/{unit}/head", REPORT.open(), receipts::head)
+        Route::get("/v1/units/{unit}/head", REPORT.no_figures(), receipts::head)
             .summary("The current report of a unit, and its other reports")
             .json("Standing"),
-        Route::get("/v1/units/{unit}/sheet", SHEET.open(), units::sheet)
+        Route::get("/v1/units/{unit}/sheet", SHEET.no_figures(), units::sheet)
             .summary("The data that a chair needs to fill in the sheet of a unit")
             .json("Sheet"),
-        Route::get("/v1/cards/{key}", SHEET.open(), units::card)
+        Route::get("/v1/cards/{key}", SHEET.no_figures(), units::card)
             .summary("The owner of the card with a key")
             .json("CardOwner"),
     ]
@@ -238,10 +242,10 @@ fn units() -> Vec<Route> {
 /// Reports, receipts, and the node itself.
 fn reports() -> Vec<Route> {
     vec![
-        Route::post("/v1/submissions", POSTED_NOTE.open(), submit::submit)
+        Route::post("/v1/submissions", POSTED_NOTE.no_figures(), submit::submit)
             .summary("Submit a signed note and get its receipt")
-            .takes(TEXT, Text)
-            .takes(JSON, Named("NoteJson"))
+            .accepts(TEXT, Text)
+            .accepts(JSON, Named("NoteJson"))
             .text()
             .json("Receipt")
             .returns(&[202], JSON, Named("Pending"))
@@ -249,22 +253,22 @@ fn reports() -> Vec<Route> {
             .returns(&[403, 413, 503], TEXT, Text),
         Route::get(
             "/v1/receipts/{handle}",
-            REPORT.showing(OneUnit),
+            REPORT.disclosing(OneUnit),
             receipts::receipt,
         )
         .summary("A leaf's receipt; JSON for clients that accept only JSON")
         .query(
             "level",
-            Words(&["receipt", "final"]),
+            Enum(&["receipt", "final"]),
             "receipt, or final for one that outside witnesses have cosigned",
         )
         .text()
         .json("Receipt")
         .returns(&[202], JSON, Named("Pending")),
-        Route::get("/v1/status", REPORT.open(), node_status::status)
+        Route::get("/v1/status", REPORT.no_figures(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
             .json("Node"),
-        Route::get("/v1/openapi.json", PUBLIC.open(), async || {
+        Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
             answer::json_text(OPENAPI)
         })
         .summary("This document")
@@ -275,7 +279,7 @@ fn reports() -> Vec<Route> {
 /// The desks of headquarters.
 fn headquarters() -> Vec<Route> {
     vec![
-        Route::get("/v1/headquarters", DESK.open(), desk::desk)
+        Route::get("/v1/headquarters", DESK.no_figures(), desk::desk)
             .summary(
                 "The data for a desk at headquarters: its queues, and the item that it works on",
             )
@@ -285,10 +289,10 @@ fn headquarters() -> Vec<Route> {
             .summary("A precinct's items at headquarters tonight, for signed-in people")
             .security(SIGNED_IN)
             .list("ItemOfUnit"),
-        Route::post("/v1/headquarters/acts", WORK.open(), acts::act)
+        Route::post("/v1/headquarters/acts", WORK.no_figures(), acts::act)
             .summary("An action at headquarters or a chair's request; returns the updated desk")
             .security(ANY_CALLER)
-            .takes(JSON, Named("DeskRequest"))
+            .accepts(JSON, Named("DeskRequest"))
             .returns(
                 &[200],
                 JSON,
@@ -305,11 +309,11 @@ fn headquarters() -> Vec<Route> {
 
 /// Previews for publishers.
 fn previews() -> Vec<Route> {
-    let of_act = |route: Route| {
+    let with_act_query = |route: Route| {
         route
             .query(
                 "act",
-                Words(&["publish", "hold"]),
+                Enum(&["publish", "hold"]),
                 "The act of the publishers",
             )
             .required()
@@ -326,15 +330,15 @@ fn previews() -> Vec<Route> {
             )
     };
     vec![
-        of_act(Route::get(
+        with_act_query(Route::get(
             "/v1/headquarters/preview",
             DESK,
             preview::preview,
         ))
         .summary("The results as they would be after an act of the publishers")
-        .of_contest()
+        .contest_query()
         .json("ResultsSnapshot"),
-        of_act(Route::get("/v1/headquarters/page", DESK, preview::page))
+        with_act_query(Route::get("/v1/headquarters/page", DESK, preview::page))
             .summary("The totals of the results page as they would be after such an act")
             .json("PageTotals"),
         Route::get("/v1/headquarters/published", DESK, preview::with_reasons)
@@ -370,20 +374,24 @@ fn overviews() -> Vec<Route> {
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .json("Room"),
-        Route::get("/v1/headquarters/readiness", DESK.open(), checklist::list)
-            .summary(
-                "The checklist before the night; for supervisors with the administrators' findings",
-            )
-            .security(ANY_CALLER)
-            .returns(&[403], TEXT, Text)
-            .json("Readiness"),
+        Route::get(
+            "/v1/headquarters/readiness",
+            DESK.no_figures(),
+            checklist::list,
+        )
+        .summary(
+            "The checklist before the night; for supervisors with the administrators' findings",
+        )
+        .security(ANY_CALLER)
+        .returns(&[403], TEXT, Text)
+        .json("Readiness"),
         Route::post(
             "/v1/headquarters/findings",
-            DESK.open(),
+            DESK.no_figures(),
             checklist::findings,
         )
         .summary("An administrator's signed findings; returns the updated checklist")
-        .takes(TEXT, Text)
+        .accepts(TEXT, Text)
         .returns(&[403], TEXT, Text)
         .json("Readiness"),
         Route::get("/v1/headquarters/reviews", DESK, room::reviews)
@@ -412,7 +420,7 @@ fn overviews() -> Vec<Route> {
 /// Chairs' calls and photographs.
 fn calls_and_images() -> Vec<Route> {
     vec![
-        Route::get("/v1/units/{unit}/call", DESK.open(), calls::call)
+        Route::get("/v1/units/{unit}/call", DESK.no_figures(), calls::call)
             .summary(
                 "Whether the chair of a unit is waiting for a call, and how long she will wait",
             )
@@ -428,11 +436,11 @@ fn calls_and_images() -> Vec<Route> {
             .list("Photograph"),
         Route::post(
             "/v1/images/{image}/from/{at}",
-            PHOTOGRAPH.open(),
+            PHOTOGRAPH.no_figures(),
             images::part,
         )
         .summary("A part of a photograph that was announced")
-        .takes(BYTES, Bytes)
+        .accepts(BYTES, Bytes)
         .json("Received"),
     ]
 }

@@ -21,10 +21,10 @@ use serde::Serialize;
 use super::receipts::{self, HeadJson};
 use crate::Core;
 use crate::front::Caller;
-use crate::front::answer::{self, Form};
+use crate::front::answer::{self, ReceiptFormat};
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
-use crate::submission::{self, DEFAULT_WAIT, NotRecorded};
+use crate::submission::{self, DEFAULT_WAIT, RecordError};
 
 /// The header with the effect of recording a note: the name of the outcome.
 const EFFECT: HeaderName = HeaderName::from_static("tally-effect");
@@ -36,13 +36,14 @@ pub(super) async fn submit(
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let caller = Caller::of(&extensions);
+    let caller = Caller::from_extensions(&extensions);
     let note = submitted_note(&headers, body)?;
-    let Answer { outcome, receipt } = submission::take(&core, &caller, note, DEFAULT_WAIT).await?;
+    let Answer { outcome, receipt } =
+        submission::submit(&core, &caller, note, DEFAULT_WAIT).await?;
     let mut response = match (&outcome, receipt) {
         (Outcome::Refused { refusal, head }, _) => refused(refusal, *head),
         (Outcome::Recorded { .. }, Some(receipt)) => {
-            receipts::written(&core, receipt, Form::asked(&headers)).await?
+            receipts::receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await?
         }
         (Outcome::Recorded { leaf, .. }, None) => receipts::pending(*leaf),
     };
@@ -85,13 +86,15 @@ fn status_of(class: RefusalClass) -> StatusCode {
     }
 }
 
-impl From<NotRecorded> for Problem {
-    fn from(error: NotRecorded) -> Self {
-        let sentence = format!("{error}; send the same bytes again, here or to another node");
+impl From<RecordError> for Problem {
+    fn from(error: RecordError) -> Self {
+        let message = format!("{error}; send the same bytes again, here or to another node");
         match error {
-            NotRecorded::Unavailable { leader, .. } => Self::unavailable(sentence).led_by(leader),
-            NotRecorded::Retired => Self::new(StatusCode::GONE, error.to_string()),
-            NotRecorded::Stopped(_) => Self::broken(sentence),
+            RecordError::Unavailable { leader, .. } => {
+                Self::unavailable(message).with_leader(leader)
+            }
+            RecordError::Retired => Self::new(StatusCode::GONE, error.to_string()),
+            RecordError::Stopped(_) => Self::internal(message),
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Finds a precinct by the words that people use for it: `polk 4`, `Polk county`, `P4`.
 
 /// Words that people add to a name, and that the search ignores.
-const SPOKEN_BESIDE: [&str; 4] = ["county", "precinct", "condado", "precinto"];
+const IGNORED_WORDS: [&str; 4] = ["county", "precinct", "condado", "precinto"];
 
 /// The words of a search.
 pub(super) struct UnitSearch {
@@ -12,30 +12,30 @@ impl UnitSearch {
     pub(super) fn new(text: &str) -> Self {
         let text = text.to_lowercase();
         let words = text.split_whitespace().map(ToOwned::to_owned);
-        let (beside, words): (Vec<_>, Vec<_>) =
-            words.partition(|word| SPOKEN_BESIDE.contains(&word.as_str()));
+        let (ignored, words): (Vec<_>, Vec<_>) =
+            words.partition(|word| IGNORED_WORDS.contains(&word.as_str()));
         // These words count if there are no others, because a name may be such a word.
-        let words = if words.is_empty() { beside } else { words };
+        let words = if words.is_empty() { ignored } else { words };
         Self { words }
     }
 
     /// The rank of a unit: 0 if each search word is a whole word of the unit, 1 if each occurs somewhere, and `None` if
     /// a word is missing. `others` contains its id and county.
-    pub(super) fn place_of(&self, name: &str, others: &str) -> Option<u8> {
+    pub(super) fn match_rank(&self, name: &str, others: &str) -> Option<u8> {
         if is_short_for(name, &self.words.join(" ")) {
             return Some(0);
         }
         let all = format!("{name} {others}").to_lowercase();
-        let parts = all.split(|sign: char| !sign.is_alphanumeric());
+        let parts = all.split(|character: char| !character.is_alphanumeric());
         let parts: Vec<&str> = parts.filter(|part| !part.is_empty()).collect();
-        let mut places = self.words.iter().map(|word| {
+        let mut ranks = self.words.iter().map(|word| {
             if parts.contains(&word.as_str()) || has_number(word, &parts) {
                 Some(0)
             } else {
                 all.contains(word.as_str()).then_some(1)
             }
         });
-        places.try_fold(0, |worst: u8, place| Some(worst.max(place?)))
+        ranks.try_fold(0, |worst: u8, rank| Some(worst.max(rank?)))
     }
 }
 
@@ -59,7 +59,7 @@ fn is_short_for(name: &str, typed: &str) -> bool {
         .collect();
     let rest = typed.split_whitespace().skip_while(is_word);
     let name = name.to_lowercase();
-    let parts = name.split(|sign: char| !sign.is_alphanumeric());
+    let parts = name.split(|character: char| !character.is_alphanumeric());
     initials.chars().count() > 1
         && parts
             .filter(|part| !part.is_empty())
@@ -72,15 +72,15 @@ mod tests {
 
     #[test]
     fn a_precinct_is_found_as_people_say_it() {
-        let place = |text: &str, name: &str| UnitSearch::new(text).place_of(name, "c77-004 Polk");
+        let rank = |text: &str, name: &str| UnitSearch::new(text).match_rank(name, "c77-004 Polk");
         for text in ["polk 4", "Polk county 4", "P4", "precinct p4", "PO4"] {
-            assert_eq!(place(text, "Polk 4"), Some(0), "{text}");
-            assert_ne!(place(text, "Polk 14"), Some(0), "{text}");
+            assert_eq!(rank(text, "Polk 4"), Some(0), "{text}");
+            assert_ne!(rank(text, "Polk 14"), Some(0), "{text}");
         }
-        assert_eq!(place("Polk county", "Polk 4"), Some(0));
-        assert_eq!(place("ol", "Polk 4"), Some(1));
-        assert_eq!(place("adair", "Polk 4"), None);
-        assert_eq!(place("county", "County Line 3"), Some(0));
+        assert_eq!(rank("Polk county", "Polk 4"), Some(0));
+        assert_eq!(rank("ol", "Polk 4"), Some(1));
+        assert_eq!(rank("adair", "Polk 4"), None);
+        assert_eq!(rank("county", "County Line 3"), Some(0));
     }
 
     #[test]

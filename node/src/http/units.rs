@@ -25,7 +25,7 @@ use crate::{Core, ReadFor};
 
 /// The largest number of units in one response, unless `standing` is given. No county has more units, and nobody reads
 /// through a longer list.
-const MOST_LISTED: usize = 200;
+const MAX_LISTED: usize = 200;
 
 /// `GET /v1/units?contest=&county=&search=&standing=`: the units of a county, those whose name, id or county contains all words
 /// (the best matches first), or all with one standing.
@@ -37,32 +37,32 @@ pub(super) async fn list(
     let wanted = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
     let standing = query.get("standing").map(|word| {
-        let sentence = || Problem::bad("`standing` is silent, received, verified or held");
-        Standing::parse(word).ok_or_else(sentence)
+        let message = || Problem::bad_request("`standing` is silent, received, verified or held");
+        Standing::parse(word).ok_or_else(message)
     });
     let standing = standing.transpose()?;
-    let most = standing.map_or(MOST_LISTED, |_| usize::MAX);
+    let limit = standing.map_or(MAX_LISTED, |_| usize::MAX);
     let listed = core.read_for_caller(move |_, view| {
         let Some(roster) = view.of_contest(contest).shared_roster()? else {
             return Ok(Vec::new());
         };
-        let named = roster.units().filter_map(|unit| {
+        let matches = roster.units().filter_map(|unit| {
             let id = unit.county().map_or("", CountyId::as_str);
             let county = county_name(&roster, unit);
-            let fits = wanted.as_ref().is_none_or(|wanted| wanted == id);
-            let place = match &search {
-                Some(search) => search.place_of(&unit.name, &format!("{} {county}", unit.id)),
+            let is_in_county = wanted.as_ref().is_none_or(|wanted| wanted == id);
+            let rank = match &search {
+                Some(search) => search.match_rank(&unit.name, &format!("{} {county}", unit.id)),
                 None => Some(0),
             };
-            place.filter(|_| fits).map(|place| (place, unit))
+            rank.filter(|_| is_in_county).map(|rank| (rank, unit))
         });
-        let mut named: Vec<_> = named.collect();
-        named.sort_by_key(|(place, _)| *place);
+        let mut matches: Vec<_> = matches.collect();
+        matches.sort_by_key(|(rank, _)| *rank);
         let mut listed = Vec::new();
-        for (_, unit) in named {
-            let stands = view.standing(&unit.id)?;
-            if listed.len() < most && standing.is_none_or(|wanted| wanted == stands) {
-                listed.push(UnitRow::new(&roster, unit, stands));
+        for (_, unit) in matches {
+            let unit_standing = view.standing(&unit.id)?;
+            if listed.len() < limit && standing.is_none_or(|wanted| wanted == unit_standing) {
+                listed.push(UnitRow::new(&roster, unit, unit_standing));
             }
         }
         Ok(listed)
@@ -107,7 +107,7 @@ pub(super) async fn unit(
         .map(HeadJson::from);
     let result = trace.result.take().unwrap_or_default();
     let scans = core.read_tables(ReadFor::Public, move |_, tables| {
-        scans::of_unit(tables, &id)
+        scans::released_scans(tables, &id)
     });
     let unit = UnitJson {
         trace,
@@ -172,7 +172,7 @@ pub(super) async fn sheet(
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let made = core.read_as(ReadFor::Chair, move |core, view| {
+    let read = core.read_as(ReadFor::Chair, move |core, view| {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
@@ -213,7 +213,7 @@ pub(super) async fn sheet(
             embargoed: view.is_embargoed()?,
         }))
     });
-    let sheet = made.await?.ok_or_else(|| unknown(&unit))?;
+    let sheet = read.await?.ok_or_else(|| unknown(&unit))?;
     Ok(answer::json(&sheet))
 }
 
@@ -231,7 +231,7 @@ pub(super) async fn card(
     Path(key): Path<String>,
 ) -> Result<Response, Problem> {
     let public = merkle::Hash::from_hex(&key)
-        .ok_or_else(|| Problem::bad("a public key has 64 hexadecimal digits"))?;
+        .ok_or_else(|| Problem::bad_request("a public key has 64 hexadecimal digits"))?;
     let found = core.read_as(ReadFor::Chair, move |_, view| {
         view.key_on_card(public.as_bytes())
     });

@@ -36,7 +36,7 @@ pub(crate) struct Credentials {
     pub(crate) api_identity: TlsIdentity,
     /// The certificate of the peers' listener, and the authority that callers' certificates need.
     pub(crate) peers_identity: TlsIdentity,
-    seen: Mutex<[FileHashes; 2]>,
+    hashes: Mutex<[FileHashes; 2]>,
 }
 
 /// The hashes of the files of one certificate.
@@ -67,11 +67,14 @@ impl Credentials {
         metrics: Arc<Metrics>,
         exposure: Exposure,
     ) -> Result<Self, StartError> {
-        let (api_certified, api_expires) = tls::api(&api, exposure)?;
+        let (api_certificate, api_expires) = tls::api(&api, exposure)?;
         let expiry = &metrics.certificate_expiry;
         expiry.set(CertificateUse::Api, api_expires);
         expiry.set(CertificateUse::Peers, credentials.expires);
-        let seen = [of(&api_files(&api)), of(&peer_files(&peers))];
+        let hashes = [
+            hash_files(&api_files(&api)),
+            hash_files(&peer_files(&peers)),
+        ];
         Ok(Self {
             name: credentials.name.clone(),
             api,
@@ -79,9 +82,9 @@ impl Credentials {
             transport,
             clock,
             metrics,
-            api_identity: TlsIdentity::new(api_certified),
+            api_identity: TlsIdentity::new(api_certificate),
             peers_identity: TlsIdentity::new(credentials.server()),
-            seen: Mutex::new(seen.map(|hash| FileHashes {
+            hashes: Mutex::new(hashes.map(|hash| FileHashes {
                 tried: hash,
                 last: hash,
             })),
@@ -93,9 +96,10 @@ impl Credentials {
         let mut tick = every(PERIOD);
         loop {
             tick.tick().await;
-            let own = Arc::clone(&self);
-            let _looked =
-                blocking::run(move || own.reload_if_changed(ReloadTiming::WhenSettled)).await;
+            let credentials = Arc::clone(&self);
+            let _result =
+                blocking::run(move || credentials.reload_if_changed(ReloadTiming::WhenSettled))
+                    .await;
         }
     }
 
@@ -104,25 +108,25 @@ impl Credentials {
         self.reload_if_changed(ReloadTiming::AtOnce);
     }
 
-    fn reload_if_changed(&self, haste: ReloadTiming) {
-        let mut seen = lock(&self.seen);
-        let [api, peers] = &mut *seen;
-        if api.is_due(of(&api_files(&self.api)), haste) {
-            self.log_reload(CertificateUse::Api, self.exchange_api());
+    fn reload_if_changed(&self, timing: ReloadTiming) {
+        let mut hashes = lock(&self.hashes);
+        let [api, peers] = &mut *hashes;
+        if api.is_due(hash_files(&api_files(&self.api)), timing) {
+            self.log_reload(CertificateUse::Api, self.reload_api());
         }
-        if peers.is_due(of(&peer_files(&self.peers)), haste) {
-            self.log_reload(CertificateUse::Peers, self.exchange_peers());
+        if peers.is_due(hash_files(&peer_files(&self.peers)), timing) {
+            self.log_reload(CertificateUse::Peers, self.reload_peers());
         }
     }
 
-    fn exchange_api(&self) -> Result<u64, StartError> {
-        let (certified, expires) = tls::api(&self.api, Exposure::Reported)?;
-        self.not_over(expires, &self.api.certificate)?;
-        self.api_identity.exchange(certified);
+    fn reload_api(&self) -> Result<u64, StartError> {
+        let (certificate, expires) = tls::api(&self.api, Exposure::Reported)?;
+        self.check_not_expired(expires, &self.api.certificate)?;
+        self.api_identity.replace(certificate);
         Ok(expires)
     }
 
-    fn exchange_peers(&self) -> Result<u64, StartError> {
+    fn reload_peers(&self) -> Result<u64, StartError> {
         let credentials = PeerCredentials::load(&self.peers, Exposure::Reported)?;
         if credentials.name != self.name {
             let PeerName { election, ordinal } = &credentials.name;
@@ -130,13 +134,13 @@ impl Credentials {
             let file = &self.peers.certificate;
             return Err(StartError::credential("peer certificate", file, &reason));
         }
-        self.not_over(credentials.expires, &self.peers.certificate)?;
-        self.peers_identity.exchange(credentials.server());
+        self.check_not_expired(credentials.expires, &self.peers.certificate)?;
+        self.peers_identity.replace(credentials.server());
         self.transport.renew(&credentials.client());
         Ok(credentials.expires)
     }
 
-    fn not_over(&self, expires: u64, file: &std::path::Path) -> Result<(), StartError> {
+    fn check_not_expired(&self, expires: u64, file: &std::path::Path) -> Result<(), StartError> {
         if expires > self.clock.seconds().get() {
             return Ok(());
         }
@@ -147,17 +151,17 @@ impl Credentials {
         ))
     }
 
-    fn log_reload(&self, of: CertificateUse, exchanged: Result<u64, StartError>) {
+    fn log_reload(&self, usage: CertificateUse, result: Result<u64, StartError>) {
         let failed = &self.metrics.certificate_reload_failed;
-        let listener = telemetry::Label::as_str(of);
-        match exchanged {
+        let listener = telemetry::Label::as_str(usage);
+        match result {
             Ok(expires) => {
-                failed.set(of, 0);
-                self.metrics.certificate_expiry.set(of, expires);
+                failed.set(usage, 0);
+                self.metrics.certificate_expiry.set(usage, expires);
                 tracing::info!(listener, expires, "a new certificate is in use");
             }
             Err(error) => {
-                failed.set(of, 1);
+                failed.set(usage, 1);
                 tracing::error!(listener, %error, "a new certificate cannot be used; the previous one stays in use");
             }
         }
@@ -165,13 +169,13 @@ impl Credentials {
 }
 
 impl FileHashes {
-    fn is_due(&mut self, now: Hash, haste: ReloadTiming) -> bool {
-        let settled = now == self.last || haste == ReloadTiming::AtOnce;
-        self.last = now;
-        if now == self.tried || !settled {
+    fn is_due(&mut self, current: Hash, timing: ReloadTiming) -> bool {
+        let settled = current == self.last || timing == ReloadTiming::AtOnce;
+        self.last = current;
+        if current == self.tried || !settled {
             return false;
         }
-        self.tried = now;
+        self.tried = current;
         true
     }
 }
@@ -185,7 +189,7 @@ fn peer_files(peers: &Peers) -> [&PathBuf; 3] {
 }
 
 /// A hash of the files' contents. A file that cannot be read counts as empty.
-fn of(files: &[&PathBuf]) -> Hash {
+fn hash_files(files: &[&PathBuf]) -> Hash {
     let mut hashes = Vec::new();
     for file in files {
         let bytes = std::fs::read(file).unwrap_or_default();
@@ -201,11 +205,11 @@ mod tests {
     #[test]
     fn files_are_tried_once_and_when_they_have_settled() {
         let hash = |byte: u8| sha256(&[byte]);
-        let mut seen = FileHashes {
+        let mut hashes = FileHashes {
             tried: hash(0),
             last: hash(0),
         };
-        for (now, haste, expected) in [
+        for (current, timing, expected) in [
             (0, ReloadTiming::WhenSettled, false),
             (1, ReloadTiming::WhenSettled, false),
             (2, ReloadTiming::WhenSettled, false),
@@ -214,7 +218,11 @@ mod tests {
             (3, ReloadTiming::AtOnce, true),
             (3, ReloadTiming::AtOnce, false),
         ] {
-            assert_eq!(seen.is_due(hash(now), haste), expected, "{now} {haste:?}");
+            assert_eq!(
+                hashes.is_due(hash(current), timing),
+                expected,
+                "{current} {timing:?}"
+            );
         }
     }
 }

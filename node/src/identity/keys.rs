@@ -20,8 +20,8 @@ pub(crate) struct NodeKeys {
 impl NodeKeys {
     pub(crate) fn load(config: &Config, exposure: Exposure) -> Result<Self, StartError> {
         let read = |file: &Path| {
-            let key = keyfile::read(file).map_err(|error| unopened(file, &error))?;
-            exposure.judge("secret key", file, key.exposed())?;
+            let key = keyfile::read(file).map_err(|error| open_error(file, &error))?;
+            exposure.check("secret key", file, key.exposed())?;
             Ok::<_, StartError>(key)
         };
         let (log_file, cosigner_file) = (read(&config.keys.log)?, read(&config.keys.cosigner)?);
@@ -31,7 +31,7 @@ impl NodeKeys {
                 let passphrase = Passphrase::read(file);
                 let passphrase = passphrase
                     .map_err(|error| StartError::credential("passphrase", file, cause(&error)))?;
-                exposure.judge("passphrase", file, passphrase.exposed())?;
+                exposure.check("passphrase", file, passphrase.exposed())?;
                 Some(passphrase)
             }
             Some(_) | None => None,
@@ -39,21 +39,21 @@ impl NodeKeys {
         let log = log_file
             .open(passphrase.as_ref())
             .and_then(keyfile::SecretKey::into_signer)
-            .map_err(|error| unopened(&config.keys.log, &error))?;
+            .map_err(|error| open_error(&config.keys.log, &error))?;
         let cosigner = cosigner_file
             .open(passphrase.as_ref())
             .and_then(keyfile::SecretKey::into_cosigner)
-            .map_err(|error| unopened(&config.keys.cosigner, &error))?;
+            .map_err(|error| open_error(&config.keys.cosigner, &error))?;
         let origin = Origin::parse(log.verifier().name().as_str())
-            .map_err(|error| unusable(&config.keys.log, &error))?;
+            .map_err(|error| key_error(&config.keys.log, &error))?;
         let expected = origin
             .cosigner(&config.id)
-            .map_err(|error| unusable(&config.keys.cosigner, &error))?;
-        let found = cosigner.verifier().name();
-        if *found != expected {
+            .map_err(|error| key_error(&config.keys.cosigner, &error))?;
+        let actual = cosigner.verifier().name();
+        if *actual != expected {
             return Err(StartError::Identity {
                 what: format!(
-                    "the cosigner key is named `{found}`, but this node's is `{expected}`"
+                    "the cosigner key is named `{actual}`, but this node's is `{expected}`"
                 ),
                 advice: "put this node's own key at `keys.cosigner`, or correct `id`",
             });
@@ -73,15 +73,15 @@ impl NodeKeys {
 }
 
 /// Reports the last cause, because it is the most precise: the byte, the passphrase or the system's error.
-fn unopened(file: &Path, error: &keyfile::Error) -> StartError {
+fn open_error(file: &Path, error: &keyfile::Error) -> StartError {
     if let keyfile::Error::NeedsPassphrase { .. } = error {
-        return unusable(
+        return key_error(
             file,
             "it is encrypted and there is no passphrase; name its file as `keys.passphrase_file`, \
               or pass it as the service manager's credential `tally-passphrase`",
         );
     }
-    unusable(file, cause(error))
+    key_error(file, cause(error))
 }
 
 /// The cause of an error, or the error itself if it has none.
@@ -89,7 +89,7 @@ fn cause(error: &keyfile::Error) -> &dyn std::error::Error {
     std::error::Error::source(error).unwrap_or(error)
 }
 
-fn unusable(file: &Path, reason: &(impl ToString + ?Sized)) -> StartError {
+fn key_error(file: &Path, reason: &(impl ToString + ?Sized)) -> StartError {
     StartError::credential("secret key", file, reason)
 }
 

@@ -39,8 +39,8 @@ pub(crate) struct ActiveCertificate {
 }
 
 impl TlsIdentity {
-    pub(crate) fn new(certified: ActiveCertificate) -> Self {
-        Self(Arc::new(RwLock::new(certified)))
+    pub(crate) fn new(certificate: ActiveCertificate) -> Self {
+        Self(Arc::new(RwLock::new(certificate)))
     }
 
     /// The newest certificate.
@@ -52,8 +52,8 @@ impl TlsIdentity {
     }
 
     /// Replaces the certificate for new connections.
-    pub(crate) fn exchange(&self, certified: ActiveCertificate) {
-        *self.0.write().unwrap_or_else(PoisonError::into_inner) = certified;
+    pub(crate) fn replace(&self, certificate: ActiveCertificate) {
+        *self.0.write().unwrap_or_else(PoisonError::into_inner) = certificate;
     }
 }
 
@@ -128,7 +128,7 @@ impl PeerCredentials {
 
 fn peer_server(
     config: &Peers,
-    own: Vec<CertificateDer<'static>>,
+    own_chain: Vec<CertificateDer<'static>>,
     key: &[u8],
 ) -> Result<ServerConfig, StartError> {
     let unusable = |file, reason: String| StartError::credential("peer credential", file, &reason);
@@ -145,7 +145,7 @@ fn peer_server(
         .map_err(|error| unusable(&config.key, error.to_string()))?;
     let mut server = ServerConfig::builder()
         .with_client_cert_verifier(callers)
-        .with_single_cert(own, key)
+        .with_single_cert(own_chain, key)
         .map_err(|error| unusable(&config.certificate, error.to_string()))?;
     server.alpn_protocols = vec![b"h2".to_vec()];
     Ok(server)
@@ -166,7 +166,7 @@ pub(crate) fn peer_name(certificate: &CertificateDer<'_>) -> Option<PeerName> {
 
 /// The host names and addresses in a certificate.
 fn hosts(certificate: &CertificateDer<'static>) -> Vec<String> {
-    let named = || {
+    let read_hosts = || {
         let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
         let names = parsed.subject_alternative_name().ok()??;
         let hosts = names.value.general_names.iter();
@@ -181,7 +181,7 @@ fn hosts(certificate: &CertificateDer<'static>) -> Vec<String> {
         });
         Some(hosts.collect())
     };
-    named().unwrap_or_default()
+    read_hosts().unwrap_or_default()
 }
 
 /// An IP address in the form that browsers use.
@@ -219,12 +219,12 @@ fn chain(file: &Path, what: &'static str) -> Result<Vec<CertificateDer<'static>>
 
 /// The earliest expiry in a chain. Callers refuse the whole chain from then on.
 fn expiry(chain: &[CertificateDer<'_>], file: &Path) -> Result<u64, StartError> {
-    let ends = chain.iter().map(|certificate| {
+    let expiries = chain.iter().map(|certificate| {
         let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
         u64::try_from(parsed.validity().not_after.timestamp()).ok()
     });
     // A certificate that cannot be read gives `None`, which is the minimum.
-    let earliest = ends.min().flatten();
+    let earliest = expiries.min().flatten();
     earliest
         .ok_or_else(|| StartError::credential("certificate", file, "is not an X.509 certificate"))
 }

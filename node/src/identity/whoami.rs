@@ -34,22 +34,22 @@ pub(crate) struct PublicKeys {
 }
 
 /// Checks this node against its line in the manifest. The line of a spare counts as well, because a spare runs with it.
-pub(crate) fn check_own_line(
+pub(crate) fn check_node_line(
     whoami: &Whoami,
     keys: &PublicKeys,
     manifest: &Manifest,
 ) -> Result<(), StartError> {
-    let wrong = |what: String, advice| Err(StartError::Identity { what, advice });
+    let mismatch = |what: String, advice| Err(StartError::Identity { what, advice });
     let Whoami { id, ordinal, .. } = whoami;
     let mut lines = manifest.nodes.iter().chain(&manifest.spares);
     let Some(line) = lines.find(|line| line.ordinal == *ordinal) else {
-        return wrong(
+        return mismatch(
             format!("the manifest has no node {ordinal}"),
             "check which certificate this node was given in `[peers]`",
         );
     };
     if line.id.as_str() != id {
-        return wrong(
+        return mismatch(
             format!(
                 "the manifest calls node {ordinal} `{}`, the configuration `{id}`",
                 line.id
@@ -58,7 +58,7 @@ pub(crate) fn check_own_line(
         );
     }
     if manifest.origin != whoami.origin {
-        return wrong(
+        return mismatch(
             format!(
                 "the manifest's log is `{}`, the log key's `{}`",
                 manifest.origin, whoami.origin
@@ -67,13 +67,13 @@ pub(crate) fn check_own_line(
         );
     }
     if line.log != keys.log {
-        return wrong(
+        return mismatch(
             format!("the log key is not the one the manifest names for `{id}`"),
             "put the key at `keys.log` that all nodes have, or in an older election this node's own",
         );
     }
     if line.cosigner != keys.cosigner {
-        return wrong(
+        return mismatch(
             format!("the cosigner key is not the one the manifest names for `{id}`"),
             "put this node's own key at `keys.cosigner`",
         );
@@ -116,7 +116,7 @@ mod tests {
     fn a_node_is_who_its_line_says() {
         let fixture = Fixture::small();
         let (whoami, keys) = first(&fixture);
-        check_own_line(&whoami, &keys, &fixture.content).unwrap();
+        check_node_line(&whoami, &keys, &fixture.content).unwrap();
     }
 
     #[test]
@@ -125,7 +125,7 @@ mod tests {
         let (whoami, keys) = first(&fixture);
         let other = &fixture.content.nodes[1];
         let refused = |whoami: &Whoami, keys: &PublicKeys| {
-            let error = check_own_line(whoami, keys, &fixture.content).unwrap_err();
+            let error = check_node_line(whoami, keys, &fixture.content).unwrap_err();
             assert_eq!(error.exit_code(), 78);
             error.to_string()
         };

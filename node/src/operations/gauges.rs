@@ -15,15 +15,15 @@ use crate::{Core, ReadFor};
 
 /// A voter that has not answered the leader for this long does not count as present. The time allows for several
 /// heartbeats and an election.
-const SILENT_MS: u64 = 1_000;
+const MAX_SILENCE_MS: u64 = 1_000;
 
 /// For how long before the caucuses begin the chairs are counted. That reads every precinct, so it stops for the night.
-const CHAIRS_SECONDS: u64 = 14 * 86_400;
+const CHAIR_COUNT_SECONDS: u64 = 14 * 86_400;
 
 /// Sets every gauge to its current value.
 pub(crate) async fn measure(core: &Arc<Core>) {
     let status = core.replica.status();
-    consensus(core, &status);
+    measure_consensus(core, &status);
     core.metrics.store_free.set(free_bytes(core));
     core.metrics.disk_stall.set(core.disk_stall());
     let applied = core.applied_size().get();
@@ -44,7 +44,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
         .receipts_pending_since
         .set(core.timestamp(pending_since));
     core.metrics.clock.set(core.clock.seconds().get());
-    let published = core.observed().published;
+    let published = core.observations().published;
     let age = published.map(|at| core.uptime().saturating_sub(at));
     core.metrics.checkpoint_age.set(age.unwrap_or_default());
     core.metrics
@@ -53,14 +53,14 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let checks = readiness::checks(core);
     core.metrics
         .ready
-        .set(u64::from(readiness::passed(&checks)));
+        .set(u64::from(readiness::all_passed(&checks)));
     for check in checks {
         let failed = check.verdict != Readiness::Passed;
         core.metrics.check_failed.set(check.name, u64::from(failed));
     }
-    units(core).await;
-    queues(core).await;
-    chairs(core).await;
+    measure_units(core).await;
+    measure_queues(core).await;
+    measure_chairs(core).await;
     if let Ok(embargo) = core
         .read(|core, view| embargo::status(view, core.clock.seconds()))
         .await
@@ -71,15 +71,15 @@ pub(crate) async fn measure(core: &Arc<Core>) {
 }
 
 /// Counts the chairs who have opened their cards, by county.
-async fn chairs(core: &Arc<Core>) {
+async fn measure_chairs(core: &Arc<Core>) {
     let Ok(Some(active)) = core.active_manifest_now() else {
         return;
     };
     let (metrics, opens) = (&core.metrics, active.manifest.opens.get());
     metrics.election_opens.set(opens);
-    let left = opens.saturating_sub(core.clock.seconds().get());
+    let seconds_left = opens.saturating_sub(core.clock.seconds().get());
     let mut counties = Vec::new();
-    if (1..=CHAIRS_SECONDS).contains(&left) {
+    if (1..=CHAIR_COUNT_SECONDS).contains(&seconds_left) {
         let reading = core.read_tables(ReadFor::Node, |core, tables| {
             Headquarters::new(tables, core.now().get()).chairs_by_county()
         });
@@ -103,14 +103,16 @@ async fn chairs(core: &Arc<Core>) {
 }
 
 /// Measures how long calls, photographs and reviews have waited for headquarters.
-async fn queues(core: &Arc<Core>) {
-    let reading = core.read_tables(ReadFor::Node, |core, tables| work::waits(core, tables));
-    let Ok(waits) = reading.await else {
+async fn measure_queues(core: &Arc<Core>) {
+    let reading = core.read_tables(ReadFor::Node, |core, tables| {
+        work::waiting_work(core, tables)
+    });
+    let Ok(waiting) = reading.await else {
         return;
     };
-    let silent = waits.mailbox_silent.unwrap_or_default();
+    let silent = waiting.mailbox_silent.unwrap_or_default();
     core.metrics.mailbox_silent.set(silent);
-    for queue in waits.queues {
+    for queue in waiting.queues {
         let label = match queue.queue {
             Queue::Calls => WorkQueue::Calls,
             Queue::Photos => WorkQueue::Photos,
@@ -122,13 +124,13 @@ async fn queues(core: &Arc<Core>) {
     }
 }
 
-async fn units(core: &Arc<Core>) {
-    let counted = core.read(|core, view| {
-        let progress = Progress::of(view)?;
+async fn measure_units(core: &Arc<Core>) {
+    let read = core.read(|core, view| {
+        let progress = Progress::read(view)?;
         let active = core.manifests.at(view, view.tree_size()?)?;
         Ok((progress, progress.stalled_seconds(core, view)?, active))
     });
-    if let Ok((progress, stalled, active)) = counted.await {
+    if let Ok((progress, stalled, active)) = read.await {
         core.metrics.reports_stalled.set(stalled);
         let checked = progress.verified.saturating_add(progress.held);
         let figures = [
@@ -159,9 +161,9 @@ async fn units(core: &Arc<Core>) {
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let (applied, published) = (core.applied_size(), core.disk.checkpoints.newest_size());
-    let mut observed = core.observed();
-    let receipts = &mut observed.receipts;
-    receipts.look(applied.get(), published.get(), core.uptime())
+    let mut observations = core.observations();
+    let receipts = &mut observations.receipts;
+    receipts.update(applied.get(), published.get(), core.uptime())
 }
 
 /// Measures the backlog and the free disk space, and passes them to admission.
@@ -180,7 +182,7 @@ fn free_bytes(core: &Core) -> u64 {
     space.map_or(0, |space| space.free_bytes)
 }
 
-fn consensus(core: &Core, status: &ReplicaStatus) {
+fn measure_consensus(core: &Core, status: &ReplicaStatus) {
     let metrics = &core.metrics;
     let leads = status.role == Role::Leader;
     metrics.raft_has_leader.set(u64::from(core.has_leader()));
@@ -202,9 +204,9 @@ fn consensus(core: &Core, status: &ReplicaStatus) {
     metrics.raft_quorum_ack_age.set(Duration::from_millis(ack));
     let links = core.replica.links();
     let is_reached = |voter| !links.fails(status.ordinal, voter);
-    let margin = quorum_margin(status, followed(core, status), is_reached);
+    let margin = quorum_margin(status, present_voters(core, status), is_reached);
     metrics.quorum_margin.set_signed(margin);
-    for (peer, node) in core.others() {
+    for (peer, node) in core.other_members() {
         let lag = if leads { lag(status, peer) } else { 0 };
         let lag = i64::try_from(lag).unwrap_or(i64::MAX);
         metrics.raft_replication_lag.set(&node.name, lag);
@@ -212,31 +214,31 @@ fn consensus(core: &Core, status: &ReplicaStatus) {
 }
 
 fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
-    let has = status
+    let peer_end = status
         .matched
         .get(&peer)
         .copied()
         .flatten()
         .map_or(0, |index| index.saturating_add(1));
-    let ends = status.last_log.map_or(0, |index| index.saturating_add(1));
-    ends.saturating_sub(has)
+    let leader_end = status.last_log.map_or(0, |index| index.saturating_add(1));
+    leader_end.saturating_sub(peer_end)
 }
 
 /// The number of voters that this node hears itself, if it follows a leader with a majority.
-fn followed(core: &Core, status: &ReplicaStatus) -> Option<usize> {
-    let heard = || {
+fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
+    let reachable = || {
         let voters = &status.members.voters;
-        let observed = core.observed();
-        observed.present(voters, status.ordinal, core.uptime())
+        let observations = core.observations();
+        observations.present(voters, status.ordinal, core.uptime())
     };
-    core.has_leader().then(heard)
+    core.has_leader().then(reachable)
 }
 
 /// The number of present voters beyond the majority, as the leader counts them. Another node uses the voters that it
 /// hears itself: at least 0 while there is a leader, because a leader needs a majority, and -1 otherwise.
 fn quorum_margin(
     status: &ReplicaStatus,
-    heard: Option<usize>,
+    reachable: Option<usize>,
     is_reached: impl Fn(u64) -> bool,
 ) -> i64 {
     let voters = status.members.voters.len();
@@ -246,7 +248,7 @@ fn quorum_margin(
             .saturating_sub(i64::try_from(voters / 2 + 1).unwrap_or(i64::MAX))
     };
     if status.role != Role::Leader {
-        return heard.map_or(-1, |heard| beyond_majority(heard).max(0));
+        return reachable.map_or(-1, |reachable| beyond_majority(reachable).max(0));
     }
     let present = |voter: &&u64| {
         **voter == status.ordinal
@@ -255,7 +257,7 @@ fn quorum_margin(
                 .get(*voter)
                 .copied()
                 .flatten()
-                .is_some_and(|ago| ago <= SILENT_MS && is_reached(**voter))
+                .is_some_and(|ago| ago <= MAX_SILENCE_MS && is_reached(**voter))
     };
     beyond_majority(status.members.voters.iter().filter(present).count())
 }
@@ -311,8 +313,8 @@ mod tests {
             role: Role::Follower,
             ..leader_of_three([(2, None), (3, None)])
         };
-        for (heard, expected) in [(Some(3), 1), (Some(2), 0), (Some(1), 0), (None, -1)] {
-            assert_eq!(quorum_margin(&follower, heard, |_| true), expected);
+        for (reachable, expected) in [(Some(3), 1), (Some(2), 0), (Some(1), 0), (None, -1)] {
+            assert_eq!(quorum_margin(&follower, reachable, |_| true), expected);
         }
     }
 

@@ -25,6 +25,6 @@ impl Receipts for NodeReceipts<'_> {
     }
 
     async fn test_leader(&self) -> bool {
-        submission::record_test(self.0).await.is_ok() && barrier::pass(self.0).await.is_ok()
+        submission::record_test(self.0).await.is_ok() && barrier::wait(self.0).await.is_ok()
     }
 }

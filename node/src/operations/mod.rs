@@ -53,12 +53,12 @@ impl MetricsToken {
         Ok(Some(Self(sha256(token))))
     }
 
-    fn is_sent(self, headers: &HeaderMap) -> bool {
-        let sent = headers
+    fn is_in(self, headers: &HeaderMap) -> bool {
+        let bearer = headers
             .get(header::AUTHORIZATION)
             .map(HeaderValue::as_bytes);
-        let sent = sent.and_then(|it| it.strip_prefix(b"Bearer "));
-        sent.is_some_and(|token| sha256(token.trim_ascii()) == self.0)
+        let bearer = bearer.and_then(|it| it.strip_prefix(b"Bearer "));
+        bearer.is_some_and(|token| sha256(token.trim_ascii()) == self.0)
     }
 }
 
@@ -71,7 +71,7 @@ struct OperationsState {
 impl OperationsState {
     /// Whether this caller may read more than the health status.
     fn trusts(&self, headers: &HeaderMap) -> bool {
-        self.token.is_none_or(|token| token.is_sent(headers))
+        self.token.is_none_or(|token| token.is_in(headers))
     }
 }
 
@@ -84,21 +84,21 @@ pub(crate) fn router(core: Arc<Core>, token: Option<MetricsToken>) -> Router {
         .with_state(OperationsState { core, token })
 }
 
-async fn metrics(State(served): State<OperationsState>, headers: HeaderMap) -> Response {
-    if !served.trusts(&headers) {
-        let asked = [(header::WWW_AUTHENTICATE, "Bearer")];
-        return (StatusCode::UNAUTHORIZED, asked, "send the token\n").into_response();
+async fn metrics(State(state): State<OperationsState>, headers: HeaderMap) -> Response {
+    if !state.trusts(&headers) {
+        let challenge = [(header::WWW_AUTHENTICATE, "Bearer")];
+        return (StatusCode::UNAUTHORIZED, challenge, "send the token\n").into_response();
     }
-    gauges::measure(&served.core).await;
-    match served.core.metrics.encode() {
+    gauges::measure(&state.core).await;
+    match state.core.metrics.encode() {
         Ok(text) => ([(header::CONTENT_TYPE, PROMETHEUS)], text).into_response(),
         Err(error) => (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response(),
     }
 }
 
 /// Succeeds if consensus and the database answer. It does not depend on other nodes.
-async fn livez(State(served): State<OperationsState>) -> Response {
-    let problem = match timeout(LIVENESS, served.core.answer()).await {
+async fn livez(State(state): State<OperationsState>) -> Response {
+    let problem = match timeout(LIVENESS, state.core.ping()).await {
         Ok(Ok(())) => return "ok\n".into_response(),
         Ok(Err(error)) => error.to_string(),
         Err(_elapsed) => "consensus or the database does not answer".to_owned(),
@@ -109,23 +109,23 @@ async fn livez(State(served): State<OperationsState>) -> Response {
 /// `?verbose` lists every check. Without it, the answer lists the checks only if one has failed. A caller without the
 /// token, such as Kubernetes, learns only whether the node is ready. `?alone` does not ask for a majority.
 async fn readyz(
-    State(served): State<OperationsState>,
+    State(state): State<OperationsState>,
     Query(options): Query<BTreeMap<String, String>>,
     headers: HeaderMap,
 ) -> Response {
     let checks = if options.contains_key("alone") {
-        readiness::alone(readiness::checks(&served.core))
+        readiness::local_only(readiness::checks(&state.core))
     } else {
-        readiness::look(&served.core).await
+        readiness::refresh(&state.core).await
     };
-    let ready = readiness::passed(&checks);
+    let ready = readiness::all_passed(&checks);
     let status = if ready {
         StatusCode::OK
     } else {
         StatusCode::SERVICE_UNAVAILABLE
     };
-    let is_asked = options.contains_key("verbose") || !ready;
-    let text = match (is_asked && served.trusts(&headers), ready) {
+    let wants_details = options.contains_key("verbose") || !ready;
+    let text = match (wants_details && state.trusts(&headers), ready) {
         (true, _) => readiness::report(&checks),
         (false, true) => "ok\n".to_owned(),
         (false, false) => "not ready\n".to_owned(),

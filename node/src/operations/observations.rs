@@ -16,7 +16,7 @@ use crate::process::backlog::Backlog;
 
 /// How long after its last message a leader counts as active, and another node as present. The leader is called twice a
 /// second. Every other node calls and is called once a second, and an answer may take one more second.
-pub(crate) const LATELY: Duration = Duration::from_secs(2);
+pub(crate) const PRESENCE_WINDOW: Duration = Duration::from_secs(2);
 
 /// The observations. All times are measured since the start of the process.
 #[derive(Debug, Default)]
@@ -24,20 +24,20 @@ pub(crate) struct Observations {
     /// The peers' clocks. A peer that sends its time also counts as present.
     pub(crate) clocks: PeerClocks,
     /// When another node last called this one.
-    called: Option<Duration>,
+    last_call: Option<Duration>,
     /// Since when other nodes answer this one although none of them calls it.
-    uncalled: Option<Duration>,
+    uncalled_since: Option<Duration>,
     /// When a leader last showed that a majority follows it.
-    led: Option<Duration>,
+    last_leader_proof: Option<Duration>,
     /// The highest log position that a leader has reported as committed.
     committed: u64,
     /// When a leader last confirmed that this node's state is current.
     confirmed: Option<Duration>,
     /// Why the last look got no such confirmation.
     unconfirmed: Option<String>,
-    refusing: Option<Refusing>,
+    refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that they can apply work of headquarters.
-    working: BTreeSet<u64>,
+    work_supporters: BTreeSet<u64>,
     /// The nodes that have reported that a freeze excludes their builds.
     excluded: BTreeSet<u64>,
     /// The highest rule level that each node supports, and when it last reported it.
@@ -53,7 +53,7 @@ pub(crate) struct Observations {
     /// Log entries that wait for this node's disk.
     pub(crate) unflushed: Backlog,
     /// Since when units are under review although nobody at headquarters works on any of them.
-    unreviewed: Option<Duration>,
+    unreviewed_since: Option<Duration>,
     /// Whether files that the next start needs were deleted.
     pub(crate) has_deleted_files: bool,
     /// When a further precinct last reported.
@@ -64,7 +64,7 @@ pub(crate) struct Observations {
 
 /// A series of requests in cosigning rounds that this node has refused to sign.
 #[derive(Debug, Clone, Copy)]
-struct Refusing {
+struct RefusalStreak {
     reason: Refusal,
     first: Duration,
     last: Duration,
@@ -72,21 +72,21 @@ struct Refusing {
 
 impl Observations {
     /// Records whether a node can apply work of headquarters.
-    pub(crate) fn hear_work(&mut self, peer: u64, knows: bool) {
-        if knows {
-            self.working.insert(peer);
+    pub(crate) fn record_work_support(&mut self, peer: u64, is_supported: bool) {
+        if is_supported {
+            self.work_supporters.insert(peer);
         } else {
-            self.working.remove(&peer);
+            self.work_supporters.remove(&peer);
         }
     }
 
     /// Whether a node has reported that it can apply work of headquarters.
-    pub(crate) fn knows_work(&self, peer: u64) -> bool {
-        self.working.contains(&peer)
+    pub(crate) fn supports_work(&self, peer: u64) -> bool {
+        self.work_supporters.contains(&peer)
     }
 
     /// Records whether a freeze excludes a node's build.
-    pub(crate) fn hear_excluded(&mut self, peer: u64, is_excluded: bool) {
+    pub(crate) fn record_excluded(&mut self, peer: u64, is_excluded: bool) {
         if is_excluded {
             self.excluded.insert(peer);
         } else {
@@ -100,7 +100,7 @@ impl Observations {
     }
 
     /// Records the highest rule level that a node supports.
-    pub(crate) fn hear_rule_level(&mut self, peer: u64, level: RuleLevel, now: Duration) {
+    pub(crate) fn record_rule_level(&mut self, peer: u64, level: RuleLevel, now: Duration) {
         self.levels.insert(peer, (level, now));
     }
 
@@ -126,64 +126,65 @@ impl Observations {
 
     /// Whether each of `others` has reported its level within the last second. Then none of them has changed to another
     /// release since.
-    pub(crate) fn said_level_just_now(
+    pub(crate) fn has_fresh_levels(
         &self,
         mut others: impl Iterator<Item = u64>,
         now: Duration,
     ) -> bool {
         others.all(|peer| {
-            let said = self.levels.get(&peer);
-            said.is_some_and(|(_, at)| now.saturating_sub(*at) <= Duration::from_secs(1))
+            let report = self.levels.get(&peer);
+            report.is_some_and(|(_, at)| now.saturating_sub(*at) <= Duration::from_secs(1))
         })
     }
 
     /// Records whether units are under review while nobody works on any of them. Returns how long that has been the
     /// case.
-    pub(crate) fn note_reviews(&mut self, unattended: bool, now: Duration) -> Option<Duration> {
-        self.unreviewed = unattended.then(|| self.unreviewed.unwrap_or(now));
-        self.unreviewed.map(|since| now.saturating_sub(since))
+    pub(crate) fn record_reviews(&mut self, unattended: bool, now: Duration) -> Option<Duration> {
+        self.unreviewed_since = unattended.then(|| self.unreviewed_since.unwrap_or(now));
+        self.unreviewed_since.map(|since| now.saturating_sub(since))
     }
 
     /// The number of voters that were heard lately. Node `own` counts as one of them.
     pub(crate) fn present(&self, voters: &BTreeSet<u64>, own: u64, now: Duration) -> usize {
-        let is_heard = |voter: &u64| {
-            let silence = self.clocks.silence_of(*voter, now);
-            silence.is_some_and(|silence| silence <= LATELY)
+        let is_present = |voter: &u64| {
+            let silence = self.clocks.last_contact_age(*voter, now);
+            silence.is_some_and(|silence| silence <= PRESENCE_WINDOW)
         };
-        let present = voters.iter().filter(|one| **one == own || is_heard(one));
+        let present = voters.iter().filter(|one| **one == own || is_present(one));
         present.count()
     }
 
     /// Records that another node called this one.
-    pub(crate) fn called(&mut self, now: Duration) {
-        (self.called, self.uncalled) = (Some(now), None);
+    pub(crate) fn record_call(&mut self, now: Duration) {
+        (self.last_call, self.uncalled_since) = (Some(now), None);
     }
 
     /// Records that another node answered this one.
-    pub(crate) fn answered(&mut self, now: Duration) {
+    pub(crate) fn record_answer(&mut self, now: Duration) {
         let is_called = |at: Duration| now.saturating_sub(at) <= FRESH;
-        if !self.called.is_some_and(is_called) {
-            self.uncalled.get_or_insert(now);
+        if !self.last_call.is_some_and(is_called) {
+            self.uncalled_since.get_or_insert(now);
         }
     }
 
     /// Whether other nodes have answered this one for a while and none of them has called it. Each node calls every
     /// other one once a second if it can, so the others cannot reach this node.
-    pub(crate) fn is_unreached(&self, now: Duration) -> bool {
-        self.uncalled
+    pub(crate) fn is_unreachable(&self, now: Duration) -> bool {
+        self.uncalled_since
             .is_some_and(|since| now.saturating_sub(since) >= FRESH)
     }
 
     /// Records the position up to which a leader with a majority has committed the log.
-    pub(crate) fn hear_leader(&mut self, committed: u64, now: Duration) {
-        self.led = Some(now);
+    pub(crate) fn record_leader(&mut self, committed: u64, now: Duration) {
+        self.last_leader_proof = Some(now);
         // An entry that was committed under one leader stays committed under all later ones.
         self.committed = self.committed.max(committed);
     }
 
     /// Whether a leader has shown lately that a majority follows it.
-    pub(crate) fn is_led(&self, now: Duration) -> bool {
-        self.led.is_some_and(|at| now.saturating_sub(at) <= LATELY)
+    pub(crate) fn has_leader(&self, now: Duration) -> bool {
+        self.last_leader_proof
+            .is_some_and(|at| now.saturating_sub(at) <= PRESENCE_WINDOW)
     }
 
     /// The highest log position that a leader has reported as committed.
@@ -207,7 +208,7 @@ impl Observations {
     }
 
     /// Records why a leader did not confirm this node's state; `None` if it did.
-    pub(crate) fn note_look(&mut self, unconfirmed: Option<String>) {
+    pub(crate) fn set_unconfirmed(&mut self, unconfirmed: Option<String>) {
         self.unconfirmed = unconfirmed;
     }
 
@@ -217,20 +218,22 @@ impl Observations {
     }
 
     /// Records the answer to a request to cosign: a signature, or the reason for the refusal.
-    pub(crate) fn note_cosigning(&mut self, refusal: Option<Refusal>, now: Duration) {
-        self.refusing = refusal.map(|reason| Refusing {
+    pub(crate) fn record_cosigning(&mut self, refusal: Option<Refusal>, now: Duration) {
+        self.refusal_streak = refusal.map(|reason| RefusalStreak {
             reason,
-            first: self.refusing.map_or(now, |refusing| refusing.first),
+            first: self
+                .refusal_streak
+                .map_or(now, |refusal_streak| refusal_streak.first),
             last: now,
         });
     }
 
     /// Why this node has refused every tree in cosigning rounds, and for how long. `None` if that time is so short that
     /// the node may only be slow.
-    pub(crate) fn refusing(&self) -> Option<(Refusal, Duration)> {
-        let refusing = self.refusing?;
-        let lasted = refusing.last.saturating_sub(refusing.first);
-        (lasted >= FRESH).then_some((refusing.reason, lasted))
+    pub(crate) fn refusal_streak(&self) -> Option<(Refusal, Duration)> {
+        let refusal_streak = self.refusal_streak?;
+        let duration = refusal_streak.last.saturating_sub(refusal_streak.first);
+        (duration >= FRESH).then_some((refusal_streak.reason, duration))
     }
 }
 
@@ -244,44 +247,45 @@ mod tests {
 
     #[test]
     fn present_counts_nodes_that_answered_lately() {
-        let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
-        assert_eq!(observed.present(&voters, 1, at(9)), 1);
+        let (mut observations, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
+        assert_eq!(observations.present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
             let sent = note::UnixSeconds::new(0);
-            observed.clocks.hear(peer, sent, at(0), at(9));
+            observations.clocks.record(peer, sent, at(0), at(9));
         }
-        assert_eq!(observed.present(&voters, 1, at(11)), 2);
-        assert_eq!(observed.present(&voters, 1, at(12)), 1);
+        assert_eq!(observations.present(&voters, 1, at(11)), 2);
+        assert_eq!(observations.present(&voters, 1, at(12)), 1);
     }
 
     #[test]
     fn a_rule_level_is_common_once_every_node_has_said_so_lately() {
-        let mut observed = Observations::default();
+        let mut observations = Observations::default();
         let newest = RuleLevel::NEWEST;
-        observed.hear_rule_level(2, newest, at(1));
-        let common =
-            |observed: &mut Observations, now| observed.common_level([2, 3].into_iter(), now);
-        assert_eq!(common(&mut observed, at(1)).0, RuleLevel::FIRST);
-        observed.hear_rule_level(3, newest, at(2));
-        assert_eq!(common(&mut observed, at(2)), (newest, at(0)));
-        assert_eq!(common(&mut observed, at(6)), (newest, at(4)));
-        observed.hear_rule_level(2, newest, at(6));
+        observations.record_rule_level(2, newest, at(1));
+        let common = |observations: &mut Observations, now| {
+            observations.common_level([2, 3].into_iter(), now)
+        };
+        assert_eq!(common(&mut observations, at(1)).0, RuleLevel::FIRST);
+        observations.record_rule_level(3, newest, at(2));
+        assert_eq!(common(&mut observations, at(2)), (newest, at(0)));
+        assert_eq!(common(&mut observations, at(6)), (newest, at(4)));
+        observations.record_rule_level(2, newest, at(6));
         assert_eq!(
-            common(&mut observed, at(8)).0,
+            common(&mut observations, at(8)).0,
             RuleLevel::FIRST,
             "3 is silent"
         );
-        observed.hear_rule_level(3, newest, at(9));
+        observations.record_rule_level(3, newest, at(9));
         assert_eq!(
-            common(&mut observed, at(9)),
+            common(&mut observations, at(9)),
             (newest, at(0)),
             "counted anew"
         );
-        assert!(!observed.said_level_just_now([2, 3].into_iter(), at(9)));
-        assert!(observed.said_level_just_now([3].into_iter(), at(10)));
-        observed.hear_rule_level(3, RuleLevel::FIRST, at(10));
+        assert!(!observations.has_fresh_levels([2, 3].into_iter(), at(9)));
+        assert!(observations.has_fresh_levels([3].into_iter(), at(10)));
+        observations.record_rule_level(3, RuleLevel::FIRST, at(10));
         assert_eq!(
-            common(&mut observed, at(10)).0,
+            common(&mut observations, at(10)).0,
             RuleLevel::FIRST,
             "it went back"
         );
@@ -290,28 +294,31 @@ mod tests {
     /// Nodes that have just become reachable again may not have called yet. That is no fault.
     #[test]
     fn a_node_that_others_answer_and_never_call_is_unreached() {
-        let mut observed = Observations::default();
-        observed.answered(at(1));
-        assert!(!observed.is_unreached(at(2)));
-        assert!(observed.is_unreached(at(6)));
-        observed.called(at(7));
-        assert!(!observed.is_unreached(at(7)));
-        observed.answered(at(12));
-        assert!(!observed.is_unreached(at(100)), "called until then");
-        observed.answered(at(100));
-        assert!(!observed.is_unreached(at(101)));
-        assert!(observed.is_unreached(at(105)));
+        let mut observations = Observations::default();
+        observations.record_answer(at(1));
+        assert!(!observations.is_unreachable(at(2)));
+        assert!(observations.is_unreachable(at(6)));
+        observations.record_call(at(7));
+        assert!(!observations.is_unreachable(at(7)));
+        observations.record_answer(at(12));
+        assert!(!observations.is_unreachable(at(100)), "called until then");
+        observations.record_answer(at(100));
+        assert!(!observations.is_unreachable(at(101)));
+        assert!(observations.is_unreachable(at(105)));
     }
 
     #[test]
     fn one_signature_ends_a_refusal_and_one_refusal_is_none_yet() {
-        let mut observed = Observations::default();
-        observed.note_cosigning(Some(Refusal::NotYet), at(10));
-        assert_eq!(observed.refusing(), None);
-        observed.note_cosigning(Some(Refusal::NotYet), at(16));
-        assert_eq!(observed.refusing(), Some((Refusal::NotYet, at(6))));
-        observed.note_cosigning(None, at(17));
-        observed.note_cosigning(Some(Refusal::NotYet), at(18));
-        assert_eq!(observed.refusing(), None);
+        let mut observations = Observations::default();
+        observations.record_cosigning(Some(Refusal::NotYet), at(10));
+        assert_eq!(observations.refusal_streak(), None);
+        observations.record_cosigning(Some(Refusal::NotYet), at(16));
+        assert_eq!(
+            observations.refusal_streak(),
+            Some((Refusal::NotYet, at(6)))
+        );
+        observations.record_cosigning(None, at(17));
+        observations.record_cosigning(Some(Refusal::NotYet), at(18));
+        assert_eq!(observations.refusal_streak(), None);
     }
 }

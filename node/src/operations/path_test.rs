@@ -16,11 +16,11 @@ use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
 use crate::consensus::barrier;
 use crate::cosigning::rounds;
-use crate::process::disk_turns::DiskTurns;
+use crate::process::disk_turns::DiskPermits;
 use crate::{Core, submission};
 
 /// How long a test may take. With flushes below the limit of the check `store`, it takes less.
-const PATIENCE: Duration = Duration::from_millis(2_500);
+const TIMEOUT: Duration = Duration::from_millis(2_500);
 
 /// The shortest time between the starts of two tests. Any caller may ask for one, and each costs an entry of the log.
 const PACE: Duration = Duration::from_millis(500);
@@ -43,21 +43,21 @@ pub(crate) struct PathTest {
 pub(crate) struct PathTests {
     last: Mutex<(Option<Instant>, Option<PathTest>)>,
     /// A disk that hangs keeps only one thread.
-    disk: DiskTurns,
+    disk: DiskPermits,
 }
 
 impl Default for PathTests {
     fn default() -> Self {
         Self {
             last: Mutex::default(),
-            disk: DiskTurns::new(1),
+            disk: DiskPermits::new(1),
         }
     }
 }
 
-/// The result of a test that ends after this call, or that has passed within `largest_age`. `None` if this node has no
+/// The result of a test that ends after this call, or that has passed within `max_age`. `None` if this node has no
 /// part in receipts.
-pub(crate) fn newest(core: &Arc<Core>, largest_age: Duration) -> BoxFuture<'_, Option<PathTest>> {
+pub(crate) fn newest(core: &Arc<Core>, max_age: Duration) -> BoxFuture<'_, Option<PathTest>> {
     Box::pin(async move {
         let replica = &core.replica;
         let votes = replica.read_status(|it| it.members.voters.contains(&it.ordinal));
@@ -66,14 +66,14 @@ pub(crate) fn newest(core: &Arc<Core>, largest_age: Duration) -> BoxFuture<'_, O
         }
         let call_time = Instant::now();
         let mut last = core.path_tests.last.lock().await;
-        let (began, result) = &mut *last;
+        let (start, result) = &mut *last;
         let is_current = |test: &PathTest| {
             let has_passed = test.fault.is_none() && test.connection_errors.is_empty();
-            test.ended >= call_time || (has_passed && test.ended.elapsed() < largest_age)
+            test.ended >= call_time || (has_passed && test.ended.elapsed() < max_age)
         };
         if !result.as_ref().is_some_and(is_current) {
-            sleep_until(began.map_or(call_time, |began| began + PACE)).await;
-            *began = Some(Instant::now());
+            sleep_until(start.map_or(call_time, |start| start + PACE)).await;
+            *start = Some(Instant::now());
             *result = Some(run(core).await);
         }
         result.clone()
@@ -81,11 +81,11 @@ pub(crate) fn newest(core: &Arc<Core>, largest_age: Duration) -> BoxFuture<'_, O
 }
 
 async fn run(core: &Arc<Core>) -> PathTest {
-    let deadline = Instant::now() + PATIENCE;
-    let connections = core.others().into_iter().map(async |(peer, node)| {
-        let tested = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
-        let tested = tested.unwrap_or_else(|_| Err("no answer in time".to_owned()));
-        Some((peer, tested.err()?))
+    let deadline = Instant::now() + TIMEOUT;
+    let connections = core.other_members().into_iter().map(async |(peer, node)| {
+        let result = timeout_at(deadline, core.peers.test_connection(peer, &node)).await;
+        let result = result.unwrap_or_else(|_| Err("no answer in time".to_owned()));
+        Some((peer, result.err()?))
     });
     let (path, errors) = tokio::join!(follow_path(core, deadline), join_all(connections));
     PathTest {
@@ -97,19 +97,20 @@ async fn run(core: &Arc<Core>) -> PathTest {
 
 async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'static str)> {
     core.disk.log.test_mark();
-    let recording = until(deadline, || async {
+    let recording = retry_until(deadline, || async {
         submission::record_test(core).await.is_ok()
     });
     if !recording.await {
         core.replica.note_unanswered_report();
         return Err((Cause::TestUnrecorded, "no leader records a test entry"));
     }
-    if !until(deadline, || async { barrier::pass(core).await.is_ok() }).await {
+    if !retry_until(deadline, || async { barrier::wait(core).await.is_ok() }).await {
         return Err((Cause::TestUnapplied, "it does not apply a test entry"));
     }
     let applied = core.replica.applied_watch().borrow().log_index;
     let is_logged = || async { Some(core.disk.log.flushed_end()) > applied };
-    if !until(deadline, || write_files(core)).await || !until(deadline, is_logged).await {
+    if !retry_until(deadline, || write_files(core)).await || !retry_until(deadline, is_logged).await
+    {
         return Err((Cause::TestUnwritten, "its disk does not store a test entry"));
     }
     // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
@@ -120,7 +121,7 @@ async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, 
             || checkpoints.newest_size() > before
             || (size == before && rounds::sign_again(core, size).await)
     };
-    if !until(deadline, is_signed).await {
+    if !retry_until(deadline, is_signed).await {
         return Err((Cause::TestUnsigned, "no majority signs its tree in a test"));
     }
     Ok(())
@@ -128,20 +129,22 @@ async fn follow_path(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, 
 
 /// Writes the state, the checkpoints and the cosigner's record. A disk that fails ends the node, as in other work.
 async fn write_files(core: &Arc<Core>) -> bool {
-    let own = Arc::clone(core);
+    let task_core = Arc::clone(core);
     let writing = core.path_tests.disk.run(move || {
         let write = || {
-            own.replica.state().write()?;
-            own.disk.checkpoints.write()?;
-            Ok::<_, io::Error>(own.disk.cosigner.write_again()?)
+            task_core.replica.state().write()?;
+            task_core.disk.checkpoints.write()?;
+            Ok::<_, io::Error>(task_core.disk.cosigner.write_again()?)
         };
-        write().inspect_err(|error| own.disk_failed(error)).is_ok()
+        write()
+            .inspect_err(|error| task_core.fail_on_disk_error(error))
+            .is_ok()
     });
     writing.await.unwrap_or(false)
 }
 
 /// Repeats a step until it succeeds. Returns false at the deadline.
-async fn until<F: Future<Output = bool>>(deadline: Instant, step: impl Fn() -> F) -> bool {
+async fn retry_until<F: Future<Output = bool>>(deadline: Instant, step: impl Fn() -> F) -> bool {
     let repeating = async {
         while !step().await {
             sleep(RETRY).await;

@@ -23,17 +23,17 @@ use crate::identity::whoami::Whoami;
 use clock::ClockLead;
 
 /// A node whose state lags by more log entries than this is not ready, because it shows figures too late.
-const LAG: u64 = 1_000;
+const MAX_LAG: u64 = 1_000;
 
 /// Reports that wait longer for their receipt cause a warning. A round of cosigning takes a fraction of this time.
-const WAIT: Duration = Duration::from_secs(10);
+const MAX_RECEIPT_WAIT: Duration = Duration::from_secs(10);
 
 /// A disk that finishes no write for this long has stalled. `TallyDiskStalled` has the same limit. So has a
 /// log in which nothing is committed.
-const STALL: Duration = Duration::from_secs(3);
+const STALL_LIMIT: Duration = Duration::from_secs(3);
 
 /// A node whose flushes take this long signs too late, and a receipt that needs it takes seconds.
-const SLOW: Duration = Duration::from_millis(500);
+const SLOW_FLUSH: Duration = Duration::from_millis(500);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ReadinessCheck {
@@ -80,8 +80,8 @@ impl Readiness {
         }
     }
 
-    fn failed_if(wrong: bool, cause: Cause, why: &str) -> Self {
-        if wrong {
+    fn failed_if(has_failed: bool, cause: Cause, why: &str) -> Self {
+        if has_failed {
             Self::Failed(cause, why.to_owned())
         } else {
             Self::Passed
@@ -90,33 +90,34 @@ impl Readiness {
 }
 
 /// Lets a leader confirm that this node's state is current, then runs all checks.
-pub(crate) async fn look(core: &Arc<Core>) -> Vec<ReadinessCheck> {
+pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
     let unconfirmed = if core.replica.read_status(|status| status.leader.is_none()) {
         Some("no leader confirms it".to_owned())
     } else {
-        let passed = barrier::pass(core).await;
-        passed.err().map(|error| error.to_string())
+        let result = barrier::wait(core).await;
+        result.err().map(|error| error.to_string())
     };
-    core.observed().note_look(unconfirmed);
+    core.observations().set_unconfirmed(unconfirmed);
     checks(core)
 }
 
-/// The checks for a caller that requests them. If the last [`look`] found a problem, this function looks again first:
+/// The checks for a caller that requests them. If the last [`refresh`] found a problem, this function looks again first:
 /// shortly after a change of leader, the problem may already be gone.
-pub(crate) async fn newest(core: &Arc<Core>) -> Vec<ReadinessCheck> {
+pub(crate) async fn current(core: &Arc<Core>) -> Vec<ReadinessCheck> {
     let checks = checks(core);
-    if passed(&checks) || !core.initialized() {
+    if all_passed(&checks) || !core.initialized() {
         return checks;
     }
-    look(core).await
+    refresh(core).await
 }
 
-/// Runs all checks, in a fixed order. Whether a leader confirms this node's state is the result of the last [`look`].
+/// Runs all checks, in a fixed order. Whether a leader confirms this node's state is the result of the last [`refresh`].
 pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let status = core.replica.status();
     let initialized = !status.members.nodes.is_empty();
     let check = |name, verdict| ReadinessCheck { name, verdict };
-    let simple = |name, wrong, cause, why| check(name, Readiness::failed_if(wrong, cause, why));
+    let simple =
+        |name, has_failed, cause, why| check(name, Readiness::failed_if(has_failed, cause, why));
     vec![
         simple(
             NodeCheck::Running,
@@ -142,9 +143,9 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
             "no vote",
         ),
         check(NodeCheck::Cosigning, cosigning(core)),
-        check(NodeCheck::Clock, ClockLead::of(core).check()),
+        check(NodeCheck::Clock, ClockLead::measure(core).check()),
         check(NodeCheck::LogTime, log_time::check(core)),
-        check(NodeCheck::Address, address_of(core, &status)),
+        check(NodeCheck::Address, own_address(core, &status)),
         check(
             NodeCheck::Links,
             links::check(&core.replica.links(), &status),
@@ -155,7 +156,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
         check(NodeCheck::Build, build(core, &status)),
         simple(
             NodeCheck::Log,
-            core.disk.retired.is(),
+            core.disk.retired.is_retired(),
             Cause::LogReplaced,
             "this log was replaced by a recovery and continues under another origin",
         ),
@@ -165,12 +166,12 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
 }
 
 /// Whether no check has failed.
-pub(crate) fn passed(checks: &[ReadinessCheck]) -> bool {
+pub(crate) fn all_passed(checks: &[ReadinessCheck]) -> bool {
     checks.iter().all(|check| check.problem().is_none())
 }
 
 /// Removes the checks that need other nodes. A node that passes the rest can serve the pages and its last results.
-pub(crate) fn alone(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck> {
+pub(crate) fn local_only(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck> {
     let needs_others = [
         NodeCheck::Links,
         NodeCheck::Commits,
@@ -225,23 +226,23 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn store(core: &Core) -> Readiness {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
-    if core.observed().has_deleted_files {
+    if core.observations().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Readiness::Failed(Cause::FilesDeleted, why.to_owned())
     } else if core.disk.log.stopped().is_some() {
         Readiness::Failed(Cause::DiskFailed, "the disk failed".to_owned())
-    } else if core.admission.lacks_room() {
+    } else if core.admission.is_disk_full() {
         Readiness::Warning(
             Cause::DiskFull,
             "the disk is nearly full; reports are refused".to_owned(),
         )
-    } else if stall >= STALL {
+    } else if stall >= STALL_LIMIT {
         let seconds = stall.as_secs();
         Readiness::Warning(
             Cause::DiskStalled,
             format!("the disk has finished no write for {seconds} s"),
         )
-    } else if flush >= SLOW {
+    } else if flush >= SLOW_FLUSH {
         let milliseconds = flush.as_millis();
         Readiness::Warning(
             Cause::DiskSlow,
@@ -254,19 +255,19 @@ fn store(core: &Core) -> Readiness {
 
 fn caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
     let applied = status.applied.unwrap_or_default();
-    let observed = core.observed();
+    let observations = core.observations();
     let known = status
         .committed
         .unwrap_or_default()
-        .max(observed.committed());
+        .max(observations.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
-    let stuck = observed.is_led(core.uptime()) && observed.unconfirmed().is_some();
-    behind(known.saturating_sub(applied), stuck)
+    let stuck = observations.has_leader(core.uptime()) && observations.unconfirmed().is_some();
+    check_lag(known.saturating_sub(applied), stuck)
 }
 
-fn behind(entries: u64, stuck: bool) -> Readiness {
+fn check_lag(entries: u64, stuck: bool) -> Readiness {
     Readiness::failed_if(
-        entries > LAG || (stuck && entries > 0),
+        entries > MAX_LAG || (stuck && entries > 0),
         Cause::Behind,
         &format!("{entries} entries behind the leader"),
     )
@@ -279,7 +280,7 @@ fn cosigning(core: &Core) -> Readiness {
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
     if let Ok(Some(active)) = core.active_manifest_now()
-        && core.stand(active.nodes().len()) != Stand::Sound
+        && core.agreement(active.nodes().len()) != Stand::Sound
     {
         return Readiness::Failed(
             Cause::StateDisputed,
@@ -287,45 +288,45 @@ fn cosigning(core: &Core) -> Readiness {
                 .to_owned(),
         );
     }
-    if ClockLead::of(core).blocks_cosigning() {
+    if ClockLead::measure(core).blocks_cosigning() {
         return Readiness::Failed(
             Cause::ClockAhead,
             "signs nothing while its clock leads the others'".to_owned(),
         );
     }
-    let refusing = core.observed().refusing();
-    refusing.map_or(Readiness::Passed, |(reason, lasted)| {
-        unsigned(reason, lasted.as_secs())
+    let refusal_streak = core.observations().refusal_streak();
+    refusal_streak.map_or(Readiness::Passed, |(reason, duration)| {
+        check_refusals(reason, duration.as_secs())
     })
 }
 
 /// Judges a node that has signed nothing in cosigning rounds for `seconds`.
-fn unsigned(reason: Refusal, seconds: u64) -> Readiness {
-    let because = |why| format!("has signed nothing for {seconds} s: {why}");
+fn check_refusals(reason: Refusal, seconds: u64) -> Readiness {
+    let message = |why| format!("has signed nothing for {seconds} s: {why}");
     match reason {
         // A busy node must not lose its traffic to others that are as busy.
         Refusal::Unspecified | Refusal::NotYet | Refusal::Behind => Readiness::Warning(
             Cause::SignsLate,
-            because("the entries reach its disk too late to sign them in time"),
+            message("the entries reach its disk too late to sign them in time"),
         ),
         Refusal::Mismatch => Readiness::Failed(
             Cause::OtherRoot,
-            because("its root differs from the one that it should sign"),
+            message("its root differs from the one that it should sign"),
         ),
         Refusal::Rewrite => Readiness::Failed(
             Cause::CosigningStopped,
-            because("its tree no longer begins with what it signed"),
+            message("its tree no longer begins with what it signed"),
         ),
         // The caller has found that the clock is right again, so the next request is signed.
         Refusal::Clock => Readiness::Passed,
-        Refusal::Stopped => Readiness::Failed(Cause::CosigningStopped, because("it has stopped")),
+        Refusal::Stopped => Readiness::Failed(Cause::CosigningStopped, message("it has stopped")),
     }
 }
 
 /// A node is ready only after another member has told it which builds may take part.
 fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (freeze, own) = (&core.disk.freeze, crate::build());
-    if freeze.admits(own).is_err() {
+    if freeze.check_build(own).is_err() {
         return Readiness::Warning(
             Cause::BuildExcluded,
             format!(
@@ -335,34 +336,34 @@ fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
         );
     }
     Readiness::failed_if(
-        status.members.nodes.len() > 1 && !freeze.is_heard(),
+        status.members.nodes.len() > 1 && !freeze.is_synced(),
         Cause::BuildUnconfirmed,
         "no other node has reported yet which builds may take part",
     )
 }
 
-fn address_of(core: &Core, status: &ReplicaStatus) -> Readiness {
+fn own_address(core: &Core, status: &ReplicaStatus) -> Readiness {
     // If it leads nevertheless, no other node can, and it is the only one that records.
-    let records = core.leads() && core.has_leader();
-    let unreached = !records && core.observed().is_unreached(core.uptime());
+    let is_recording = core.leads() && core.has_leader();
+    let is_unreachable = !is_recording && core.observations().is_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
     member.map_or(Readiness::Passed, |member| {
-        address(&core.whoami, member, unreached)
+        address(&core.whoami, member, is_unreachable)
     })
 }
 
 /// Other nodes and clients use the address in the member list, whatever this node's configuration says.
-fn address(own: &Whoami, member: &PeerNode, unreached: bool) -> Readiness {
+fn address(own: &Whoami, member: &PeerNode, is_unreachable: bool) -> Readiness {
     let peers = (own.peer_address.as_str(), member.peer_address.as_str());
     let api = (own.api_address.as_str(), member.api_address.as_str());
     let moved = [("peers", peers), ("api", api)].into_iter();
     let moved: Vec<String> = moved
-        .filter(|(_, (here, known))| here != known)
-        .map(|(door, (here, known))| {
-            format!("`{door}.advertise` is {here}, but the member list has {known}")
+        .filter(|(_, (configured, known))| configured != known)
+        .map(|(section, (configured, known))| {
+            format!("`{section}.advertise` is {configured}, but the member list has {known}")
         })
         .collect();
-    match (moved.is_empty(), unreached) {
+    match (moved.is_empty(), is_unreachable) {
         (true, false) => Readiness::Passed,
         (false, false) => Readiness::Warning(
             Cause::AddressChanged,
@@ -389,7 +390,7 @@ fn address(own: &Whoami, member: &PeerNode, unreached: bool) -> Readiness {
 /// When the first of this node's certificates expires, in Unix seconds.
 pub(crate) fn first_expiry(core: &Core) -> Option<u64> {
     let expiry = &core.metrics.certificate_expiry;
-    let known = CertificateUse::ALL.iter().map(|of| expiry.get(*of));
+    let known = CertificateUse::ALL.iter().map(|usage| expiry.get(*usage));
     known.filter(|expires| *expires > 0).min()
 }
 
@@ -406,15 +407,15 @@ fn certificates(core: &Core) -> Readiness {
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
-    let mut observed = core.observed();
-    let committed = observed
+    let mut observations = core.observations();
+    let committed = observations
         .committed()
         .max(status.committed.unwrap_or_default());
-    let since = observed.uncommitted.look(logged, committed, now);
+    let since = observations.uncommitted.update(logged, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
     let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
     Readiness::failed_if(
-        waited >= STALL,
+        waited >= STALL_LIMIT,
         Cause::Uncommitted,
         &format!(
             "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"
@@ -424,9 +425,9 @@ fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
 fn receipts(core: &Core) -> Readiness {
-    let since = core.observed().receipts.since();
+    let since = core.observations().receipts.since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
-    if waited <= WAIT {
+    if waited <= MAX_RECEIPT_WAIT {
         return Readiness::Passed;
     }
     let published = core.disk.checkpoints.newest_size().get();
@@ -442,15 +443,15 @@ fn receipts(core: &Core) -> Readiness {
 
 fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
     let now = core.uptime();
-    let observed = core.observed();
+    let observations = core.observations();
     let known = match status.leader {
         None => LeaderStatus::Unknown,
-        Some(_) if observed.is_led(now) => LeaderStatus::Proven,
+        Some(_) if observations.has_leader(now) => LeaderStatus::Proven,
         Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
-    let present = observed.present(voters, status.ordinal, now);
-    led(known, present, voters.len())
+    let present = observations.present(voters, status.ordinal, now);
+    check_leader_status(known, present, voters.len())
 }
 
 /// What this node knows about the leader.
@@ -464,7 +465,7 @@ enum LeaderStatus {
     Proven,
 }
 
-fn led(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
+fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
     let without_majority = voters > 0 && present <= voters / 2;
     match leader {
         LeaderStatus::Proven => Readiness::Passed,
@@ -483,8 +484,8 @@ fn led(leader: LeaderStatus, present: usize, voters: usize) -> Readiness {
 }
 
 fn read(core: &Core) -> Readiness {
-    let observed = core.observed();
-    let unconfirmed = observed.unconfirmed();
+    let observations = core.observations();
+    let unconfirmed = observations.unconfirmed();
     unconfirmed.map_or(Readiness::Passed, |why| {
         Readiness::Failed(Cause::Unconfirmed, why.to_owned())
     })
@@ -510,12 +511,12 @@ mod tests {
             check(NodeCheck::Store, Readiness::Passed),
             check(NodeCheck::Clock, warning),
         ];
-        assert!(passed(&checks));
+        assert!(all_passed(&checks));
         checks.push(check(
             NodeCheck::Leader,
             failed(Cause::NoLeader, "no leader is known"),
         ));
-        assert!(!passed(&checks));
+        assert!(!all_passed(&checks));
         assert_eq!(
             report(&checks),
             "[+]store ok\n[!]clock warning: 3600 s behind\n[-]leader failed: no leader is known\n"
@@ -541,10 +542,10 @@ mod tests {
                 failed(Cause::NoLeader, "no leader has shown lately that it leads"),
             ),
         ] {
-            assert_eq!(led(leader, present, 3), verdict);
+            assert_eq!(check_leader_status(leader, present, 3), verdict);
         }
         assert_eq!(
-            led(LeaderStatus::Unknown, 0, 0),
+            check_leader_status(LeaderStatus::Unknown, 0, 0),
             failed(Cause::NoLeader, "no leader is known")
         );
     }
@@ -565,14 +566,14 @@ mod tests {
 
     #[test]
     fn a_node_is_behind_when_entries_do_not_arrive() {
-        assert_eq!(behind(1_000, false), Readiness::Passed);
-        assert_eq!(behind(0, true), Readiness::Passed);
+        assert_eq!(check_lag(1_000, false), Readiness::Passed);
+        assert_eq!(check_lag(0, true), Readiness::Passed);
         assert_eq!(
-            behind(1, true),
+            check_lag(1, true),
             failed(Cause::Behind, "1 entries behind the leader")
         );
         assert_eq!(
-            behind(1_001, false),
+            check_lag(1_001, false),
             failed(Cause::Behind, "1001 entries behind the leader")
         );
     }
@@ -580,14 +581,14 @@ mod tests {
     #[test]
     fn a_slow_disk_takes_no_traffic_away() {
         assert!(matches!(
-            unsigned(Refusal::NotYet, 6),
+            check_refusals(Refusal::NotYet, 6),
             Readiness::Warning(..)
         ));
         assert!(matches!(
-            unsigned(Refusal::Mismatch, 6),
+            check_refusals(Refusal::Mismatch, 6),
             Readiness::Failed(..)
         ));
-        assert_eq!(unsigned(Refusal::Clock, 6), Readiness::Passed);
+        assert_eq!(check_refusals(Refusal::Clock, 6), Readiness::Passed);
     }
 
     #[test]

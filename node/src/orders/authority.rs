@@ -8,7 +8,7 @@ use note::{SignedNote, UnixSeconds, VerifierKey};
 use receipt::leaf::Role;
 use receipt::{Election, Header, Manifest, Order, OrderVerb};
 
-use super::{NotDone, OrderRefusal};
+use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::consensus::barrier;
 use crate::identity::whoami;
@@ -16,7 +16,7 @@ use crate::orders::administrators::{self, signed_by};
 
 /// An order is valid for at most this many seconds after it was signed. That is enough for a slow connection, and too
 /// short for a person who finds the order later.
-pub(super) const LONGEST: u64 = 300;
+pub(super) const MAX_AGE_SECONDS: u64 = 300;
 
 /// An order from an administrator.
 #[derive(Debug)]
@@ -33,10 +33,10 @@ pub(crate) struct SignedOrder {
 /// The order must be signed by an administrator in the newest state of the cluster. A node without contact to the
 /// cluster uses its own newest state, because it must still be possible to stop it in an orderly way. The answer then
 /// tells the administrator so.
-pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, NotDone> {
-    let (order, note) = read_in_time(core, bytes)?;
-    let confirmed = barrier::pass(core).await;
-    let unconfirmed_for = |_cut_off| core.observed().unconfirmed_for(core.uptime());
+pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
+    let (order, note) = read_unexpired(core, bytes)?;
+    let confirmed = barrier::wait(core).await;
+    let unconfirmed_for = |_cut_off| core.observations().unconfirmed_for(core.uptime());
     let unconfirmed = confirmed.err().map(unconfirmed_for);
     let signed = note.clone();
     let signed = core.read(move |_, view| administrators::have_signed(view, &signed));
@@ -46,7 +46,7 @@ pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrde
     let text = *note.text_hash().as_bytes();
     if !core
         .orders
-        .first_time(text, order.until, core.clock.seconds())
+        .insert_new(text, order.until, core.clock.seconds())
     {
         let what = "this order was given before";
         let advice = "check the cluster's status and give a new one";
@@ -62,7 +62,7 @@ pub(crate) async fn examine(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrde
 /// Checks the order to found a cluster of the members with this hash. Only the manifest can be used for the check,
 /// because there is no log yet that lists administrators. The order has no time limit: it names data directories that
 /// were created for this cluster and can start only once. So a wrong clock cannot prevent the start.
-pub(crate) fn examine_founding(
+pub(crate) fn verify_founding(
     core: &Core,
     bytes: &[u8],
     manifest: &Manifest,
@@ -90,11 +90,11 @@ pub(crate) fn examine_founding(
 /// Checks the order to found the successor of a log again, after that log's leaves were imported. The manifest may name
 /// an administrator whom the imported leaves have revoked or replaced. In that case the log does not continue until
 /// another administrator has given the same order.
-pub(crate) async fn examine_succession(
+pub(crate) async fn verify_succession(
     core: &Arc<Core>,
     bytes: &[u8],
     manifest: &Manifest,
-) -> Result<(), NotDone> {
+) -> Result<(), OrderError> {
     let (_, note) = read(core, bytes)?;
     let admins: Vec<VerifierKey> = manifest.keys_of(Role::Admin).cloned().collect();
     let remaining = core.read(move |_, view| {
@@ -119,12 +119,12 @@ pub(crate) async fn examine_succession(
 
 /// Checks the order by which this node's empty directory was added. Only the versions that came with the order can be
 /// used, because the node has no state yet, only the pinned fingerprint.
-pub(crate) fn examine_join(
+pub(crate) fn verify_join(
     core: &Core,
     bytes: &[u8],
     election: &Election,
 ) -> Result<(), OrderRefusal> {
-    let (order, note) = read_in_time(core, bytes)?;
+    let (order, note) = read_unexpired(core, bytes)?;
     let OrderVerb::Add {
         ordinal,
         incarnation,
@@ -162,7 +162,7 @@ pub(crate) fn examine_join(
             "sign with an administrator's key that the manifest names, and run `add` again",
         ));
     }
-    whoami::check_own_line(&core.whoami, &core.disk.public, manifest).map_err(|error| {
+    whoami::check_node_line(&core.whoami, &core.disk.public, manifest).map_err(|error| {
         OrderRefusal::new(
             "no_line",
             error.to_string(),
@@ -172,9 +172,9 @@ pub(crate) fn examine_join(
 }
 
 /// Reads an order of this election that has not expired.
-fn read_in_time(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
+fn read_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let (order, note) = read(core, bytes)?;
-    in_time(order.until, core.clock.seconds())?;
+    check_expiry(order.until, core.clock.seconds())?;
     Ok((order, note))
 }
 
@@ -182,7 +182,7 @@ fn read_in_time(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderR
 fn read(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let note = SignedNote::parse(bytes).map_err(|error| malformed(error.to_string()))?;
     let order = Order::parse(note.text()).map_err(|error| malformed(error.to_string()))?;
-    of_this_election(core, &order.header)?;
+    check_election(core, &order.header)?;
     Ok((order, note))
 }
 
@@ -194,7 +194,7 @@ pub(super) fn malformed(what: String) -> OrderRefusal {
     )
 }
 
-pub(super) fn of_this_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
+pub(super) fn check_election(core: &Core, header: &Header) -> Result<(), OrderRefusal> {
     let election = header.election.to_string();
     if header.genesis != Some(core.whoami.genesis) || election != core.whoami.election {
         return Err(OrderRefusal::new(
@@ -209,10 +209,10 @@ pub(super) fn of_this_election(core: &Core, header: &Header) -> Result<(), Order
     Ok(())
 }
 
-fn in_time(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
-    let left = until.get().checked_sub(now.get());
-    match left {
-        Some(left) if left <= LONGEST => Ok(()),
+fn check_expiry(until: UnixSeconds, now: UnixSeconds) -> Result<(), OrderRefusal> {
+    let remaining = until.get().checked_sub(now.get());
+    match remaining {
+        Some(remaining) if remaining <= MAX_AGE_SECONDS => Ok(()),
         Some(_) | None => Err(OrderRefusal::new(
             "out_of_time",
             format!("the order is valid until {until}, and this node's clock shows {now}"),
@@ -243,7 +243,11 @@ mod tests {
             (400, 100, true),
             (401, 100, false),
         ] {
-            assert_eq!(in_time(at(until), at(now)).is_ok(), holds, "{until} {now}");
+            assert_eq!(
+                check_expiry(at(until), at(now)).is_ok(),
+                holds,
+                "{until} {now}"
+            );
         }
     }
 }

@@ -16,14 +16,14 @@ use crate::process::{blocking, lock};
 
 /// The newest freeze, if there is one.
 #[derive(Debug)]
-pub(crate) struct KeptFreeze {
+pub(crate) struct StoredFreeze {
     /// Locked during a write. Readers need only `newest`.
     file: Mutex<DurableFile>,
     newest: Mutex<Option<SignedFreeze>>,
     /// Whether another member has sent its freeze in this run.
-    heard: AtomicBool,
+    is_synced: AtomicBool,
     /// Whether the node was ready in this run.
-    served: AtomicBool,
+    was_ready: AtomicBool,
 }
 
 /// A freeze with the bytes that its administrator signed.
@@ -42,10 +42,10 @@ impl SignedFreeze {
     }
 }
 
-impl KeptFreeze {
+impl StoredFreeze {
     /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, StartError> {
-        let kept =
+        let stored =
             match file.read_sealed()? {
                 None => None,
                 Some(text) => Some(SignedFreeze::parse(text.as_bytes()).map_err(|why| {
@@ -57,34 +57,34 @@ impl KeptFreeze {
             };
         Ok(Self {
             file: Mutex::new(file),
-            newest: Mutex::new(kept),
-            heard: AtomicBool::new(false),
-            served: AtomicBool::new(false),
+            newest: Mutex::new(stored),
+            is_synced: AtomicBool::new(false),
+            was_ready: AtomicBool::new(false),
         })
     }
 
     /// Records that another member has sent its freeze, or that there was no cluster before this run.
-    pub(crate) fn note_heard(&self) {
-        self.heard.store(true, Ordering::Release);
+    pub(crate) fn mark_synced(&self) {
+        self.is_synced.store(true, Ordering::Release);
     }
 
     /// Whether another member has sent its freeze, or none was needed.
-    pub(crate) fn is_heard(&self) -> bool {
-        self.heard.load(Ordering::Acquire)
+    pub(crate) fn is_synced(&self) -> bool {
+        self.is_synced.load(Ordering::Acquire)
     }
 
     /// Records that the node is ready.
-    pub(crate) fn note_ready(&self) {
-        self.served.store(true, Ordering::Release);
+    pub(crate) fn mark_ready(&self) {
+        self.was_ready.store(true, Ordering::Release);
     }
 
     /// Whether the node was ready in this run.
     pub(crate) fn was_ready(&self) -> bool {
-        self.served.load(Ordering::Acquire)
+        self.was_ready.load(Ordering::Acquire)
     }
 
     /// Returns an error if this build may not take part.
-    pub(crate) fn admits(&self, build: &str) -> Result<(), StartError> {
+    pub(crate) fn check_build(&self, build: &str) -> Result<(), StartError> {
         match &*lock(&self.newest) {
             Some(SignedFreeze { freeze, .. }) if !freeze.builds.allow(build) => {
                 let names = freeze.builds.names().map(ToOwned::to_owned);
@@ -100,30 +100,32 @@ impl KeptFreeze {
     /// The newest freeze as it was signed; empty if there never was one.
     pub(crate) fn bytes(&self) -> Vec<u8> {
         let newest = lock(&self.newest);
-        let note = newest.as_ref().map(|kept| kept.note.bytes().to_vec());
+        let note = newest.as_ref().map(|stored| stored.note.bytes().to_vec());
         note.unwrap_or_default()
     }
 
     /// The names of the builds that may take part; empty if every build may.
     pub(crate) fn allowed(&self) -> Vec<String> {
         let newest = lock(&self.newest);
-        let builds = newest.iter().flat_map(|kept| kept.freeze.builds.names());
+        let builds = newest
+            .iter()
+            .flat_map(|stored| stored.freeze.builds.names());
         builds.map(ToOwned::to_owned).collect()
     }
 
     /// Whether this freeze would replace the known one.
-    pub(crate) fn is_news(&self, freeze: &BuildFreeze) -> bool {
+    pub(crate) fn is_new(&self, freeze: &BuildFreeze) -> bool {
         let newest = lock(&self.newest);
         newest
             .as_ref()
-            .is_none_or(|kept| freeze.replaces(&kept.freeze))
+            .is_none_or(|stored| freeze.replaces(&stored.freeze))
     }
 
     /// Saves a freeze if it replaces the known one.
-    pub(crate) fn keep(&self, signed: SignedFreeze) -> Result<(), store::Error> {
+    pub(crate) fn save(&self, signed: SignedFreeze) -> Result<(), store::Error> {
         blocking::in_place(|| {
             let file = lock(&self.file);
-            if self.is_news(&signed.freeze) {
+            if self.is_new(&signed.freeze) {
                 file.replace_sealed(&String::from_utf8_lossy(signed.note.bytes()))?;
                 *lock(&self.newest) = Some(signed);
             }
@@ -156,23 +158,23 @@ mod tests {
     #[test]
     fn the_newest_freeze_says_who_may_take_part() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || KeptFreeze::open(DurableFile::new(folder.path().join("freeze"))).unwrap();
-        let kept = open();
-        assert!(kept.bytes().is_empty() && kept.allowed().is_empty());
-        kept.admits("anything").unwrap();
+        let open = || StoredFreeze::open(DurableFile::new(folder.path().join("freeze"))).unwrap();
+        let stored = open();
+        assert!(stored.bytes().is_empty() && stored.allowed().is_empty());
+        stored.check_build("anything").unwrap();
 
-        kept.keep(signed(100, "1.0.0")).unwrap();
+        stored.save(signed(100, "1.0.0")).unwrap();
         assert_eq!(open().allowed(), ["1.0.0"]);
-        open().admits("1.0.0").unwrap();
-        let refused = open().admits("1.0.1").unwrap_err();
+        open().check_build("1.0.0").unwrap();
+        let refused = open().check_build("1.0.1").unwrap_err();
         assert_eq!(refused.exit_code(), 78);
         assert!(refused.to_string().contains("frozen at 1.0.0"), "{refused}");
 
-        kept.keep(signed(101, "1.0.0,1.0.1")).unwrap();
+        stored.save(signed(101, "1.0.0,1.0.1")).unwrap();
         // An older freeze that arrives late changes nothing.
-        kept.keep(signed(99, "1.0.0")).unwrap();
-        open().admits("1.0.1").unwrap();
-        kept.keep(signed(102, "*")).unwrap();
-        open().admits("anything").unwrap();
+        stored.save(signed(99, "1.0.0")).unwrap();
+        open().check_build("1.0.1").unwrap();
+        stored.save(signed(102, "*")).unwrap();
+        open().check_build("anything").unwrap();
     }
 }

@@ -5,36 +5,36 @@ use std::sync::Arc;
 use ledger::{Fault, Tables, View};
 use tonic::Status;
 
-use super::authority::{LONGEST, malformed, no_authority, of_this_election};
-use super::{NotDone, OrderRefusal};
+use super::authority::{MAX_AGE_SECONDS, check_election, malformed, no_authority};
+use super::{OrderError, OrderRefusal};
 use crate::Core;
 use crate::orders::administrators;
 use crate::orders::build_freeze::SignedFreeze;
 
 /// Accepts an administrator's freeze. A node refuses a freeze that excludes its own build, because the administrator
 /// has probably given a wrong name.
-pub(crate) async fn obey(core: &Arc<Core>, bytes: &[u8]) -> Result<(), NotDone> {
-    let signed = examine(core, bytes)?;
+pub(crate) async fn execute(core: &Arc<Core>, bytes: &[u8]) -> Result<(), OrderError> {
+    let signed = verify(core, bytes)?;
     let note = signed.note.clone();
-    let ordered = core.read(move |_, view| administrators::have_signed(view, &note));
-    if !ordered.await? {
+    let is_authorized = core.read(move |_, view| administrators::have_signed(view, &note));
+    if !is_authorized.await? {
         return Err(no_authority().into());
     }
     tracing::info!(builds = %signed.freeze.builds, "an administrator has set which builds may take part");
-    if let Err(error) = core.disk.freeze.keep(signed) {
-        core.disk_failed(&error);
+    if let Err(error) = core.disk.freeze.save(signed) {
+        core.fail_on_disk_error(&error);
         let what = "the freeze could not be saved on this node's disk";
         return Err(Status::internal(what).into());
     }
     Ok(())
 }
 
-fn examine(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
+fn verify(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
     let signed = SignedFreeze::parse(bytes).map_err(malformed)?;
     let header = &signed.freeze.header;
-    of_this_election(core, header)?;
+    check_election(core, header)?;
     let now = core.clock.seconds();
-    if header.time.get().abs_diff(now.get()) > LONGEST {
+    if header.time.get().abs_diff(now.get()) > MAX_AGE_SECONDS {
         return Err(OrderRefusal::new(
             "out_of_time",
             format!(
@@ -52,7 +52,7 @@ fn examine(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
             "use the name of the build from `tally cluster status`",
         ));
     }
-    if !core.disk.freeze.is_news(&signed.freeze) {
+    if !core.disk.freeze.is_new(&signed.freeze) {
         return Err(OrderRefusal::new(
             "overtaken",
             "a later freeze is already active",
@@ -63,7 +63,7 @@ fn examine(core: &Core, bytes: &[u8]) -> Result<SignedFreeze, OrderRefusal> {
 }
 
 /// Saves a freeze from another node. If it excludes this build, a node that was not ready yet ends.
-pub(crate) fn hear<T: Tables>(
+pub(crate) fn receive<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     from: u64,
@@ -74,26 +74,26 @@ pub(crate) fn hear<T: Tables>(
             tracing::warn!(peer = from, "a peer's freeze is not valid");
             return Ok(());
         };
-        if core.disk.freeze.is_news(&signed.freeze) {
+        if core.disk.freeze.is_new(&signed.freeze) {
             // Without a state, the administrators' keys are unknown. The other node will send the freeze again.
-            if of_this_election(core, &signed.freeze.header).is_err()
+            if check_election(core, &signed.freeze.header).is_err()
                 || !administrators::have_signed(view, &signed.note)?
             {
                 return Ok(());
             }
-            keep(core, signed);
+            save(core, signed);
         }
     }
-    core.disk.freeze.note_heard();
+    core.disk.freeze.mark_synced();
     Ok(())
 }
 
-fn keep(core: &Core, signed: SignedFreeze) {
+fn save(core: &Core, signed: SignedFreeze) {
     let freeze = &core.disk.freeze;
-    if let Err(error) = freeze.keep(signed) {
-        core.disk_failed(&error);
+    if let Err(error) = freeze.save(signed) {
+        core.fail_on_disk_error(&error);
     }
-    match freeze.admits(crate::build()) {
+    match freeze.check_build(crate::build()) {
         Err(reason) if freeze.was_ready() => {
             tracing::warn!(%reason, "this node keeps running but cannot start again");
         }

@@ -11,14 +11,14 @@ use super::rules::ManifestMembers;
 use crate::Core;
 
 /// Adds a member, gives votes to exactly the named members, or removes a member. The change is based on the membership
-/// at log position `expects`. A majority has confirmed `lines`.
+/// at log position `expects`. A majority has confirmed `manifest`.
 pub(crate) async fn change(
     core: &Core,
-    lines: &ManifestMembers,
+    manifest: &ManifestMembers,
     expects: u64,
     verb: &OrderVerb,
 ) -> Result<(), OrderRefusal> {
-    let (replica, leader) = (&core.replica, members_of(core, Some(lines)));
+    let (replica, leader) = (&core.replica, cluster_status(core, Some(manifest)));
     let changed = match verb {
         OrderVerb::Add {
             ordinal,
@@ -27,7 +27,7 @@ pub(crate) async fn change(
             api_address,
         } => {
             let node = PeerNode {
-                name: lines.joining(*ordinal)?.id.to_string(),
+                name: manifest.check_join(*ordinal)?.id.to_string(),
                 peer_address: peer_address.clone(),
                 api_address: api_address.clone(),
                 incarnation: incarnation.clone(),
@@ -35,12 +35,12 @@ pub(crate) async fn change(
             replica.add_learner(expects, *ordinal, node).await
         }
         OrderVerb::Voters(voters) => {
-            lines.voters(voters, &leader)?;
+            manifest.check_voters(voters, &leader)?;
             let voters = voters.clone();
             replica.change_voters(expects, voters, Former::Leaves).await
         }
         OrderVerb::Leave(ordinal) => {
-            lines.leaving(*ordinal, &leader)?;
+            manifest.check_leave(*ordinal, &leader)?;
             replica.remove_learner(expects, *ordinal).await
         }
         OrderVerb::Found(_)
@@ -49,11 +49,11 @@ pub(crate) async fn change(
         | OrderVerb::ResumeCosigning(_)
         | OrderVerb::Transfer(_) => Ok(()),
     };
-    changed.map_err(|error| not_done(core, &error))
+    changed.map_err(|error| order_refusal(core, &error))
 }
 
 /// Converts an error of consensus into the answer to an order.
-pub(crate) fn not_done(core: &Core, error: &replica::Error) -> OrderRefusal {
+pub(crate) fn order_refusal(core: &Core, error: &replica::Error) -> OrderRefusal {
     let (code, advice) = match error {
         replica::Error::Overtaken { .. } => (
             "overtaken",
@@ -70,19 +70,19 @@ pub(crate) fn not_done(core: &Core, error: &replica::Error) -> OrderRefusal {
     // If two administrators give an order at the same time, the second one learns what the first has changed.
     let mut what = error.to_string();
     if code == "overtaken" {
-        let members = in_words(&members_of(core, None));
+        let members = describe_members(&cluster_status(core, None));
         what = format!("{what}; {members}");
     }
     OrderRefusal::new(code, what, advice)
 }
 
-fn in_words(leader: &NodeStatus) -> String {
-    let named = |voting: bool| {
+fn describe_members(leader: &NodeStatus) -> String {
+    let names_of = |voting: bool| {
         let members = leader.members.iter().filter(|it| it.voter == voting);
         let names: Vec<&str> = members.map(|member| member.name.as_str()).collect();
         names.join(", ")
     };
-    let (voters, others) = (named(true), named(false));
+    let (voters, others) = (names_of(true), names_of(false));
     if others.is_empty() {
         format!("now {voters} vote")
     } else {
@@ -90,8 +90,8 @@ fn in_words(leader: &NodeStatus) -> String {
     }
 }
 
-/// The members and their progress, according to consensus. `lines` adds the manifest's entries.
-pub(crate) fn members_of(core: &Core, lines: Option<&ManifestMembers>) -> NodeStatus {
+/// The members and their progress, according to consensus. `manifest` adds the manifest's entries.
+pub(crate) fn cluster_status(core: &Core, manifest: Option<&ManifestMembers>) -> NodeStatus {
     let status = core.replica.status();
     NodeStatus {
         ordinal: status.ordinal,
@@ -100,7 +100,7 @@ pub(crate) fn members_of(core: &Core, lines: Option<&ManifestMembers>) -> NodeSt
         term: status.term,
         last_log_index: status.last_log.unwrap_or_default(),
         committed_index: status.committed.unwrap_or_default(),
-        members: members(core, &status, lines),
+        members: members(core, &status, manifest),
         membership_index: status.membership_index.unwrap_or_default(),
         joint: status.joint,
         moves_voters: true,
@@ -108,7 +108,7 @@ pub(crate) fn members_of(core: &Core, lines: Option<&ManifestMembers>) -> NodeSt
     }
 }
 
-fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>) -> Vec<Member> {
+fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMembers>) -> Vec<Member> {
     if status.members.nodes.is_empty() {
         return vec![Member {
             ordinal: core.whoami.ordinal,
@@ -118,7 +118,7 @@ fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>)
             ..Member::default()
         }];
     }
-    let (observed, links) = (core.observed(), core.replica.links());
+    let (observations, links) = (core.observations(), core.replica.links());
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
         name: node.name.clone(),
@@ -127,8 +127,10 @@ fn members(core: &Core, status: &ReplicaStatus, lines: Option<&ManifestMembers>)
         voter: status.members.voters.contains(ordinal),
         matched_index: status.matched.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
-        line: lines.map_or("", |lines| lines.word(*ordinal)).to_owned(),
-        excluded: observed.is_excluded(*ordinal),
+        line: manifest
+            .map_or("", |manifest| manifest.line_kind(*ordinal))
+            .to_owned(),
+        excluded: observations.is_excluded(*ordinal),
         unreached: links.fails(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
             && links.is_ignored(*ordinal)

@@ -42,15 +42,15 @@ impl OrderRefusal {
 
 /// Why an administrator's order was not carried out.
 #[derive(Debug, derive_more::From)]
-pub(crate) enum NotDone {
+pub(crate) enum OrderError {
     /// The order was refused. This is an ordinary answer.
     #[from]
-    Disobeyed(OrderRefusal),
+    Refused(OrderRefusal),
     /// This node cannot carry it out.
     Failed(Status),
 }
 
-impl<E> From<E> for NotDone
+impl<E> From<E> for OrderError
 where
     Status: From<E>,
 {

@@ -26,17 +26,17 @@ pub(crate) enum NextLevel {
 
 /// Whether the members support a higher level than `current`.
 pub(crate) fn next(core: &Core, current: RuleLevel) -> NextLevel {
-    let others = core.others();
+    let others = core.other_members();
     let (level, since) = {
-        let mut observed = core.observed();
-        observed.common_level(others.iter().map(|(peer, _)| *peer), core.uptime())
+        let mut observations = core.observations();
+        observations.common_level(others.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
         NextLevel::Unknown
     } else if core.disk.freeze.allowed().len() > 1 {
         NextLevel::Upgrading
     } else {
-        NextLevel::In(level, core.way_back.saturating_sub(since))
+        NextLevel::In(level, core.rollback_window.saturating_sub(since))
     }
 }
 
@@ -50,21 +50,21 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         < current.get()
     {
         let required = blocking::in_place(|| core.disk.directory.require_rule_level(current.get()));
-        required.unwrap_or_else(|error| core.disk_failed(&error));
+        required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
     let NextLevel::In(level, Duration::ZERO) = next(core, current) else {
         return Ok(());
     };
-    let others = core.others().into_iter().map(|(peer, _)| peer);
-    if !core.observed().said_level_just_now(others, core.uptime()) {
+    let others = core.other_members().into_iter().map(|(peer, _)| peer);
+    if !core.observations().has_fresh_levels(others, core.uptime()) {
         return Ok(());
     }
     let own = Some(core.whoami.ordinal);
     if core.replica.read_status(|status| status.leader != own) || !core.has_begun()? {
         return Ok(());
     }
-    let nothing = Command::note(core.stamp(), Vec::new());
-    match core.replica.propose_raising(nothing, level).await {
+    let empty_note = Command::note(core.command_time(), Vec::new());
+    match core.replica.propose_raising(empty_note, level).await {
         // The ledger refuses the empty note, but the entry still raises the level.
         Ok(_refused) => tracing::info!(%level, "the rule level was raised"),
         Err(error) => tracing::debug!(%error, "the rule level was not raised"),

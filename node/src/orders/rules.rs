@@ -17,28 +17,28 @@ use super::OrderRefusal;
 #[derive(Debug)]
 pub(crate) struct ManifestMembers {
     manifest: Manifest,
-    left: BTreeSet<u64>,
+    departed: BTreeSet<u64>,
 }
 
 impl ManifestMembers {
     /// Reads the manifests in the log; `None` before the first manifest.
-    pub(crate) fn of<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
+    pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let mut versions = Vec::new();
         for version in view.manifests()? {
             versions.extend(view.manifest_at(version.index.size_with())?);
         }
-        Ok(Self::after(versions))
+        Ok(Self::from_versions(versions))
     }
 
-    fn after(versions: Vec<Manifest>) -> Option<Self> {
-        let (mut here, mut left) = (BTreeSet::new(), BTreeSet::new());
+    fn from_versions(versions: Vec<Manifest>) -> Option<Self> {
+        let (mut current, mut departed) = (BTreeSet::new(), BTreeSet::new());
         for manifest in &versions {
-            let named = ordinals(manifest);
-            left.extend(here.difference(&named).copied());
-            here = named;
+            let listed = ordinals(manifest);
+            departed.extend(current.difference(&listed).copied());
+            current = listed;
         }
         let manifest = versions.into_iter().next_back()?;
-        Some(Self { manifest, left })
+        Some(Self { manifest, departed })
     }
 
     /// The active version.
@@ -47,11 +47,11 @@ impl ManifestMembers {
     }
 
     /// The kind of line that the manifest has for an ordinal: `node`, `spare` or none.
-    pub(crate) fn word(&self, ordinal: u64) -> &'static str {
-        let among = |lines: &[NodeLine]| lines.iter().any(|line| line.ordinal == ordinal);
-        if among(&self.manifest.nodes) {
+    pub(crate) fn line_kind(&self, ordinal: u64) -> &'static str {
+        let has_line = |lines: &[NodeLine]| lines.iter().any(|line| line.ordinal == ordinal);
+        if has_line(&self.manifest.nodes) {
             "node"
-        } else if among(&self.manifest.spares) {
+        } else if has_line(&self.manifest.spares) {
             "spare"
         } else {
             ""
@@ -59,8 +59,8 @@ impl ManifestMembers {
     }
 
     /// The line of a node that may join.
-    pub(crate) fn joining(&self, ordinal: u64) -> Result<&NodeLine, OrderRefusal> {
-        self.check_stayed(ordinal)?;
+    pub(crate) fn check_join(&self, ordinal: u64) -> Result<&NodeLine, OrderRefusal> {
+        self.check_not_departed(ordinal)?;
         let mut lines = self.manifest.nodes.iter().chain(&self.manifest.spares);
         lines
             .find(|line| line.ordinal == ordinal)
@@ -68,15 +68,15 @@ impl ManifestMembers {
     }
 
     /// Checks whether exactly these nodes may vote from now on.
-    pub(crate) fn voters(
+    pub(crate) fn check_voters(
         &self,
         voters: &BTreeSet<u64>,
         leader: &NodeStatus,
     ) -> Result<(), OrderRefusal> {
-        let now = members::voters(leader);
+        let current_voters = members::voters(leader);
         for voter in voters {
-            self.check_stayed(*voter)?;
-            if self.word(*voter) != "node" {
+            self.check_not_departed(*voter)?;
+            if self.line_kind(*voter) != "node" {
                 return Err(OrderRefusal::new(
                     "no_node_line",
                     format!(
@@ -87,20 +87,20 @@ impl ManifestMembers {
                 ));
             }
         }
-        let mut dropped = now.difference(voters);
-        if let Some(kept) = dropped.find(|voter| self.word(**voter) == "node") {
+        let mut dropped = current_voters.difference(voters);
+        if let Some(needed) = dropped.find(|voter| self.line_kind(**voter) == "node") {
             return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
-                    "node {kept} has a node line in manifest version {}: receipts count it, so it \
+                    "node {needed} has a node line in manifest version {}: receipts count it, so it \
                      keeps its vote",
                     self.version()
                 ),
                 "replace it with a spare, or bring a version without it into the log first",
             ));
         }
-        for voter in voters.difference(&now) {
-            caught_up(*voter, leader)?;
+        for voter in voters.difference(&current_voters) {
+            check_caught_up(*voter, leader)?;
         }
         if !majority_answers(leader, voters) {
             return Err(OrderRefusal::new(
@@ -113,7 +113,11 @@ impl ManifestMembers {
     }
 
     /// Checks whether a node without a vote may be removed.
-    pub(crate) fn leaving(&self, ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
+    pub(crate) fn check_leave(
+        &self,
+        ordinal: u64,
+        leader: &NodeStatus,
+    ) -> Result<(), OrderRefusal> {
         if members::voters(leader).contains(&ordinal) {
             return Err(OrderRefusal::new(
                 "votes",
@@ -121,7 +125,7 @@ impl ManifestMembers {
                 "set the voters without it first",
             ));
         }
-        if !self.word(ordinal).is_empty() {
+        if !self.line_kind(ordinal).is_empty() {
             return Err(OrderRefusal::new(
                 "still_named",
                 format!(
@@ -134,8 +138,8 @@ impl ManifestMembers {
         Ok(())
     }
 
-    fn check_stayed(&self, ordinal: u64) -> Result<(), OrderRefusal> {
-        if self.left.contains(&ordinal) {
+    fn check_not_departed(&self, ordinal: u64) -> Result<(), OrderRefusal> {
+        if self.departed.contains(&ordinal) {
             return Err(OrderRefusal::new(
                 "has_left",
                 format!("node {ordinal} has left; an ordinal is never used again"),
@@ -163,7 +167,7 @@ fn ordinals(manifest: &Manifest) -> BTreeSet<u64> {
 }
 
 /// Checks whether a member is close enough behind the leader to vote or lead.
-pub(crate) fn caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
+pub(crate) fn check_caught_up(ordinal: u64, leader: &NodeStatus) -> Result<(), OrderRefusal> {
     let Some(member) = members::member(leader, ordinal) else {
         return Err(OrderRefusal::new(
             "no_member",
@@ -217,7 +221,7 @@ mod tests {
         let mut new = second.nodes.pop().unwrap();
         new.ordinal = 4;
         second.nodes.push(new);
-        ManifestMembers::after(vec![first, second]).unwrap()
+        ManifestMembers::from_versions(vec![first, second]).unwrap()
     }
 
     fn code(result: Result<(), OrderRefusal>) -> &'static str {
@@ -228,11 +232,14 @@ mod tests {
     fn voters_move_towards_the_node_lines_and_not_away() {
         let status = led(&[1, 2, 3], &[(2, 1_000, 0), (3, 0, 9_000), (4, 900, 0)]);
         let lines = swapped();
-        assert_eq!(code(lines.voters(&[1, 2, 4].into(), &status)), "");
-        assert_eq!(code(lines.voters(&[1, 2].into(), &status)), "");
-        let kept = ManifestMembers::after(vec![Fixture::small().content]).unwrap();
-        assert_eq!(code(kept.voters(&[1, 2].into(), &status)), "still_counts");
-        let stranger = kept.voters(&[1, 2, 3, 4].into(), &status);
+        assert_eq!(code(lines.check_voters(&[1, 2, 4].into(), &status)), "");
+        assert_eq!(code(lines.check_voters(&[1, 2].into(), &status)), "");
+        let original = ManifestMembers::from_versions(vec![Fixture::small().content]).unwrap();
+        assert_eq!(
+            code(original.check_voters(&[1, 2].into(), &status)),
+            "still_counts"
+        );
+        let stranger = original.check_voters(&[1, 2, 3, 4].into(), &status);
         assert_eq!(code(stranger), "no_node_line");
     }
 
@@ -240,33 +247,37 @@ mod tests {
     fn a_vote_is_for_who_has_caught_up_and_answers() {
         let lines = swapped();
         let voters = [1, 2, 4].into();
-        let vote = |four| code(lines.voters(&voters, &led(&[1, 2, 3], &[(2, 1_000, 0), four])));
+        let vote =
+            |four| code(lines.check_voters(&voters, &led(&[1, 2, 3], &[(2, 1_000, 0), four])));
         assert_eq!(vote((4, 749, 0)), "not_caught_up");
         assert_eq!(vote((4, 1_000, 1_001)), "not_caught_up");
         assert_eq!(vote((4, 750, 1_000)), "");
         let two_silent = led(&[1, 2, 4], &[(2, 1_000, 5_000), (4, 1_000, 5_000)]);
-        assert_eq!(code(lines.voters(&voters, &two_silent)), "no_majority");
+        assert_eq!(
+            code(lines.check_voters(&voters, &two_silent)),
+            "no_majority"
+        );
     }
 
     #[test]
     fn joining_refuses_a_node_that_has_left() {
         let lines = swapped();
-        assert_eq!(lines.joining(3).unwrap_err().code, "has_left");
-        assert_eq!(lines.joining(9).unwrap_err().code, "no_line");
-        assert_eq!(lines.joining(4).unwrap().ordinal, 4);
+        assert_eq!(lines.check_join(3).unwrap_err().code, "has_left");
+        assert_eq!(lines.check_join(9).unwrap_err().code, "no_line");
+        assert_eq!(lines.check_join(4).unwrap().ordinal, 4);
         let first = Fixture::small().content;
         let mut without = first.clone();
         without.nodes.pop();
-        let back = ManifestMembers::after(vec![first.clone(), without, first]).unwrap();
-        assert_eq!(back.joining(3).unwrap_err().code, "has_left");
+        let back = ManifestMembers::from_versions(vec![first.clone(), without, first]).unwrap();
+        assert_eq!(back.check_join(3).unwrap_err().code, "has_left");
     }
 
     #[test]
     fn only_who_neither_votes_nor_is_named_is_taken_out() {
         let lines = swapped();
         let status = led(&[1, 2], &[(2, 0, 0), (3, 0, 0)]);
-        assert_eq!(code(lines.leaving(2, &status)), "votes");
-        assert_eq!(code(lines.leaving(4, &status)), "still_named");
-        assert_eq!(code(lines.leaving(3, &status)), "");
+        assert_eq!(code(lines.check_leave(2, &status)), "votes");
+        assert_eq!(code(lines.check_leave(4, &status)), "still_named");
+        assert_eq!(code(lines.check_leave(3, &status)), "");
     }
 }

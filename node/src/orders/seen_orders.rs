@@ -12,12 +12,12 @@ use crate::process::lock;
 pub(crate) struct SeenOrders {
     orders: Mutex<BTreeMap<[u8; 32], UnixSeconds>>,
     /// Locked while an order is carried out, or while the leader changes the voters by itself.
-    pub(crate) obeying: tokio::sync::Mutex<()>,
+    pub(crate) execution_lock: tokio::sync::Mutex<()>,
 }
 
 impl SeenOrders {
     /// Records an order by the hash of its text. Returns whether it is new.
-    pub(crate) fn first_time(&self, text: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
+    pub(crate) fn insert_new(&self, text: [u8; 32], until: UnixSeconds, now: UnixSeconds) -> bool {
         let mut orders = lock(&self.orders);
         orders.retain(|_, until| *until >= now);
         orders.insert(text, until).is_none()
@@ -32,9 +32,9 @@ mod tests {
     fn an_order_is_new_once_and_forgotten_when_it_has_run_out() {
         let at = UnixSeconds::new;
         let seen = SeenOrders::default();
-        assert!(seen.first_time([1; 32], at(10), at(5)));
-        assert!(!seen.first_time([1; 32], at(10), at(10)));
-        assert!(seen.first_time([2; 32], at(20), at(11)));
+        assert!(seen.insert_new([1; 32], at(10), at(5)));
+        assert!(!seen.insert_new([1; 32], at(10), at(10)));
+        assert!(seen.insert_new([2; 32], at(20), at(11)));
         assert_eq!(seen.orders.lock().unwrap().len(), 1);
     }
 }

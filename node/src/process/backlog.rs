@@ -14,7 +14,7 @@ pub(crate) struct Backlog {
 impl Backlog {
     /// Compares both counts. Returns since when `wanted` has been ahead of `done` without any progress; `None` if
     /// nothing waits. `now` is the time since any fixed instant.
-    pub(crate) fn look(&mut self, wanted: u64, done: u64, now: Duration) -> Option<Duration> {
+    pub(crate) fn update(&mut self, wanted: u64, done: u64, now: Duration) -> Option<Duration> {
         let progress = done != self.done;
         self.done = done;
         self.since = if wanted <= done {
@@ -53,7 +53,11 @@ mod tests {
             (190, 190, 96, None),
             (191, 190, 500, Some(500)),
         ] {
-            assert_eq!(backlog.look(wanted, done, at(now)), since.map(at), "{now}");
+            assert_eq!(
+                backlog.update(wanted, done, at(now)),
+                since.map(at),
+                "{now}"
+            );
         }
         assert_eq!(backlog.since(), Some(at(500)));
     }

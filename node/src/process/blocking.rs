@@ -8,19 +8,19 @@ use tokio::sync::oneshot;
 
 /// The work panicked, or the node is shutting down.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct CutShort;
+pub(crate) struct Interrupted;
 
 /// Does `work`. It runs to its end even if the caller stops waiting.
 pub(crate) async fn run<T: Send + 'static>(
     work: impl FnOnce() -> T + Send + 'static,
-) -> Result<T, CutShort> {
+) -> Result<T, Interrupted> {
     let (sender, done) = oneshot::channel();
     let work: Box<dyn FnOnce() + Send> = Box::new(move || {
         // This fails if the caller no longer waits.
         let _taken = sender.send(work());
     });
     drop(tokio::task::spawn_blocking(work));
-    done.await.map_err(|_dropped| CutShort)
+    done.await.map_err(|_dropped| Interrupted)
 }
 
 /// Does rare disk work for a caller that cannot await. If this thread serves calls, another thread takes them over
@@ -42,7 +42,7 @@ mod tests {
     async fn work_that_panics_is_cut_short() {
         assert_eq!(run(|| 7).await, Ok(7));
         let broken = run(|| std::panic::resume_unwind(Box::new("on purpose")));
-        assert_eq!(broken.await.map(|()| 0), Err(CutShort));
+        assert_eq!(broken.await.map(|()| 0), Err(Interrupted));
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 1)]

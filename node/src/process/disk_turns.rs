@@ -7,42 +7,42 @@ use std::sync::Arc;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::process::blocking::{self, CutShort};
+use crate::process::blocking::{self, Interrupted};
 
 /// The turns of one kind of disk work.
 #[derive(Debug)]
-pub(crate) struct DiskTurns(Arc<Semaphore>);
+pub(crate) struct DiskPermits(Arc<Semaphore>);
 
 /// The right to use one thread.
 #[derive(Debug)]
-pub(crate) struct DiskTurn(OwnedSemaphorePermit);
+pub(crate) struct DiskPermit(OwnedSemaphorePermit);
 
-impl DiskTurns {
+impl DiskPermits {
     pub(crate) fn new(threads: usize) -> Self {
         Self(Arc::new(Semaphore::new(threads)))
     }
 
     /// Waits for a turn, without a thread.
-    pub(crate) async fn take(&self) -> Result<DiskTurn, CutShort> {
+    pub(crate) async fn take(&self) -> Result<DiskPermit, Interrupted> {
         let permit = Arc::clone(&self.0).acquire_owned().await;
-        permit.map(DiskTurn).map_err(|_closed| CutShort)
+        permit.map(DiskPermit).map_err(|_closed| Interrupted)
     }
 
     /// Waits for a turn and does `work`.
     pub(crate) async fn run<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, CutShort> {
+    ) -> Result<T, Interrupted> {
         self.take().await?.run(work).await
     }
 }
 
-impl DiskTurn {
+impl DiskPermit {
     /// Does `work`. The turn ends with the work, even if the caller has stopped waiting.
     pub(crate) async fn run<T: Send + 'static>(
         self,
         work: impl FnOnce() -> T + Send + 'static,
-    ) -> Result<T, CutShort> {
+    ) -> Result<T, Interrupted> {
         blocking::run(move || {
             let _permit = self.0;
             work()
@@ -59,7 +59,7 @@ mod tests {
 
     #[tokio::test]
     async fn turn_lasts_until_the_work_ends_although_the_caller_has_left() {
-        let turns = DiskTurns::new(1);
+        let turns = DiskPermits::new(1);
         let (resume, stalled) = std::sync::mpsc::channel::<()>();
         assert!(turns.run(move || stalled.recv()).now_or_never().is_none());
         assert!(turns.take().now_or_never().is_none());

@@ -11,23 +11,23 @@ use crate::process::start_error::StartError;
 #[derive(Debug, Default)]
 pub(crate) struct FatalError {
     reason: Mutex<Option<StartError>>,
-    known: CancellationToken,
+    is_set: CancellationToken,
 }
 
 impl FatalError {
     /// Ends the node with `reason`. Only the first reason is kept.
     pub(crate) fn set(&self, reason: StartError) {
-        let mut known = lock(&self.reason);
-        if known.is_none() {
+        let mut slot = lock(&self.reason);
+        if slot.is_none() {
             tracing::error!(error = %reason, "the node must end");
-            *known = Some(reason);
+            *slot = Some(reason);
         }
-        self.known.cancel();
+        self.is_set.cancel();
     }
 
     /// Returns when there is a reason to end.
-    pub(crate) async fn known(&self) {
-        self.known.cancelled().await;
+    pub(crate) async fn wait(&self) {
+        self.is_set.cancelled().await;
     }
 
     /// Takes the reason, if there is one.

@@ -23,21 +23,21 @@ const PROGRAM: &str = "tally-node";
 
 /// The folder of builds that are kept for this program.
 #[derive(Debug, Clone)]
-pub struct KeptBuilds(PathBuf);
+pub struct SavedBuilds(PathBuf);
 
-impl KeptBuilds {
+impl SavedBuilds {
     /// The builds that belong to the running program, if it was installed with a package.
-    pub fn of_this_program() -> Option<Self> {
-        Self::beside(&std::env::current_exe().ok()?)
+    pub fn for_this_program() -> Option<Self> {
+        Self::near_program(&std::env::current_exe().ok()?)
     }
 
     /// `program` is `/usr/bin/tally-node` or one of the kept programs.
-    fn beside(program: &Path) -> Option<Self> {
+    fn near_program(program: &Path) -> Option<Self> {
         let folder = program.parent()?;
-        let above = folder.parent()?;
-        let places = [above.to_owned(), above.join(BUILDS)];
-        let found = places.into_iter().find(|place| place.ends_with(BUILDS));
-        found.filter(|place| place.is_dir()).map(Self)
+        let parent = folder.parent()?;
+        let candidates = [parent.to_owned(), parent.join(BUILDS)];
+        let found = candidates.into_iter().find(|path| path.ends_with(BUILDS));
+        found.filter(|path| path.is_dir()).map(Self)
     }
 
     /// The kept program of the newest of these builds.
@@ -70,7 +70,7 @@ mod tests {
         }
         std::os::unix::fs::symlink("1.0+2", builds.join(INSTALLED)).unwrap();
         for program in ["bin/tally-node", "lib/tally/builds/1.0+1/tally-node"] {
-            let kept = KeptBuilds::beside(&root.path().join(program)).unwrap();
+            let kept = SavedBuilds::near_program(&root.path().join(program)).unwrap();
             assert_eq!(kept.installed().as_deref(), Some("1.0+2"));
             let allowed =
                 |names: &[&str]| names.iter().map(ToString::to_string).collect::<Vec<_>>();
@@ -85,6 +85,9 @@ mod tests {
                 assert_eq!(kept.program_of(&names), program);
             }
         }
-        assert!(KeptBuilds::beside(Path::new("/home/ada/tally/target/debug/tally-node")).is_none());
+        assert!(
+            SavedBuilds::near_program(Path::new("/home/ada/tally/target/debug/tally-node"))
+                .is_none()
+        );
     }
 }

@@ -7,14 +7,14 @@ use rustix::process::{Resource, getrlimit, setrlimit};
 use crate::StartError;
 
 /// Files that a node has open without any client: two databases, connections to peers and operators.
-const OWN: u64 = 2_048;
+const BASE_FILES: u64 = 2_048;
 
 /// Raises this process's limit of open files as far as `connections` need it. Returns the number of connections that
 /// fit, which is lower if the system allows fewer files.
-pub(crate) fn make_room(connections: usize) -> Result<usize, StartError> {
+pub(crate) fn raise_limit(connections: usize) -> Result<usize, StartError> {
     let wanted = u64::try_from(connections)
         .unwrap_or(u64::MAX)
-        .saturating_add(OWN);
+        .saturating_add(BASE_FILES);
     let mut limit = getrlimit(Resource::Nofile);
     if limit.current.is_none_or(|current| current >= wanted) {
         return Ok(connections);
@@ -28,12 +28,14 @@ pub(crate) fn make_room(connections: usize) -> Result<usize, StartError> {
     if allowed >= wanted {
         return Ok(connections);
     }
-    let room = allowed.saturating_sub(OWN).max(allowed.div_euclid(4));
+    let capacity = allowed
+        .saturating_sub(BASE_FILES)
+        .max(allowed.div_euclid(4));
     tracing::warn!(
         allowed,
         wanted,
-        room,
+        room = capacity,
         "the system allows fewer open files than `limits.connections` needs"
     );
-    Ok(usize::try_from(room).unwrap_or(connections))
+    Ok(usize::try_from(capacity).unwrap_or(connections))
 }

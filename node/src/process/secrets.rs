@@ -19,7 +19,7 @@ pub(crate) enum Exposure {
 
 impl Exposure {
     /// The rule for the node with this data directory.
-    pub(crate) fn of_node(data_dir: &Path) -> Self {
+    pub(crate) fn for_data_dir(data_dir: &Path) -> Self {
         if data_dir.join("identity").exists() {
             Self::Reported
         } else {
@@ -28,7 +28,7 @@ impl Exposure {
     }
 
     /// Judges one file that has been read.
-    pub(crate) fn judge(
+    pub(crate) fn check(
         self,
         what: &'static str,
         file: &Path,
@@ -51,7 +51,7 @@ impl Exposure {
     pub(crate) fn read(self, what: &'static str, file: &Path) -> Result<SecretFile, StartError> {
         let secret = SecretFile::read(file);
         let secret = secret.map_err(|error| StartError::credential(what, file, &error))?;
-        self.judge(what, file, secret.exposed())?;
+        self.check(what, file, secret.exposed())?;
         Ok(secret)
     }
 }
@@ -68,7 +68,7 @@ mod tests {
         let (data, key) = (folder.path().join("data"), folder.path().join("api.key"));
         std::fs::write(&key, "secret").unwrap();
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
-        let read = || Exposure::of_node(&data).read("api key", &key);
+        let read = || Exposure::for_data_dir(&data).read("api key", &key);
         let refused = read().unwrap_err();
         assert_eq!(refused.exit_code(), 64);
         let said = refused.to_string();

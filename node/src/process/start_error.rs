@@ -7,16 +7,16 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::config::ConfigError;
-use crate::process::system_errors::{self, Cause, with_cure};
+use crate::process::system_errors::{self, Cause, with_advice};
 
 /// The error that ended a node. Its text says what to do.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
     /// The configuration, or a file it names, cannot be used.
-    #[error("{}", with_cure(.0.to_string()))]
+    #[error("{}", with_advice(.0.to_string()))]
     Config(#[from] ConfigError),
     /// A key or certificate file cannot be used.
-    #[error("{what} `{}`: {}", file.display(), with_cure(reason.clone()))]
+    #[error("{what} `{}`: {}", file.display(), with_advice(reason.clone()))]
     Credential {
         /// The expected content of the file.
         what: &'static str,
@@ -41,10 +41,10 @@ pub enum StartError {
     #[error("{0}; stop the other process or change `data_dir`")]
     Locked(#[source] store::Error),
     /// The data directory cannot be used: another node's, damaged, or unreadable.
-    #[error("{}", with_cure(in_full(.0)))]
+    #[error("{}", with_advice(error_chain(.0)))]
     Directory(#[source] store::Error),
     /// Another file that the node needs cannot be opened.
-    #[error("{action} `{}`: {}", file.display(), with_cure(source.to_string()))]
+    #[error("{action} `{}`: {}", file.display(), with_advice(source.to_string()))]
     File {
         /// The action that failed.
         action: &'static str,
@@ -191,7 +191,7 @@ impl StartError {
 }
 
 /// An error with its causes. No text is repeated.
-pub(crate) fn in_full(error: &dyn Error) -> String {
+pub(crate) fn error_chain(error: &dyn Error) -> String {
     let mut text = error.to_string();
     let mut cause = error.source();
     while let Some(error) = cause {

@@ -54,14 +54,14 @@ const KNOWN: [(&str, Cause, Option<&str>); 13] = [
 
 /// The cause of the system's error in `text`, if it is a known one.
 pub(crate) fn cause(text: &str) -> Option<Cause> {
-    let known = KNOWN.iter().find(|(words, ..)| text.contains(words));
+    let known = KNOWN.iter().find(|(pattern, ..)| text.contains(pattern));
     known.map(|(_, cause, _)| *cause)
 }
 
 /// Adds to `text` what to do about the system's error in it.
-pub(crate) fn with_cure(text: String) -> String {
-    match KNOWN.iter().find(|(words, ..)| text.contains(words)) {
-        Some((.., Some(cure))) => format!("{text}; {cure}"),
+pub(crate) fn with_advice(text: String) -> String {
+    match KNOWN.iter().find(|(pattern, ..)| text.contains(pattern)) {
+        Some((.., Some(advice))) => format!("{text}; {advice}"),
         Some((.., None)) | None => text,
     }
 }

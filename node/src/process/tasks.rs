@@ -15,7 +15,7 @@ use crate::process::lock;
 use crate::process::start_error::StartError;
 
 /// How long a task may take to stop.
-const STOPPING: Duration = Duration::from_secs(5);
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]
 pub(crate) struct Tasks {
@@ -40,7 +40,7 @@ impl Tasks {
         name: &'static str,
         work: impl Future<Output = ()> + Send + 'static,
     ) {
-        let guard = Alarm {
+        let guard = PanicGuard {
             name,
             fatal: Arc::clone(&self.fatal),
         };
@@ -48,7 +48,7 @@ impl Tasks {
         let work: Pin<Box<dyn Future<Output = ()> + Send>> = Box::pin(work);
         let stop = self.stop.clone();
         let handle = tokio::spawn(async move {
-            let _alarm = guard;
+            let _guard = guard;
             stop.run_until_cancelled(work).await;
         });
         lock(&self.running).push((name, handle));
@@ -59,7 +59,10 @@ impl Tasks {
         self.stop.cancel();
         let running = std::mem::take(&mut *lock(&self.running));
         for (task, mut handle) in running {
-            if tokio::time::timeout(STOPPING, &mut handle).await.is_err() {
+            if tokio::time::timeout(STOP_TIMEOUT, &mut handle)
+                .await
+                .is_err()
+            {
                 tracing::warn!(task, "a task did not stop in time");
                 handle.abort();
             }
@@ -75,12 +78,12 @@ pub(crate) fn every(period: Duration) -> Interval {
 }
 
 /// Ends the node if its task panics.
-struct Alarm {
+struct PanicGuard {
     name: &'static str,
     fatal: Arc<FatalError>,
 }
 
-impl Drop for Alarm {
+impl Drop for PanicGuard {
     fn drop(&mut self) {
         if std::thread::panicking() {
             tracing::error!(task = self.name, "a task panicked");
@@ -101,7 +104,7 @@ mod tests {
         let tasks = Tasks::new(&fatal);
         tasks.spawn("calm", async {});
         tasks.spawn("broken", async { panic!("on purpose") });
-        fatal.known().await;
+        fatal.wait().await;
     }
 
     #[tokio::test]

@@ -21,19 +21,18 @@ impl Throttle {
         &self,
         work: impl FnOnce() -> T + Send + 'static,
     ) -> Result<T, Status> {
-        let mut free = Arc::clone(&self.0).lock_owned().await;
-        tokio::time::sleep_until(*free).await;
+        let mut next_start = Arc::clone(&self.0).lock_owned().await;
+        tokio::time::sleep_until(*next_start).await;
         // The work itself keeps the lock, so that a caller that disconnects does not start the next work early.
-        let working = crate::process::blocking::run(move || {
-            let began = Instant::now();
-            let done = work();
-            let ended = Instant::now();
-            *free = ended.checked_add(ended - began).unwrap_or(ended);
-            done
+        let task = crate::process::blocking::run(move || {
+            let start = Instant::now();
+            let result = work();
+            let end = Instant::now();
+            *next_start = end.checked_add(end - start).unwrap_or(end);
+            result
         });
-        working
-            .await
-            .map_err(|_cut_short| Status::unavailable("this node is shutting down"))
+        task.await
+            .map_err(|_interrupted| Status::unavailable("this node is shutting down"))
     }
 }
 
@@ -46,10 +45,10 @@ mod tests {
     #[tokio::test]
     async fn one_is_looked_at_at_a_time_and_for_half_of_the_time() {
         const WORK: Duration = Duration::from_millis(20);
-        let (throttle, began) = (Throttle::new(), Instant::now());
+        let (throttle, start) = (Throttle::new(), Instant::now());
         let work = || std::thread::sleep(WORK);
         let (first, second) = tokio::join!(throttle.run(work), throttle.run(work));
         first.and(second).unwrap();
-        assert!(began.elapsed() >= WORK * 3);
+        assert!(start.elapsed() >= WORK * 3);
     }
 }

@@ -36,7 +36,7 @@ use crate::cosigning::rounds;
 use crate::cosigning::witness::WitnessClient;
 use crate::directory::disk::Disk;
 use crate::directory::{admitted, deleted_files, open};
-use crate::figures::issues::Issues;
+use crate::figures::export_cache::ExportCache;
 use crate::front::listeners::{Listeners, Port, sweep};
 use crate::front::policy::Policies;
 use crate::grpc;
@@ -56,7 +56,7 @@ use crate::process::secrets::Exposure;
 use crate::process::start_error::StartError;
 use crate::process::tasks::Tasks;
 use crate::process::trace_file::{TraceFile, TracingObserver};
-use crate::submission::hand_out;
+use crate::submission::deliver_receipts;
 
 /// The parts of the machine that a node uses. Tests supply their own.
 #[derive(Debug, Clone)]
@@ -104,7 +104,7 @@ pub struct RunningNode {
 struct Ports {
     api: (Handle<SocketAddr>, JoinHandle<()>),
     /// The operations port and the pages.
-    few: Handle<SocketAddr>,
+    side_handle: Handle<SocketAddr>,
     peers: CancellationToken,
     others: Vec<(&'static str, JoinHandle<()>)>,
 }
@@ -118,17 +118,17 @@ struct Routers {
 }
 
 /// How long calls in progress may take during shutdown.
-const DRAIN: Duration = Duration::from_secs(5);
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// How long a listener without calls in progress may take to close.
-const CLOSING: Duration = Duration::from_millis(200);
+const CLOSE_TIMEOUT: Duration = Duration::from_millis(200);
 
 impl Parts {
     /// The parts of the machine that the process runs on.
-    pub fn of_this_machine() -> Result<Self, StartError> {
+    pub fn for_this_machine() -> Result<Self, StartError> {
         let random = |bytes: &mut [u8]| {
-            let drawn = getrandom::fill(bytes);
-            drawn.map_err(|error| StartError::system("draw random bytes", error.to_string()))
+            let result = getrandom::fill(bytes);
+            result.map_err(|error| StartError::system("draw random bytes", error.to_string()))
         };
         let (mut seed, mut incarnation) = ([0; 8], [0; 16]);
         random(&mut seed)?;
@@ -145,7 +145,7 @@ impl Parts {
 /// Checks the configured keys and certificates in the same way as a start. It changes nothing.
 pub fn check(config: &Config) -> Result<(), StartError> {
     let _first = rustls::crypto::aws_lc_rs::default_provider().install_default();
-    let exposure = Exposure::of_node(&config.data_dir);
+    let exposure = Exposure::for_data_dir(&config.data_dir);
     NodeKeys::load(config, exposure)?;
     PeerCredentials::load(&config.peers, exposure)?;
     tls::api(&config.api, exposure)?;
@@ -163,19 +163,19 @@ impl Node {
         config: Config,
         parts: Parts,
     ) -> BoxFuture<'static, Result<RunningNode, StartError>> {
-        Box::pin(Self::begin(config, parts))
+        Box::pin(Self::open_node(config, parts))
     }
 
-    async fn begin(mut config: Config, parts: Parts) -> Result<RunningNode, StartError> {
+    async fn open_node(mut config: Config, parts: Parts) -> Result<RunningNode, StartError> {
         // All listeners share one cryptography provider. On a second start in one process, it is already installed.
         let _first = rustls::crypto::aws_lc_rs::default_provider().install_default();
-        let exposure = Exposure::of_node(&config.data_dir);
+        let exposure = Exposure::for_data_dir(&config.data_dir);
         let keys = NodeKeys::load(&config, exposure)?;
         let peer_credentials = PeerCredentials::load(&config.peers, exposure)?;
         let token = MetricsToken::load(&config.operations, exposure)?;
         let listeners = Listeners::bind(&config)?;
         let metrics = Arc::new(metrics()?);
-        config.limits.connections = open_files::make_room(config.limits.connections)?;
+        config.limits.connections = open_files::raise_limit(config.limits.connections)?;
         let whoami = whoami(&config, &keys, &peer_credentials);
         let disk = open::open(&config, &whoami, keys, &metrics, parts.incarnation)?;
         let consensus = Consensus::start()?;
@@ -231,9 +231,9 @@ impl RunningNode {
         consensus: Consensus,
     ) -> Result<Self, StartError> {
         let addresses = addresses(&listeners)?;
-        let issues = Arc::new(Issues::new(Arc::clone(&core)));
-        let shared = http::Shared::new(&core, &issues, credentials.api_identity.clone());
-        let (routes, health) = grpc::routes(&core, &issues)
+        let exports = Arc::new(ExportCache::new(Arc::clone(&core)));
+        let shared = http::Shared::new(&core, &exports, credentials.api_identity.clone());
+        let (routes, health) = grpc::routes(&core, &exports)
             .map_err(|error| StartError::system("describe the API", error))?;
         let tasks = Tasks::new(&core.fatal);
         spawn_tasks(&tasks, &core, &health);
@@ -276,8 +276,8 @@ impl RunningNode {
     pub fn failed(&self) -> BoxFuture<'_, StartError> {
         Box::pin(async {
             tokio::select! {
-                error = self.core.replica.fatal() => self.core.why_stopped(&error),
-                () = self.core.fatal.known() => {
+                error = self.core.replica.fatal() => self.core.stop_reason(&error),
+                () = self.core.fatal.wait() => {
                     self.core.fatal.take().unwrap_or(StartError::Panicked)
                 }
             }
@@ -300,42 +300,45 @@ impl RunningNode {
 
     /// Returns once consensus, the state machine and the database have each answered. None of them waits for another
     /// node for this.
-    pub fn answer(&self) -> BoxFuture<'_, Result<(), StartError>> {
-        Box::pin(self.core.answer())
+    pub fn ping(&self) -> BoxFuture<'_, Result<(), StartError>> {
+        Box::pin(self.core.ping())
     }
 
     /// Stops the node in order: it refuses new submissions, hands over leadership, finishes the calls in progress and
     /// flushes its data.
     pub fn stop(self) -> BoxFuture<'static, ()> {
-        Box::pin(self.end())
+        Box::pin(self.shut_down())
     }
 
-    async fn end(self) {
+    async fn shut_down(self) {
         tracing::info!("stopping");
         let (core, ports) = (&self.core, self.ports);
         core.admission.drain();
         core.draining.cancel();
-        grpc::tell_health(&self.health, false).await;
+        grpc::report_health(&self.health, false).await;
         core.replica.stand_for_election(false);
         if let Err(error) = core.replica.transfer_leadership().await {
             tracing::info!(%error, "leadership was not handed over");
         }
         let (api, serving) = ports.api;
-        api.graceful_shutdown(Some(DRAIN));
+        api.graceful_shutdown(Some(DRAIN_TIMEOUT));
         let _ended = serving.await;
         self.tasks.finish().await;
         ports.peers.cancel();
-        ports.few.graceful_shutdown(Some(CLOSING));
+        ports.side_handle.graceful_shutdown(Some(CLOSE_TIMEOUT));
         core.replica.shutdown().await;
         for (listener, mut handle) in ports.others {
             // Other nodes keep their connections open and notice the shutdown when the process ends.
-            if tokio::time::timeout(CLOSING, &mut handle).await.is_err() {
+            if tokio::time::timeout(CLOSE_TIMEOUT, &mut handle)
+                .await
+                .is_err()
+            {
                 tracing::debug!(listener, "closed with connections open");
                 handle.abort();
             }
         }
         flush(core).await;
-        self.consensus.end(DRAIN).await;
+        self.consensus.end(DRAIN_TIMEOUT).await;
         tracing::info!("stopped");
     }
 
@@ -343,7 +346,7 @@ impl RunningNode {
     pub fn abandon(self) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             self.core.draining.cancel();
-            self.consensus.end(DRAIN).await;
+            self.consensus.end(DRAIN_TIMEOUT).await;
         })
     }
 }
@@ -362,22 +365,29 @@ impl Ports {
         let identity = &credentials.api_identity;
         let api = Port::api(listeners.api, core, config, identity, &routes.policies);
         let identity = config.operations.tls.then(|| identity.clone());
-        let mut few = vec![(
+        let mut side_ports = vec![(
             "operations",
             Port::operations(listeners.operations, core, identity),
             routes.operations,
         )];
         if let Some(listener) = listeners.pages {
             let port = Port::pages(listener, core, &routes.policies);
-            few.push(("pages", port, routes.pages.fallback(http::unknown)));
+            side_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
-        let swept = few.iter().map(|(_, port, _)| port.connections()).collect();
-        let sweeping = sweep(api.connections(), swept, Arc::clone(&core.metrics));
+        let side_connections = side_ports
+            .iter()
+            .map(|(_, port, _)| port.connections())
+            .collect();
+        let sweeping = sweep(
+            api.connections(),
+            side_connections,
+            Arc::clone(&core.metrics),
+        );
         tasks.spawn("connections", sweeping);
 
-        let (api_handle, few_handle, stopping) =
+        let (api_handle, side_handle, stopping) =
             (Handle::new(), Handle::new(), CancellationToken::new());
-        let api = report(
+        let api = log_failure(
             "api",
             api.serve(routes.api.fallback(http::unknown), api_handle.clone()),
         );
@@ -389,14 +399,14 @@ impl Ports {
             tokio::runtime::Handle::current(),
             stopping.clone(),
         );
-        let mut others = vec![("peers", consensus.handle.spawn(report("peers", peers)))];
-        for (name, port, routes) in few {
-            let serving = report(name, port.serve(routes, few_handle.clone()));
+        let mut others = vec![("peers", consensus.handle.spawn(log_failure("peers", peers)))];
+        for (name, port, routes) in side_ports {
+            let serving = log_failure(name, port.serve(routes, side_handle.clone()));
             others.push((name, tokio::spawn(serving)));
         }
         Self {
             api: (api_handle, tokio::spawn(api)),
-            few: few_handle,
+            side_handle: side_handle,
             peers: stopping,
             others,
         }
@@ -464,14 +474,14 @@ async fn core(
     let metrics = Arc::clone(&observer.metrics);
     let settings = settings(config, parts, &whoami, observer);
     let now = parts.clock.seconds();
-    open::ask_members(&whoami, &disk, &transport, now).await?;
-    Box::pin(open::complete(
+    open::check_with_members(&whoami, &disk, &transport, now).await?;
+    Box::pin(open::restore_state(
         config, &whoami, &settings, &disk, &transport,
     ))
     .await?;
     let records = Arc::new(RocksLog::new(Arc::clone(&disk.log)));
     let state = Arc::clone(&disk.state);
-    let joining = open::join(&consensus.handle, settings, records, state, &transport);
+    let joining = open::start_replica(&consensus.handle, settings, records, state, &transport);
     let replica = Box::pin(joining).await?;
     let peers = PeerCalls::new(transport, replica.watch());
     let clock = Arc::clone(&parts.clock);
@@ -527,13 +537,13 @@ fn trace(
 fn guard(core: &Core) -> PeerGuard {
     let whoami = &core.whoami;
     let names = certificate_names(&whoami.election);
-    let known = incarnations::of_members(core.replica.watch());
+    let known = incarnations::member_lookup(core.replica.watch());
     PeerGuard::new(
         note::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), known)
             .telling(Arc::clone(&core.lost_directory)),
-        admitted::door(Arc::clone(&core.disk.admitted), names),
+        admitted::peer_check(Arc::clone(&core.disk.admitted), names),
     )
 }
 
@@ -541,7 +551,7 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     let core = || Arc::clone(core);
     tasks.spawn("state", write_state::run(core()));
     tasks.spawn("cosign", rounds::run(core()));
-    tasks.spawn("receipts", hand_out(core()));
+    tasks.spawn("receipts", deliver_receipts(core()));
     tasks.spawn("publish", publish::run(core()));
     tasks.spawn("flush", publish::flush(core()));
     tasks.spawn("gossip", gossip::run(core()));
@@ -549,29 +559,29 @@ fn spawn_tasks(tasks: &Tasks, core: &Arc<Core>, health: &HealthReporter) {
     tasks.spawn("images", images::run(core()));
     tasks.spawn("erase", erase::run(core()));
     tasks.spawn("observe", observe::run(core(), health.clone()));
-    tasks.spawn("leaders", observe::leaders(core()));
+    tasks.spawn("leaders", observe::watch_leaders(core()));
     tasks.spawn("judge", judge::run(core()));
     tasks.spawn("step_down", step_down::run(core()));
     tasks.spawn("voters", voters::run(core()));
 }
 
 fn addresses(listeners: &Listeners) -> Result<Addresses, StartError> {
-    let of = |listener: &std::net::TcpListener| {
+    let local_addr = |listener: &std::net::TcpListener| {
         listener.local_addr().map_err(|source| StartError::System {
             action: "read a bound address",
             source,
         })
     };
     Ok(Addresses {
-        api: of(&listeners.api)?,
-        peers: of(&listeners.peers)?,
-        operations: of(&listeners.operations)?,
-        pages: listeners.pages.as_ref().map(of).transpose()?,
+        api: local_addr(&listeners.api)?,
+        peers: local_addr(&listeners.peers)?,
+        operations: local_addr(&listeners.operations)?,
+        pages: listeners.pages.as_ref().map(local_addr).transpose()?,
     })
 }
 
 /// Serves a listener until it ends, and logs an error if it fails.
-async fn report<E: std::fmt::Display>(
+async fn log_failure<E: std::fmt::Display>(
     listener: &'static str,
     serving: impl Future<Output = Result<(), E>>,
 ) {

@@ -22,30 +22,30 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
     let mut tick = every(PERIOD);
     let mut status = core.replica.watch();
     let mut leader = None;
-    let mut known = false;
+    let mut is_checked = false;
     loop {
         // A change of leader triggers a check immediately.
         let changed = async {
-            let found = status.wait_for(|status| status.leader != leader).await;
-            found.map(|status| status.leader)
+            let new_leader = status.wait_for(|status| status.leader != leader).await;
+            new_leader.map(|status| status.leader)
         };
         tokio::select! {
             _ = tick.tick() => {}
-            Ok(found) = changed => leader = found,
+            Ok(new_leader) = changed => leader = new_leader,
         }
         gauges::observe_conditions(&core);
-        let checks = readiness::look(&core).await;
-        let ready = readiness::passed(&checks);
+        let checks = readiness::refresh(&core).await;
+        let ready = readiness::all_passed(&checks);
         if ready {
-            core.disk.freeze.note_ready();
+            core.disk.freeze.mark_ready();
         }
-        grpc::tell_health(&health, ready).await;
-        known = known || check_against_manifest(&core);
+        grpc::report_health(&health, ready).await;
+        is_checked = is_checked || check_against_manifest(&core);
     }
 }
 
 /// Counts and logs changes of leader.
-pub(super) async fn leaders(core: Arc<Core>) {
+pub(super) async fn watch_leaders(core: Arc<Core>) {
     let mut status = core.replica.watch();
     let mut last = status.borrow_and_update().leader;
     while status.changed().await.is_ok() {
@@ -67,21 +67,21 @@ pub(super) async fn leaders(core: Arc<Core>) {
         );
     }
     let what = "consensus ended unexpectedly".to_owned();
-    let why = core.why_stopped(&replica::Error::Fatal { what });
+    let why = core.stop_reason(&replica::Error::Fatal { what });
     core.fatal.set(why);
 }
 
 /// Checks whether the member list has this data directory for this node, if the node is in the list.
-fn is_the_member(core: &Core) -> Result<(), StartError> {
-    let own = core.disk.incarnation.to_string();
+fn check_incarnation(core: &Core) -> Result<(), StartError> {
+    let own_incarnation = core.disk.incarnation.to_string();
     let member = core.replica.read_status(|status| {
         let member = status.members.nodes.get(&core.whoami.ordinal);
         member.map(|member| member.incarnation.clone())
     });
     match member {
-        Some(incarnation) if incarnation != own => Err(StartError::Identity {
+        Some(incarnation) if incarnation != own_incarnation => Err(StartError::Identity {
             what: format!(
-                "the member list has data directory `{incarnation}` for this node, and this is {own}"
+                "the member list has data directory `{incarnation}` for this node, and this is {own_incarnation}"
             ),
             advice: "put the directory back that belongs to this node, or replace the node with \
                      `tally cluster replace`",
@@ -99,11 +99,11 @@ fn check_against_manifest(core: &Arc<Core>) -> bool {
         // The leaves of a lost log are being imported. The manifest with this node's line comes after them.
         return false;
     }
-    if let Err(error) = is_the_member(core) {
+    if let Err(error) = check_incarnation(core) {
         core.fatal.set(error);
         return true;
     }
-    match whoami::check_own_line(&core.whoami, &core.disk.public, &active.manifest) {
+    match whoami::check_node_line(&core.whoami, &core.disk.public, &active.manifest) {
         Ok(()) => {
             let kind = if active.is_rehearsal() {
                 "REHEARSAL"

@@ -11,32 +11,32 @@ use crate::start::RunningNode;
 const PERIOD: Duration = Duration::from_secs(3);
 
 /// The number of messages to the watchdog within its period.
-const BEATS: u32 = 4;
+const BEATS_PER_PERIOD: u32 = 4;
 
-/// Reports that the node is ready. This also restarts its watchdog, which [`tell_of_other_program`] may have stopped.
-pub fn tell_ready() {
+/// Reports that the node is ready. This also restarts its watchdog, which [`notify_exec`] may have stopped.
+pub fn notify_ready() {
     let watchdog = sd_notify::watchdog_enabled().map(|period| period.as_micros());
     // Periods over 71 minutes do not fit into 32 bits. The value from the unit file then applies.
     match watchdog.and_then(|period| u32::try_from(period).ok()) {
-        Some(period) => tell(&[NotifyState::Ready, NotifyState::WatchdogUsec(period)]),
-        None => tell(&[NotifyState::Ready]),
+        Some(period) => notify(&[NotifyState::Ready, NotifyState::WatchdogUsec(period)]),
+        None => notify(&[NotifyState::Ready]),
     }
 }
 
 /// Reports that the node is stopping.
-pub fn tell_stopping() {
-    tell(&[NotifyState::Stopping]);
+pub fn notify_stopping() {
+    notify(&[NotifyState::Stopping]);
 }
 
 /// Reports what the node is doing, or why it has ended.
-pub fn tell_status(text: &str) {
-    tell(&[NotifyState::Status(&printable_line(text))]);
+pub fn notify_status(text: &str) {
+    notify(&[NotifyState::Status(&printable_line(text))]);
 }
 
 /// Reports that the process is about to run another program. That program may belong to a release that does not feed
 /// the watchdog.
-pub fn tell_of_other_program(text: &str) {
-    tell(&[
+pub fn notify_exec(text: &str) {
+    notify(&[
         NotifyState::Status(&printable_line(text)),
         NotifyState::WatchdogUsec(0),
     ]);
@@ -52,12 +52,12 @@ async fn report_status(node: &RunningNode) {
         // Nothing reads the line, and each update costs the node some work.
         return std::future::pending().await;
     }
-    let mut told = String::new();
+    let mut last_line = String::new();
     loop {
         let line = node.summary().await;
-        if line != told {
-            tell_status(&line);
-            told = line;
+        if line != last_line {
+            notify_status(&line);
+            last_line = line;
         }
         tokio::time::sleep(PERIOD).await;
     }
@@ -69,9 +69,9 @@ async fn feed_watchdog(node: &RunningNode) {
     let Some(period) = sd_notify::watchdog_enabled() else {
         return;
     };
-    let pause = period / BEATS;
+    let pause = period / BEATS_PER_PERIOD;
     loop {
-        let mut answer = node.answer();
+        let mut answer = node.ping();
         let answered = if let Ok(answered) = tokio::time::timeout(pause, &mut answer).await {
             answered
         } else {
@@ -82,7 +82,7 @@ async fn feed_watchdog(node: &RunningNode) {
             answer.await
         };
         match answered {
-            Ok(()) => tell(&[NotifyState::Watchdog]),
+            Ok(()) => notify(&[NotifyState::Watchdog]),
             Err(error) => tracing::error!(%error, "this node's work has stopped"),
         }
         tokio::time::sleep(pause).await;
@@ -94,7 +94,7 @@ fn printable_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-fn tell(states: &[NotifyState<'_>]) {
+fn notify(states: &[NotifyState<'_>]) {
     if let Err(error) = sd_notify::notify(states) {
         tracing::warn!(%error, "the service manager could not be notified");
     }

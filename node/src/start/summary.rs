@@ -11,14 +11,14 @@ pub(crate) async fn summary(core: &Arc<Core>) -> String {
     let status = core.replica.status();
     let members = status.members.nodes.values();
     let checks = readiness::checks(core);
-    let counted = core.read(|_, view| {
+    let counts = core.read(|_, view| {
         let roster = view.shared_roster()?;
         Ok((
             view.counts()?.reported,
             roster.map(|roster| roster.unit_count()),
         ))
     });
-    let reports = match counted.await {
+    let reports = match counts.await {
         Ok((reported, Some(units))) => Some((reported, u64::try_from(units).unwrap_or(u64::MAX))),
         Ok((_, None)) | Err(_) => None,
     };

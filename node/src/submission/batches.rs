@@ -17,10 +17,10 @@ use crate::process::lock;
 
 /// A leader is busy from this many entries without a receipt, times [`Core::distance`]: entries that only wait for the
 /// network are no load.
-const BUSY: u64 = 8;
+const BUSY_ENTRIES: u64 = 8;
 
 /// The longest wait for earlier receipts. Reports are recorded even while too few nodes cosign.
-const PATIENCE: Duration = Duration::from_millis(250);
+const TIMEOUT: Duration = Duration::from_millis(250);
 
 /// The commands that wait to be proposed together.
 #[derive(Debug, Default)]
@@ -46,7 +46,7 @@ pub(super) async fn propose(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
-    if without_receipt(core) < BUSY.saturating_mul(core.distance)
+    if pending_entries(core) < BUSY_ENTRIES.saturating_mul(core.distance)
         && core.next_batch.proposals().is_empty()
     {
         return core.replica.propose_raising(command, level).await;
@@ -73,7 +73,7 @@ pub(super) async fn propose(
 }
 
 /// The entries that are not applied yet, and the leaves that no published checkpoint covers.
-pub(super) fn without_receipt(core: &Core) -> u64 {
+pub(super) fn pending_entries(core: &Core) -> u64 {
     let applied = *core.replica.applied_watch().borrow();
     let logged = core.replica.last_log_index().unwrap_or_default();
     let unapplied = logged.saturating_sub(applied.log_index.unwrap_or_default());
@@ -87,7 +87,7 @@ async fn propose_batch(core: Arc<Core>) {
     status.mark_unchanged();
     if core.leads() {
         tokio::select! {
-            _ = timeout(PATIENCE, earlier_receipts(&core)) => {}
+            _ = timeout(TIMEOUT, wait_for_receipts(&core)) => {}
             _ = status.changed() => {}
         }
     }
@@ -102,7 +102,7 @@ async fn propose_batch(core: Arc<Core>) {
 }
 
 /// Returns when all entries that are in the log now have their receipts. `None` if the node stops before that.
-async fn earlier_receipts(core: &Core) -> Option<()> {
+async fn wait_for_receipts(core: &Core) -> Option<()> {
     let logged = core.replica.last_log_index();
     let mut applied = core.replica.applied_watch();
     let applying = applied.wait_for(|applied| applied.log_index >= logged);

@@ -7,13 +7,13 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
-use super::NotRecorded;
+use super::RecordError;
 use crate::Core;
 use crate::consensus::peer_calls::ForwardAnswer;
 
 /// How long a node searches for a leader before it returns an error to the caller. This is longer than an election, and
 /// shorter than the time after which a chair notices a delay.
-const PATIENCE: Duration = Duration::from_millis(600);
+const TIMEOUT: Duration = Duration::from_millis(600);
 
 /// The position of the leader.
 enum LeaderLocation {
@@ -21,27 +21,27 @@ enum LeaderLocation {
     Elsewhere(u64),
 }
 
-/// Runs an operation on the leader: `here` if this node leads, otherwise `there` for the node that does. If a leader
+/// Runs an operation on the leader: `local` if this node leads, otherwise `remote` for the node that does. If a leader
 /// has lost its role or does not answer, the next one is tried.
-pub(crate) async fn by_leader<A, H, T>(
+pub(crate) async fn on_leader<A, H, T>(
     core: &Arc<Core>,
-    here: impl Fn() -> H,
-    there: impl Fn(u64) -> T,
-) -> Result<A, NotRecorded>
+    local: impl Fn() -> H,
+    remote: impl Fn(u64) -> T,
+) -> Result<A, RecordError>
 where
     H: Future<Output = Result<A, replica::Error>>,
     T: Future<Output = ForwardAnswer<A>>,
 {
-    let mut search = Search::new(core);
+    let mut search = LeaderSearch::new(core);
     loop {
         match search.next().await? {
-            LeaderLocation::Here => match here().await {
+            LeaderLocation::Here => match local().await {
                 Ok(answer) => return Ok(answer),
                 Err(replica::Error::NotLeader { .. }) => search.failed("leadership moved"),
-                Err(replica::Error::Fatal { what }) => return Err(NotRecorded::Stopped(what)),
+                Err(replica::Error::Fatal { what }) => return Err(RecordError::Stopped(what)),
                 Err(error) => return Err(unavailable(core, error.to_string())),
             },
-            LeaderLocation::Elsewhere(peer) => match there(peer).await {
+            LeaderLocation::Elsewhere(peer) => match remote(peer).await {
                 ForwardAnswer::Answer(answer) => return Ok(answer),
                 ForwardAnswer::NotOpen(what) => return Err(unavailable(core, what)),
                 ForwardAnswer::NotLeader => search.failed("the node does not lead"),
@@ -52,8 +52,8 @@ where
 }
 
 /// The error for an operation without an outcome.
-pub(crate) fn unavailable(core: &Core, what: String) -> NotRecorded {
-    NotRecorded::Unavailable {
+pub(crate) fn unavailable(core: &Core, what: String) -> RecordError {
+    RecordError::Unavailable {
         what,
         leader: leader_address(core),
     }
@@ -61,7 +61,7 @@ pub(crate) fn unavailable(core: &Core, what: String) -> NotRecorded {
 
 /// The search for a leader. A leader that failed is not tried again until the cluster's status changes, and the whole
 /// search has a deadline.
-struct Search<'a> {
+struct LeaderSearch<'a> {
     core: &'a Arc<Core>,
     status: watch::Receiver<replica::ReplicaStatus>,
     /// The leader that was found last, and its term.
@@ -72,7 +72,7 @@ struct Search<'a> {
     deadline: Instant,
 }
 
-impl<'a> Search<'a> {
+impl<'a> LeaderSearch<'a> {
     fn new(core: &'a Arc<Core>) -> Self {
         Self {
             core,
@@ -80,7 +80,7 @@ impl<'a> Search<'a> {
             found: None,
             failed: None,
             why: "no leader is known".to_owned(),
-            deadline: Instant::now() + PATIENCE,
+            deadline: Instant::now() + TIMEOUT,
         }
     }
 
@@ -91,14 +91,14 @@ impl<'a> Search<'a> {
     }
 
     /// The first known leader that has not failed.
-    async fn next(&mut self) -> Result<LeaderLocation, NotRecorded> {
+    async fn next(&mut self) -> Result<LeaderLocation, RecordError> {
         let failed = self.failed;
         let known = self.status.wait_for(|status| {
             status.leader.is_some() && failed != Some((status.leader, status.term))
         });
         let found = match timeout_at(self.deadline, known).await {
             Ok(Ok(status)) => Some((status.leader, status.term)),
-            Ok(Err(_ended)) => return Err(NotRecorded::Stopped("consensus has ended".to_owned())),
+            Ok(Err(_ended)) => return Err(RecordError::Stopped("consensus has ended".to_owned())),
             Err(_elapsed) => None,
         };
         self.found = found;

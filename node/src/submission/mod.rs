@@ -31,11 +31,11 @@ use telemetry::traces::TARGET;
 use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;
-pub(crate) use self::leader::{by_leader, leader_address, unavailable};
+pub(crate) use self::leader::{leader_address, on_leader, unavailable};
 pub(crate) use self::propose::{
-    examine_ahead, open_for_notes, record_first, record_forwarded, record_test,
+    check_open, record_first, record_forwarded, record_test, verify_ahead,
 };
-pub(crate) use self::receipt::{AwaitedReceipts, hand_out};
+pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
 pub(crate) use self::refill::RefillGate;
 use crate::Core;
 use crate::front::Caller;
@@ -49,7 +49,7 @@ pub(crate) const LONGEST_WAIT: Duration = Duration::from_secs(10);
 
 /// There is no outcome. The same bytes may be sent again, to this or another node, and result in the same leaf.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotRecorded {
+pub(crate) enum RecordError {
     /// No leader was found in time, or no majority answered. Whether it is recorded is unknown.
     #[error("no leader confirmed the note in time: {what}")]
     Unavailable {
@@ -68,18 +68,18 @@ pub(crate) enum NotRecorded {
     Stopped(String),
 }
 
-/// Brings a note to its outcome, and waits for its receipt for at most `patience`.
-pub(crate) fn take<'a>(
+/// Brings a note to its outcome, and waits for its receipt for at most `max_wait`.
+pub(crate) fn submit<'a>(
     core: &'a Arc<Core>,
     caller: &'a Caller,
     note: Bytes,
-    patience: Duration,
-) -> BoxFuture<'a, Result<Answer, NotRecorded>> {
+    max_wait: Duration,
+) -> BoxFuture<'a, Result<Answer, RecordError>> {
     Box::pin(async move {
         let metrics = &core.metrics;
         let arrived = Instant::now();
-        let _caller = core.awaited.count_caller();
-        let command = Command::note(core.stamp(), note);
+        let _caller = core.awaited_receipts.count_caller();
+        let command = Command::note(core.command_time(), note);
         let outcome = record(core, caller, command).await.inspect_err(|error| {
             metrics
                 .submissions
@@ -87,7 +87,7 @@ pub(crate) fn take<'a>(
             core.last_minute.add_unanswered(core.uptime());
             tracing::debug!(%error, "a note got no outcome");
         })?;
-        metrics.submissions.increment(counted(&outcome));
+        metrics.submissions.increment(metric_label(&outcome));
         tracing::debug!(outcome = outcome.name(), "a note was answered");
         if let Outcome::Refused { refusal, .. } = &outcome {
             metrics.refusals.increment(refusal.code());
@@ -95,7 +95,7 @@ pub(crate) fn take<'a>(
         }
         let receipt = match outcome.leaf() {
             Some(leaf) => {
-                let waiting = receipt::wait_for(core, leaf.index, patience);
+                let waiting = receipt::wait_for(core, leaf.index, max_wait);
                 let span = trace_span!(target: TARGET, "receipt", leaf = leaf.index.get());
                 waiting.instrument(span).await
             }
@@ -116,30 +116,33 @@ pub(crate) fn record<'a>(
     core: &'a Arc<Core>,
     caller: &'a Caller,
     command: Command,
-) -> BoxFuture<'a, Result<Outcome, NotRecorded>> {
+) -> BoxFuture<'a, Result<Outcome, RecordError>> {
     Box::pin(async move {
-        let turn = core.admission.turn(caller).await;
-        open_for_notes(core)?;
+        let permit = core.admission.wait_to_verify(caller).await;
+        check_open(core)?;
         if !core.refill.admits(command.note_bytes()) {
             let what = "the log is being recovered".to_owned();
-            return Err(NotRecorded::Unavailable { what, leader: None });
+            return Err(RecordError::Unavailable { what, leader: None });
         }
-        let early = core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
-        if let Some(refusal) = early.map_err(|fault| NotRecorded::Stopped(fault.to_string()))? {
+        let refusal_check =
+            core.read_here(|_, tables| ledger::premature(tables, command.note_bytes()));
+        if let Some(refusal) =
+            refusal_check.map_err(|fault| RecordError::Stopped(fault.to_string()))?
+        {
             let head = None;
             return Ok(Outcome::Refused { refusal, head });
         }
-        let outcome = propose::carry(core, command, RuleLevel::FIRST).await?;
-        drop(turn);
+        let outcome = propose::record_checked(core, command, RuleLevel::FIRST).await?;
+        drop(permit);
         if let Some(authentic) = propose::was_authentic(&outcome) {
-            core.admission.judged(caller, authentic);
+            core.admission.record_auth(caller, authentic);
         }
         Ok(outcome)
     })
 }
 
 /// The outcome's label in the metrics.
-fn counted(outcome: &Outcome) -> SubmissionOutcome {
+fn metric_label(outcome: &Outcome) -> SubmissionOutcome {
     match outcome.effect() {
         Some(Effect::Recorded) => SubmissionOutcome::Recorded,
         Some(Effect::Corrected) => SubmissionOutcome::Corrected,

@@ -16,9 +16,9 @@ use telemetry::traces::TARGET;
 use tokio::runtime::Handle;
 use tracing::{Instrument as _, trace_span};
 
-use super::NotRecorded;
+use super::RecordError;
 use super::batches;
-use super::leader::by_leader;
+use super::leader::on_leader;
 use super::lost_cards;
 use crate::consensus::peer_calls::ForwardAnswer;
 use crate::{Core, ReadError};
@@ -33,48 +33,48 @@ pub(crate) async fn record_first(
     core: &Arc<Core>,
     command: Command,
     level: RuleLevel,
-) -> Result<Outcome, NotRecorded> {
+) -> Result<Outcome, RecordError> {
     for _election in 0..FIRST_ELECTIONS {
-        match carry(core, command.clone(), level).await {
-            Err(NotRecorded::Unavailable { .. }) => {}
-            settled => return settled,
+        match record_checked(core, command.clone(), level).await {
+            Err(RecordError::Unavailable { .. }) => {}
+            result => return result,
         }
     }
-    carry(core, command, level).await
+    record_checked(core, command, level).await
 }
 
 /// Brings a command to its outcome, on whichever node leads. It also raises the rule level, unless `level` is the
 /// first.
-pub(super) async fn carry(
+pub(super) async fn record_checked(
     core: &Arc<Core>,
     command: Command,
     level: RuleLevel,
-) -> Result<Outcome, NotRecorded> {
-    let (command, found) = if matches!(command.act, Act::Manifest { .. }) {
-        look(core, command).await?
+) -> Result<Outcome, RecordError> {
+    let (command, verdict) = if matches!(command.act, Act::Manifest { .. }) {
+        screen_blocking(core, command).await?
     } else {
-        let looking = trace_span!(target: TARGET, "examine");
-        let found =
-            looking.in_scope(|| core.read_here(|_, tables| ledger::screen(tables, &command)));
-        let found = found.map_err(|fault| NotRecorded::Stopped(fault.to_string()))?;
-        (command, found)
+        let screening = trace_span!(target: TARGET, "examine");
+        let verdict =
+            screening.in_scope(|| core.read_here(|_, tables| ledger::screen(tables, &command)));
+        let verdict = verdict.map_err(|fault| RecordError::Stopped(fault.to_string()))?;
+        (command, verdict)
     };
-    let authentic = found.is_none();
-    if let Some(outcome) = found.filter(is_final) {
+    let authentic = verdict.is_none();
+    if let Some(outcome) = verdict.filter(is_final) {
         return Ok(outcome);
     }
     let refused = core.read_here(|_, tables| lost_cards::refusal(tables, &command));
-    if let Some(refused) = refused.map_err(|fault| NotRecorded::Stopped(fault.to_string()))? {
+    if let Some(refused) = refused.map_err(|fault| RecordError::Stopped(fault.to_string()))? {
         return Ok(refused);
     }
     let command = &command;
-    let here = || {
+    let local = || {
         let proposed = async move {
             if authentic {
                 batches::propose(core, command.clone(), level).await
             } else {
                 // The leader can make sure that it has the newest state.
-                settle(core, command.clone(), level).await
+                recheck_and_propose(core, command.clone(), level).await
             }
         };
         let proposed = proposed.instrument(trace_span!(target: TARGET, "propose"));
@@ -83,7 +83,7 @@ pub(super) async fn carry(
             outcome.unwrap_or(Err(replica::Error::NotLeader { hint: None }))
         }
     };
-    let there = |peer| async move {
+    let remote = |peer| async move {
         let span = trace_span!(target: TARGET, "forward", otel.kind = "client", peer);
         let forwarding = core.peers.forward(peer, command, level, authentic);
         let forwarded = core.replica.await_answer(forwarding.instrument(span)).await;
@@ -95,17 +95,17 @@ pub(super) async fn carry(
         });
         forwarded
     };
-    let outcome = by_leader(core, here, there).await;
+    let outcome = on_leader(core, local, remote).await;
     outcome.inspect_err(|_| core.replica.note_unanswered_report())
 }
 
 /// Brings the test entry into the log, in the same way as an authentic note.
-pub(crate) fn record_test(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, NotRecorded>> {
+pub(crate) fn record_test(core: &Arc<Core>) -> BoxFuture<'_, Result<Outcome, RecordError>> {
     Box::pin(async {
         let (command, level) = (&replica::test_entry(), RuleLevel::FIRST);
-        let here = || batches::propose(core, command.clone(), level);
-        let there = |peer| core.peers.forward(peer, command, level, true);
-        by_leader(core, here, there).await
+        let local = || batches::propose(core, command.clone(), level);
+        let remote = |peer| core.peers.forward(peer, command, level, true);
+        on_leader(core, local, remote).await
     })
 }
 
@@ -122,14 +122,14 @@ pub(crate) fn record_forwarded(
         let mut command = logged.command;
         // A node of an earlier release sends the time of its own clock. A test leaves the log's time as it is.
         if !command.note_bytes().is_empty() {
-            command.at = core.stamp();
+            command.at = core.command_time();
         }
         if !authentic {
-            let (looked_at, found) = look(core, command).await.map_err(fatal)?;
-            command = looked_at;
-            match found {
+            let (screened, verdict) = screen_blocking(core, command).await.map_err(fatal)?;
+            command = screened;
+            match verdict {
                 Some(outcome) if is_final(&outcome) => return Ok(outcome),
-                Some(_doubtful) => return settle(core, command, level).await,
+                Some(_doubtful) => return recheck_and_propose(core, command, level).await,
                 None => {}
             }
         }
@@ -139,8 +139,8 @@ pub(crate) fn record_forwarded(
 
 /// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
 /// remembered. A leader with other work does not do this, because it adds a little processor time.
-pub(crate) fn examine_ahead(core: &Arc<Core>, runtime: &Handle, command: &Command) {
-    if matches!(command.act, Act::Manifest { .. }) || batches::without_receipt(core) > 0 {
+pub(crate) fn verify_ahead(core: &Arc<Core>, runtime: &Handle, command: &Command) {
+    if matches!(command.act, Act::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }
     let (core, command) = (Arc::clone(core), command.clone());
@@ -150,63 +150,66 @@ pub(crate) fn examine_ahead(core: &Arc<Core>, runtime: &Handle, command: &Comman
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
 /// the leader decides ([`crate::orders::rule_level`]).
-fn founding_level(core: &Arc<Core>, asked: Option<RuleLevel>) -> Result<RuleLevel, replica::Error> {
-    let Some(asked) = asked else {
+fn founding_level(
+    core: &Arc<Core>,
+    requested: Option<RuleLevel>,
+) -> Result<RuleLevel, replica::Error> {
+    let Some(requested) = requested else {
         return Ok(RuleLevel::FIRST);
     };
     let begun = core.has_begun();
-    let begun = begun.map_err(|error| fatal(NotRecorded::Stopped(error.to_string())))?;
+    let begun = begun.map_err(|error| fatal(RecordError::Stopped(error.to_string())))?;
     Ok(if begun {
         RuleLevel::FIRST
     } else {
-        asked.min(RuleLevel::NEWEST)
+        requested.min(RuleLevel::NEWEST)
     })
 }
 
 /// Refuses notes while this cluster does not accept them. A log that was replaced accepts no more notes. A log that is
 /// being recovered accepts none yet, because notes between the recovered leaves would change the log.
-pub(crate) fn open_for_notes(core: &Core) -> Result<(), NotRecorded> {
-    if core.disk.retired.is() {
-        return Err(NotRecorded::Retired);
+pub(crate) fn check_open(core: &Core) -> Result<(), RecordError> {
+    if core.disk.retired.is_retired() {
+        return Err(RecordError::Retired);
     }
     match core.recovering() {
         Ok(false) => Ok(()),
-        Ok(true) => Err(NotRecorded::Unavailable {
+        Ok(true) => Err(RecordError::Unavailable {
             what: "the log is being recovered".to_owned(),
             leader: None,
         }),
-        Err(error) => Err(NotRecorded::Stopped(error.to_string())),
+        Err(error) => Err(RecordError::Stopped(error.to_string())),
     }
 }
 
 /// Checks a command against this node's state. Returns the command, with an outcome if the state does not accept it.
-async fn look(
+async fn screen_blocking(
     core: &Arc<Core>,
     command: Command,
-) -> Result<(Command, Option<Outcome>), NotRecorded> {
-    let core_too = Arc::clone(core);
-    let looking = crate::process::blocking::run(move || {
-        let state = core_too.replica.state();
-        let found = state.read_at_once(|tables| ledger::screen(tables, &command));
-        found.map(|found| (command, found))
+) -> Result<(Command, Option<Outcome>), RecordError> {
+    let task_core = Arc::clone(core);
+    let screening = crate::process::blocking::run(move || {
+        let state = task_core.replica.state();
+        let verdict = state.read_at_once(|tables| ledger::screen(tables, &command));
+        verdict.map(|verdict| (command, verdict))
     });
     let span = trace_span!(target: TARGET, "examine");
-    match looking.instrument(span).await {
-        Ok(Ok(found)) => Ok(found),
-        Ok(Err(fault)) => Err(NotRecorded::Stopped(fault.to_string())),
-        Err(_cut_short) => Err(NotRecorded::Stopped(ReadError::CutShort.to_string())),
+    match screening.instrument(span).await {
+        Ok(Ok(verdict)) => Ok(verdict),
+        Ok(Err(fault)) => Err(RecordError::Stopped(fault.to_string())),
+        Err(_interrupted) => Err(RecordError::Stopped(ReadError::Interrupted.to_string())),
     }
 }
 
 /// Handles a note that this node's state does not accept. The leader first makes sure that its state is current, then
 /// checks the note again, and refuses or proposes it.
-async fn settle(
+async fn recheck_and_propose(
     core: &Arc<Core>,
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
     core.replica.read_barrier().await?;
-    match look(core, command).await.map_err(fatal)? {
+    match screen_blocking(core, command).await.map_err(fatal)? {
         (_, Some(outcome)) => Ok(outcome),
         (command, None) => core.replica.propose_raising(command, level).await,
     }
@@ -216,7 +219,7 @@ async fn settle(
     clippy::needless_pass_by_value,
     reason = "it takes the place of the error that it reports"
 )]
-fn fatal(error: NotRecorded) -> replica::Error {
+fn fatal(error: RecordError) -> replica::Error {
     replica::Error::Fatal {
         what: error.to_string(),
     }
@@ -251,19 +254,19 @@ mod tests {
 
     use super::*;
 
-    const NOW: UnixMillis = UnixMillis::new(1);
+    const NO_CACHE: UnixMillis = UnixMillis::new(1);
 
     /// A ledger with the fixture's manifest.
     fn begun(fixture: &Fixture) -> Memory {
         let mut memory = Memory::new();
-        let command = Command::manifest(NOW, fixture.manifest.bytes(), fixture.files.clone());
+        let command = Command::manifest(NO_CACHE, fixture.manifest.bytes(), fixture.files.clone());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
         memory
     }
 
-    fn look(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
-        ledger::screen(memory, &Command::note(NOW, bytes)).unwrap()
+    fn screen_blocking(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
+        ledger::screen(memory, &Command::note(NO_CACHE, bytes)).unwrap()
     }
 
     #[test]
@@ -271,11 +274,11 @@ mod tests {
         let fixture = Fixture::small();
         let mut memory = begun(&fixture);
         let note = fixture.submission(&fixture.night.reports[0]);
-        assert_eq!(look(&memory, note.bytes()), None);
-        let command = Command::note(NOW, note.bytes());
+        assert_eq!(screen_blocking(&memory, note.bytes()), None);
+        let command = Command::note(NO_CACHE, note.bytes());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
-        let known = look(&memory, note.bytes()).unwrap();
+        let known = screen_blocking(&memory, note.bytes()).unwrap();
         assert!(known.leaf().is_some() && is_final(&known), "{known:?}");
     }
 
@@ -288,10 +291,12 @@ mod tests {
         for (at, bit) in (0..note.bytes().len()).zip((0..8).cycle()) {
             let mut bytes = note.bytes().to_vec();
             bytes[at] ^= 1 << bit;
-            let found = look(&memory, &bytes);
+            let verdict = screen_blocking(&memory, &bytes);
             assert!(
-                found.as_ref().is_some_and(|found| found.leaf().is_none()),
-                "byte {at}, bit {bit}: {found:?}"
+                verdict
+                    .as_ref()
+                    .is_some_and(|verdict| verdict.leaf().is_none()),
+                "byte {at}, bit {bit}: {verdict:?}"
             );
         }
     }
@@ -301,9 +306,9 @@ mod tests {
     fn note_of_an_unknown_manifest_is_doubtful_and_not_junk() {
         let fixture = Fixture::small();
         let note = fixture.submission(&fixture.night.reports[0]);
-        let doubtful = look(&Memory::new(), note.bytes()).unwrap();
+        let doubtful = screen_blocking(&Memory::new(), note.bytes()).unwrap();
         assert!(!is_final(&doubtful), "{doubtful:?}");
-        let junk = look(&Memory::new(), b"not a note").unwrap();
+        let junk = screen_blocking(&Memory::new(), b"not a note").unwrap();
         assert!(is_final(&junk), "{junk:?}");
     }
 }

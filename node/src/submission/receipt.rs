@@ -17,15 +17,15 @@ use crate::process::lock;
 use crate::{Core, ReadError};
 
 /// Up to this many receipts are built on the current thread.
-const FEW: usize = 4;
+const MAX_INLINE: usize = 4;
 
 /// The waiting callers, by leaf.
-type Waiting = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
+type Waiters = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
 
 /// The callers that wait for receipts.
 #[derive(Debug, Default)]
 pub(crate) struct AwaitedReceipts {
-    waiting: Mutex<Waiting>,
+    waiting: Mutex<Waiters>,
     added: Notify,
     /// Each caller holds a clone from the arrival of its note to the answer.
     callers: Arc<()>,
@@ -42,7 +42,7 @@ impl AwaitedReceipts {
         Arc::strong_count(&self.callers) > 1
     }
 
-    fn waiting(&self) -> MutexGuard<'_, Waiting> {
+    fn waiting(&self) -> MutexGuard<'_, Waiters> {
         lock(&self.waiting)
     }
 
@@ -60,7 +60,7 @@ impl AwaitedReceipts {
     }
 
     /// Removes and returns the callers whose leaves are in a tree of this size.
-    fn take_within(&self, size: TreeSize) -> Waiting {
+    fn take_within(&self, size: TreeSize) -> Waiters {
         let mut waiting = self.waiting();
         let later = waiting.split_off(&LeafIndex::new(size.get()));
         std::mem::replace(&mut *waiting, later)
@@ -75,17 +75,17 @@ impl AwaitedReceipts {
     }
 }
 
-/// Waits for the receipt of a leaf for at most `patience`; `None` if it is not available by then.
-pub(super) async fn wait_for(core: &Core, leaf: LeafIndex, patience: Duration) -> Option<Bytes> {
-    let receipt = core.awaited.add(leaf);
+/// Waits for the receipt of a leaf for at most `max_wait`; `None` if it is not available by then.
+pub(super) async fn wait_for(core: &Core, leaf: LeafIndex, max_wait: Duration) -> Option<Bytes> {
+    let receipt = core.awaited_receipts.add(leaf);
     tokio::select! {
-        received = timeout(patience, receipt) => received.ok()?.ok(),
-        () = core.fatal.known() => None,
+        received = timeout(max_wait, receipt) => received.ok()?.ok(),
+        () = core.fatal.wait() => None,
     }
 }
 
 /// Sends receipts to waiting callers for as long as the node runs.
-pub(crate) async fn hand_out(core: Arc<Core>) {
+pub(crate) async fn deliver_receipts(core: Arc<Core>) {
     let mut published = core.disk.checkpoints.watch();
     let mut applied = core.replica.applied_watch();
     loop {
@@ -94,33 +94,33 @@ pub(crate) async fn hand_out(core: Arc<Core>) {
         // This is the newest checkpoint that this node has applied, not the newest of all. Under load, a node may
         // always be slightly behind.
         let covered = core.disk.checkpoints.newest_size_within(size);
-        let due = core.awaited.take_within(covered);
+        let due = core.awaited_receipts.take_within(covered);
         if !due.is_empty() {
-            give(&core, due).await;
+            send_receipts(&core, due).await;
         }
         tokio::select! {
             changed = published.changed() => if changed.is_err() { return },
             changed = applied.changed() => if changed.is_err() { return },
-            () = core.awaited.added() => {}
+            () = core.awaited_receipts.added() => {}
         }
     }
 }
 
 /// Builds the receipts of covered leaves. The receipt of a manifest may need a later checkpoint than the first.
-async fn give(core: &Arc<Core>, due: Waiting) {
-    let giving = if due.len() <= FEW {
+async fn send_receipts(core: &Arc<Core>, due: Waiters) {
+    let result = if due.len() <= MAX_INLINE {
         core.read_here(|core, tables| make_each(core, &View::new(tables), due))
             .map_err(ReadError::from)
     } else {
         core.read(|core, view| make_each(core, view, due)).await
     };
     // The note is recorded nevertheless. Its caller gets the outcome without a receipt.
-    if let Err(error) = giving {
+    if let Err(error) = result {
         tracing::error!(%error, "receipts could not be made");
     }
 }
 
-fn make_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiting) -> Result<(), Fault> {
+fn make_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiters) -> Result<(), Fault> {
     for (leaf, senders) in due {
         if let ReceiptLookup::Receipt(receipt) = make(core, view, leaf, ReceiptLevel::Receipt)? {
             for sender in senders {
@@ -128,7 +128,7 @@ fn make_each<T: Tables>(core: &Core, view: &View<'_, T>, due: Waiting) -> Result
                 let _ = sender.send(receipt.clone());
             }
         } else {
-            core.awaited.put_back(leaf, senders);
+            core.awaited_receipts.put_back(leaf, senders);
         }
     }
     Ok(())

@@ -27,8 +27,8 @@ fn signed(size: u64, nodes: &[u8]) -> SignedCheckpoint {
 
 /// Grades by the number of lines: two nodes are a majority and three the strong quorum. The fourth represents a
 /// witness.
-fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<KeepResult, KeepError> {
-    checkpoints.keep(signed, |merged| match merged.lines().len() {
+fn keep(checkpoints: &Checkpoints, signed: SignedCheckpoint) -> Result<InsertResult, InsertError> {
+    checkpoints.insert(signed, |merged| match merged.lines().len() {
         ..=3 => Grade::Receipt,
         4 => Grade::Strong,
         _ => Grade::Final,
@@ -67,7 +67,7 @@ fn a_leaf_is_covered_by_the_first_larger_size() {
     for size in [3, 9, 5] {
         assert_eq!(
             keep(&checkpoints, signed(size, &[1, 2])).unwrap(),
-            KeepResult::Added
+            InsertResult::Added
         );
     }
     assert_eq!(covering(&checkpoints, 2), Some(3));
@@ -92,9 +92,9 @@ fn the_newest_within_a_size_is_the_largest_that_fits() {
         assert_eq!(found, expected, "{applied} applied");
         assert_eq!(checkpoints.newest_size_within(applied).get(), expected);
     }
-    let exact = checkpoints.of_size(TreeSize::new(5)).unwrap();
+    let exact = checkpoints.at_size(TreeSize::new(5)).unwrap();
     assert_eq!(exact, Some(signed(5, &[1, 2])));
-    assert_eq!(checkpoints.of_size(TreeSize::new(4)).unwrap(), None);
+    assert_eq!(checkpoints.at_size(TreeSize::new(4)).unwrap(), None);
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn keep_leaves_the_file_alone_and_reads_written_and_unwritten_records() {
         keep(&checkpoints, signed(size, &[1, 2])).unwrap();
     }
     for size in [3, 5, 9] {
-        let found = checkpoints.of_size(TreeSize::new(size)).unwrap();
+        let found = checkpoints.at_size(TreeSize::new(size)).unwrap();
         assert_eq!(found, Some(signed(size, &[1, 2])));
     }
 }
@@ -122,11 +122,11 @@ fn a_checkpoint_only_gains_lines() {
     keep(&checkpoints, signed(3, &[1, 2])).unwrap();
     assert_eq!(
         keep(&checkpoints, signed(3, &[2])).unwrap(),
-        KeepResult::Known
+        InsertResult::Known
     );
     assert_eq!(
         keep(&checkpoints, signed(3, &[3])).unwrap(),
-        KeepResult::Added
+        InsertResult::Added
     );
     drop(checkpoints);
     let newest = Checkpoints::open(&path).unwrap().newest().unwrap();
@@ -148,11 +148,17 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
         found.unwrap().map(|(size, _)| size.get())
     };
     assert_eq!(first_final(&checkpoints, 0), None);
-    assert_eq!(checkpoints.strong_above(TreeSize::ZERO).unwrap(), None);
+    assert_eq!(
+        checkpoints.newest_strong_above(TreeSize::ZERO).unwrap(),
+        None
+    );
     keep(&checkpoints, signed(5, &[3])).unwrap();
-    let strong = checkpoints.strong_above(TreeSize::new(4)).unwrap();
+    let strong = checkpoints.newest_strong_above(TreeSize::new(4)).unwrap();
     assert_eq!(strong, Some(signed(5, &[1, 2, 3])));
-    assert_eq!(checkpoints.strong_above(TreeSize::new(5)).unwrap(), None);
+    assert_eq!(
+        checkpoints.newest_strong_above(TreeSize::new(5)).unwrap(),
+        None
+    );
     keep(&checkpoints, signed(5, &[4])).unwrap();
     drop(checkpoints);
     let checkpoints = Checkpoints::open(&path).unwrap();
@@ -176,7 +182,7 @@ fn another_root_for_a_published_size_is_a_contradiction() {
     other.root = Hash::from_bytes([0; 32]);
     let line = SignerKey::from_seed(other.origin.key_name().clone(), [9; 32]).sign(&other.text());
     let error = keep(&checkpoints, SignedCheckpoint::new(other, line)).unwrap_err();
-    assert!(matches!(error, KeepError::Contradiction { .. }));
+    assert!(matches!(error, InsertError::Contradiction { .. }));
 }
 
 /// If writing stopped in the middle of a record, the earlier records remain, and the file continues after them.

@@ -6,7 +6,7 @@ use note::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use super::Checkpoints;
 
 /// The time at which the nodes cosigned a checkpoint: the upper median of their clocks.
-pub(crate) fn cosigned_at(signed: &SignedCheckpoint) -> UnixSeconds {
+pub(crate) fn cosign_time(signed: &SignedCheckpoint) -> UnixSeconds {
     let lines = signed.lines().iter();
     let mut times: Vec<_> = lines.filter_map(SignatureLine::claimed_time).collect();
     witness::gate::upper_median(&mut times).unwrap_or_default()
@@ -15,7 +15,7 @@ pub(crate) fn cosigned_at(signed: &SignedCheckpoint) -> UnixSeconds {
 impl Checkpoints {
     /// The time of the first checkpoint that contains a leaf; `None` if there is none, or it cannot be read.
     pub(crate) fn time_of(&self, leaf: LeafIndex) -> Option<UnixSeconds> {
-        self.covering(leaf).ok()?.as_ref().map(cosigned_at)
+        self.covering(leaf).ok()?.as_ref().map(cosign_time)
     }
 
     /// The size of the first checkpoint that was cosigned at `time` or later.

@@ -23,7 +23,7 @@ enum Step {
 
 /// A file name in a folder: the content that a reader sees, and the content that remains after a power failure.
 struct FileState {
-    seen: Option<String>,
+    visible: Option<String>,
     durable: Option<String>,
     dies_after: Option<Step>,
     order: Order,
@@ -35,7 +35,7 @@ struct SimulatedFile(Rc<RefCell<FileState>>);
 impl SimulatedFile {
     fn new(order: Order) -> Self {
         Self(Rc::new(RefCell::new(FileState {
-            seen: None,
+            visible: None,
             durable: None,
             dies_after: None,
             order,
@@ -46,14 +46,14 @@ impl SimulatedFile {
     fn power_cut(&self, rename_kept: bool) {
         let mut disk = self.0.borrow_mut();
         if rename_kept {
-            disk.durable = disk.seen.clone();
+            disk.durable = disk.visible.clone();
         } else {
-            disk.seen = disk.durable.clone();
+            disk.visible = disk.durable.clone();
         }
     }
 }
 
-fn died() -> store::Error {
+fn crash_error() -> store::Error {
     store::Error::Stopped {
         reason: "the process died".to_owned(),
     }
@@ -63,47 +63,47 @@ impl SealedFile for SimulatedFile {
     fn read_sealed(&self) -> Result<Option<String>, store::Error> {
         let mut disk = self.0.borrow_mut();
         if disk.order == Order::WriteFirst {
-            disk.durable = disk.seen.clone();
+            disk.durable = disk.visible.clone();
         }
-        Ok(disk.seen.clone())
+        Ok(disk.visible.clone())
     }
 
     fn replace_sealed(&self, text: &str) -> Result<(), store::Error> {
         let mut disk = self.0.borrow_mut();
         let dies_after = disk.dies_after.take();
         if dies_after == Some(Step::TempWritten) {
-            return Err(died());
+            return Err(crash_error());
         }
-        disk.seen = Some(text.to_owned());
+        disk.visible = Some(text.to_owned());
         if disk.order == Order::SignFirst && disk.durable.is_some() {
             return Ok(());
         }
         if dies_after == Some(Step::Renamed) {
-            return Err(died());
+            return Err(crash_error());
         }
-        disk.durable = disk.seen.clone();
+        disk.durable = disk.visible.clone();
         match dies_after {
-            Some(_) => Err(died()),
+            Some(_) => Err(crash_error()),
             None => Ok(()),
         }
     }
 
     fn remove_sealed(&self) -> Result<(), store::Error> {
         let mut disk = self.0.borrow_mut();
-        (disk.seen, disk.durable) = (None, None);
+        (disk.visible, disk.durable) = (None, None);
         Ok(())
     }
 }
 
 /// Random numbers from a seed, so that a failing sequence can be repeated.
-struct Dice(u64);
+struct Rng(u64);
 
-impl Dice {
-    fn below(&mut self, sides: u64) -> u64 {
+impl Rng {
+    fn below(&mut self, bound: u64) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
-        self.0 % sides
+        self.0 % bound
     }
 }
 
@@ -116,13 +116,13 @@ fn start(state: &SimulatedFile, fresh: bool) -> Option<Cosigner<SimulatedFile>> 
 
 /// Runs one sequence. Returns whether two issued signatures contradict each other.
 fn contradicts_itself(seed: u64, order: Order) -> bool {
-    let mut dice = Dice(seed);
+    let mut rng = Rng(seed);
     let state = SimulatedFile::new(order);
     let mut node = start(&state, true).unwrap();
-    let mut left: Option<(TreeSize, Hash)> = None;
+    let mut last_sent: Option<(TreeSize, Hash)> = None;
     for _ in 0..30 {
-        let (size, branch) = (TreeSize::new(1 + dice.below(8)), dice.below(2));
-        state.0.borrow_mut().dies_after = match dice.below(6) {
+        let (size, branch) = (TreeSize::new(1 + rng.below(8)), rng.below(2));
+        state.0.borrow_mut().dies_after = match rng.below(6) {
             0 => Some(Step::TempWritten),
             1 => Some(Step::Renamed),
             2 => Some(Step::FolderSynced),
@@ -133,14 +133,14 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
             let branch = if size.get() < 4 { 0 } else { branch };
             merkle::sha256(&[size.get().to_be_bytes(), branch.to_be_bytes()].concat())
         };
-        let asked = Asked {
+        let tree = Asked {
             size,
             root: root(size),
         };
         let now = UnixSeconds::new(1_000);
         let own = |size| Ok(Some(root(size)));
         let answer = node.consider(
-            asked,
+            tree,
             size.max(TreeSize::new(8)),
             own,
             clocks(now, vec![now]),
@@ -149,16 +149,16 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
         let mut sent = Vec::new();
         let crashed = match answer {
             Ok(Answer::Signed(_)) => {
-                sent.push((asked.size, asked.root));
+                sent.push((tree.size, tree.root));
                 false
             }
             Ok(_) => false,
             Err(_) => true,
         };
         state.0.borrow_mut().dies_after = None;
-        if crashed || dice.below(4) == 0 {
-            if dice.below(2) == 0 {
-                state.power_cut(dice.below(2) == 0);
+        if crashed || rng.below(4) == 0 {
+            if rng.below(2) == 0 {
+                state.power_cut(rng.below(2) == 0);
             }
             node = start(&state, false).unwrap();
         }
@@ -167,10 +167,10 @@ fn contradicts_itself(seed: u64, order: Order) -> bool {
             sent.push((checkpoint.size, checkpoint.root));
         }
         for new in sent {
-            if left.is_some_and(|old| new.0 < old.0 || (new.0 == old.0 && new.1 != old.1)) {
+            if last_sent.is_some_and(|old| new.0 < old.0 || (new.0 == old.0 && new.1 != old.1)) {
                 return true;
             }
-            left = Some(new);
+            last_sent = Some(new);
         }
     }
     false

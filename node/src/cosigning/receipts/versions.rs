@@ -17,12 +17,12 @@ use crate::Core;
 use crate::cosigning::checkpoints::Grade;
 
 /// The number of checkpoints to search forwards from the version's leaf, and backwards from the newest one.
-const AHEAD: usize = 256;
-const BACK: usize = 16;
+const SEARCH_FORWARD: usize = 256;
+const SEARCH_BACKWARD: usize = 16;
 
 /// The checkpoint for the receipt of a manifest version. `None` for other leaves, for version 1, which every client has
 /// pinned, and if this node has no such checkpoint.
-pub(super) fn shown_by<T: Tables>(
+pub(super) fn activation_checkpoint<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     leaf: LeafIndex,
@@ -31,14 +31,14 @@ pub(super) fn shown_by<T: Tables>(
     if leaf.get() == 0 || LeafKind::limits(entry) != note::Limits::MANIFEST {
         return Ok(None);
     }
-    let before = view.manifest_at(TreeSize::new(leaf.get()))?;
+    let previous = view.manifest_at(TreeSize::new(leaf.get()))?;
     // The nodes of a lost log sign nothing under the name of the log that continues it.
-    let own = |before: &Manifest| before.origin == core.whoami.origin;
-    let Some(before) = before.filter(own) else {
+    let is_own_log = |previous: &Manifest| previous.origin == core.whoami.origin;
+    let Some(previous) = previous.filter(is_own_log) else {
         return Ok(None);
     };
     let applied = view.tree_size()?;
-    let found = search(core, &before, leaf, applied).unwrap_or_else(|error| {
+    let found = search(core, &previous, leaf, applied).unwrap_or_else(|error| {
         tracing::error!(%error, "the published checkpoints cannot be read");
         None
     });
@@ -47,14 +47,14 @@ pub(super) fn shown_by<T: Tables>(
 
 fn search(
     core: &Core,
-    before: &Manifest,
+    previous: &Manifest,
     leaf: LeafIndex,
     applied: TreeSize,
 ) -> io::Result<Option<SignedCheckpoint>> {
-    let policy = Policy::receipt_for(before);
-    let shows = |signed: &SignedCheckpoint| policy.satisfied(signed);
+    let policy = Policy::receipt_for(previous);
+    let has_quorum = |signed: &SignedCheckpoint| policy.satisfied(signed);
     let mut next = leaf;
-    for _ in 0..AHEAD {
+    for _ in 0..SEARCH_FORWARD {
         let Some(signed) = core.disk.checkpoints.covering(next)? else {
             return Ok(None);
         };
@@ -62,31 +62,31 @@ fn search(
         if size > applied {
             return Ok(None);
         }
-        if shows(&signed) {
+        if has_quorum(&signed) {
             return Ok(Some(signed));
         }
         next = LeafIndex::new(size.get());
     }
-    let mut within = applied;
-    for _ in 0..BACK {
-        let Some(signed) = core.disk.checkpoints.newest_within(within)? else {
+    let mut max_size = applied;
+    for _ in 0..SEARCH_BACKWARD {
+        let Some(signed) = core.disk.checkpoints.newest_within(max_size)? else {
             return Ok(None);
         };
         let size = signed.checkpoint().size;
         if size <= leaf.size_with() {
             return Ok(None);
         }
-        if shows(&signed) {
+        if has_quorum(&signed) {
             return Ok(Some(signed));
         }
-        within = TreeSize::new(size.get().saturating_sub(1));
+        max_size = TreeSize::new(size.get().saturating_sub(1));
     }
     Ok(None)
 }
 
 /// Keeps the checkpoints with which a bundle proves that its versions are active. A node that joins later did not
 /// receive them when they were published. With them it can issue the same proofs when the other nodes are unreachable.
-pub(crate) async fn learn(core: &Arc<Core>, bundle: &Bundle, election: &Election) {
+pub(crate) async fn import_checkpoints(core: &Arc<Core>, bundle: &Bundle, election: &Election) {
     let in_force = |bundled: &&BundledManifest| {
         let version = election.version_of(&bundled.note.text_hash());
         version.is_some_and(|version| version.leaf().is_some())
@@ -99,11 +99,11 @@ pub(crate) async fn learn(core: &Arc<Core>, bundle: &Bundle, election: &Election
             continue;
         }
         let core = Arc::clone(core);
-        let keeping = crate::process::blocking::run(move || {
-            let kept = core.disk.checkpoints.keep(signed, |_| Grade::Receipt);
-            kept.map(drop)
+        let insertion = crate::process::blocking::run(move || {
+            let result = core.disk.checkpoints.insert(signed, |_| Grade::Receipt);
+            result.map(drop)
         });
-        if let Ok(Err(error)) = keeping.await {
+        if let Ok(Err(error)) = insertion.await {
             tracing::warn!(%error, "a checkpoint from the bundle could not be saved");
         }
     }

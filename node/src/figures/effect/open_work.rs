@@ -13,18 +13,18 @@ use receipt::Leaf;
 use receipt::leaf::Scope;
 
 use super::warnings::{Warnings, warning};
-use super::{certified, count, name_of};
+use super::{certified_totals, count, name_of};
 
 /// How many precincts a warning names.
-const MOST_NAMED: usize = 10;
+const MAX_NAMED: usize = 10;
 
 impl<T: Tables> Warnings<'_, T> {
-    pub(super) fn of_open_work(&mut self) -> Result<(), Fault> {
+    pub(super) fn check_open_work(&mut self) -> Result<(), Fault> {
         let (night, closes) = (self.before, matches!(self.leaf, Leaf::Close(_)));
-        let certifies = certified(self.leaf).is_some();
+        let certifies = certified_totals(self.leaf).is_some();
         if certifies {
-            self.of_certified_figures()?;
-            self.of_contrary_records()?;
+            self.check_certified_figures()?;
+            self.check_contrary_records()?;
         }
         if certifies || !night.closed && (closes || self.ends_embargo()) {
             let risk = match (certifies, closes) {
@@ -39,40 +39,40 @@ impl<T: Tables> Warnings<'_, T> {
             self.add_count(Code::Unreported, missing, text);
         }
         if closes {
-            self.of_open_outcomes()?;
-            self.of_late_reports()?;
-            self.of_headquarters()?;
+            self.check_open_outcomes()?;
+            self.check_late_reports()?;
+            self.check_headquarters()?;
         } else if self.ends_embargo() {
             self.add_reviews(night.under_review);
         }
         let early = self.effect.early.iter();
         let names = early.map(|it| format!("{} ({})", it.name, it.unit));
         let text = "these reports came before the election opened, and they count";
-        self.add_first(Code::EarlyReports, names.collect(), text);
+        self.add_list(Code::EarlyReports, names.collect(), text);
         Ok(())
     }
 
-    fn of_certified_figures(&mut self) -> Result<(), Fault> {
-        let (mut doubted, mut sentences) = (BTreeSet::new(), Vec::new());
+    fn check_certified_figures(&mut self) -> Result<(), Fault> {
+        let (mut doubtful, mut messages) = (BTreeSet::new(), Vec::new());
         for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
             let ranking = summary.ranking();
             let units = ranking.iter().flat_map(Ranking::being_checked);
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
             if !names.is_empty() {
                 let contest = summary.rules().contest();
-                let of = contest.map(|it| format!(" of `{}`", it.name));
-                let (of, listed) = (of.unwrap_or_default(), listed(&names, "and"));
-                sentences.push(format!(
-                    "the statement will name no leader{of}, because the figures of {listed} cannot be right"
+                let suffix = contest.map(|it| format!(" of `{}`", it.name));
+                let (suffix, listed) = (suffix.unwrap_or_default(), listed(&names, "and"));
+                messages.push(format!(
+                    "the statement will name no leader{suffix}, because the figures of {listed} cannot be right"
                 ));
             }
-            doubted.extend(names);
+            doubtful.extend(names);
         }
-        if !doubted.is_empty() {
+        if !doubtful.is_empty() {
             self.add_names(
                 Code::NoLeader,
-                Vec::from_iter(doubted),
-                sentences.join("; "),
+                Vec::from_iter(doubtful),
+                messages.join("; "),
             );
         }
         let mut papers = PaperStates::default();
@@ -83,7 +83,7 @@ impl<T: Tables> Warnings<'_, T> {
             self.add_count(Code::PaperUnchecked, unchecked, text);
         } else {
             let text = "no paper sheet has been typed to check the reports";
-            self.found.push(warning(Code::NoPaper, text.to_owned()));
+            self.warnings.push(warning(Code::NoPaper, text.to_owned()));
         }
         let withheld = self.before.reported.saturating_sub(self.before.published);
         let text = format!("precincts that are certified without being published: {withheld}");
@@ -91,7 +91,7 @@ impl<T: Tables> Warnings<'_, T> {
         Ok(())
     }
 
-    fn of_open_outcomes(&mut self) -> Result<(), Fault> {
+    fn check_open_outcomes(&mut self) -> Result<(), Fault> {
         let Some(rules) = self.view().shared_rules()? else {
             return Ok(());
         };
@@ -103,21 +103,21 @@ impl<T: Tables> Warnings<'_, T> {
                 .to_owned()
         });
         let text = "precincts that are missing or open can still change the outcome of";
-        self.add_first(Code::OutcomesOpen, names.collect(), text);
+        self.add_list(Code::OutcomesOpen, names.collect(), text);
         Ok(())
     }
 
-    fn of_contrary_records(&mut self) -> Result<(), Fault> {
+    fn check_contrary_records(&mut self) -> Result<(), Fault> {
         let records = self.view().contrary_records()?.into_iter();
         let unsettled = records.filter(|it| it.settled_by.is_none());
         let names =
             unsettled.map(|it| format!("{} ({}, entry {})", it.unit.name, it.kind, it.leaf));
         let text = "these signed records differ from the figures that count, and are not settled";
-        self.add_first(Code::ContraryRecords, names.collect(), text);
+        self.add_list(Code::ContraryRecords, names.collect(), text);
         Ok(())
     }
 
-    fn of_late_reports(&mut self) -> Result<(), Fault> {
+    fn check_late_reports(&mut self) -> Result<(), Fault> {
         let Some(roster) = self.view().shared_roster()? else {
             return Ok(());
         };
@@ -126,31 +126,31 @@ impl<T: Tables> Warnings<'_, T> {
         let units = units.filter(|unit| !roster.is_test_line(unit));
         let names = units.map(|unit| unit.name.clone()).collect();
         let text = "the figures that count for these precincts came or were chosen after the night was closed, and may have changed the outcome";
-        self.add_first(Code::LateReports, names, text);
+        self.add_list(Code::LateReports, names, text);
         Ok(())
     }
 
-    fn of_headquarters(&mut self) -> Result<(), Fault> {
+    fn check_headquarters(&mut self) -> Result<(), Fault> {
         let now = self.node.now.get().saturating_mul(1000);
         let items = Headquarters::new(self.tables, now).open_items()?;
-        let open = |is_wanted: &dyn Fn(&OpenItem) -> bool| {
+        let count_open = |is_wanted: &dyn Fn(&OpenItem) -> bool| {
             count(items.iter().filter(|it| is_wanted(it)).count())
         };
         // The queue also has the reviews that people have asked for.
         let mut reviews = self.before.under_review;
-        let asked = items.iter().filter(|it| it.kind == ItemKind::Review);
-        for id in asked.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
+        let requested = items.iter().filter(|it| it.kind == ItemKind::Review);
+        for id in requested.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
             if let Standing::Received | Standing::Verified = self.view().standing(&id)? {
                 reviews = reviews.saturating_add(1);
             }
         }
         self.add_reviews(reviews);
         let text = "a report waits for reviewers, and does not count";
-        self.add_first(Code::RivalsWaiting, self.with_rivals()?, text);
-        let decisions = open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
+        self.add_list(Code::RivalsWaiting, self.units_with_rivals()?, text);
+        let decisions = count_open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
         let disputes = self.view().counts()?.disputed;
         let [calls, photographs] =
-            [ItemKind::Call, ItemKind::Photo].map(|kind| open(&|it| it.kind == kind));
+            [ItemKind::Call, ItemKind::Photo].map(|kind| count_open(&|it| it.kind == kind));
         for (code, number, what) in [
             (
                 Code::DecisionsWaiting,
@@ -175,7 +175,7 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     /// The names of the precincts whose chairs have sent other figures than those that count.
-    fn with_rivals(&self) -> Result<Vec<String>, Fault> {
+    fn units_with_rivals(&self) -> Result<Vec<String>, Fault> {
         let (view, roster) = (self.view(), self.view().shared_roster()?);
         let open = view.open_questions()?.into_iter();
         let differing = open.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
@@ -195,25 +195,25 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     fn add_count(&mut self, code: Code, count: u64, text: String) {
-        let found = Warning {
+        let warnings = Warning {
             count,
             ..warning(code, text)
         };
-        self.found.extend((count > 0).then_some(found));
+        self.warnings.extend((count > 0).then_some(warnings));
     }
 
     /// Adds a warning that counts these names and lists the first.
-    fn add_first(&mut self, code: Code, mut names: Vec<String>, text: &str) {
+    fn add_list(&mut self, code: Code, mut names: Vec<String>, text: &str) {
         let number = names.len();
-        names.truncate(MOST_NAMED);
-        let more = number.saturating_sub(MOST_NAMED);
+        names.truncate(MAX_NAMED);
+        let more = number.saturating_sub(MAX_NAMED);
         let more = (more > 0).then(|| format!(" and {more} more"));
         let text = format!("{text}: {}{}", names.join(", "), more.unwrap_or_default());
-        let found = Warning {
+        let warnings = Warning {
             count: count(number),
             names,
             ..warning(code, text)
         };
-        self.found.extend((number > 0).then_some(found));
+        self.warnings.extend((number > 0).then_some(warnings));
     }
 }

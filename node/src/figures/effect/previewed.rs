@@ -4,7 +4,7 @@ use caucus::{Finding, FindingCode, Refusal, Severity, UnitId};
 use ledger::{Fault, Tables, View};
 
 #[derive(Default)]
-pub(super) struct Previewed {
+pub(super) struct PreviewDetails {
     pub(super) refusal: Option<Refusal>,
     /// Why the act's precinct is under review afterwards.
     pub(super) held_for: Vec<FindingCode>,
@@ -14,9 +14,9 @@ pub(super) struct Previewed {
     pub(super) broken_rules: Vec<Finding>,
 }
 
-impl Previewed {
+impl PreviewDetails {
     /// Compares a precinct before and after an act that can be recorded.
-    pub(super) fn of_unit<B: Tables, A: Tables>(
+    pub(super) fn compare_unit<B: Tables, A: Tables>(
         id: &UnitId,
         before: &View<'_, B>,
         after: &View<'_, A>,

@@ -67,7 +67,7 @@ impl PreviewedNight {
     }
 
     fn ask(&self, leaf: &Leaf, with_named: bool, is_new: bool) -> ActEffect {
-        let question = Question {
+        let query = EffectQuery {
             leaf: Some(leaf.clone()),
             with_named,
             is_new,
@@ -77,7 +77,7 @@ impl PreviewedNight {
             early: Vec::new(),
             recorded_at: &|_| None,
         };
-        of(&self.state, question, &node).unwrap()
+        compute(&self.state, query, &node).unwrap()
     }
 
     /// An act as a client signs it: it names the leaf that the node asks for.
@@ -173,7 +173,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let made = everywhere.header.time.get();
     let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
-        let undone = undone(&View::new(&night.state), &leaf, &recorded_at);
+        let undone = undone_leaf(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
@@ -216,7 +216,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
     });
     let recorded_at = |index| Some(if index == head.index { made } else { later });
     let undoes =
-        |night: &PreviewedNight| undone(&View::new(&night.state), &acceptance, &recorded_at);
+        |night: &PreviewedNight| undone_leaf(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();

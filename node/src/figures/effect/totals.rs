@@ -11,7 +11,7 @@ use export::{Shown, Summary};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
 
-use crate::figures::{PLACES, summary};
+use crate::figures::{DECIMALS, summary};
 
 /// Adds the difference between two states, which differ in the figures of one unit.
 pub(super) fn compare<B: Tables, A: Tables>(
@@ -60,11 +60,11 @@ pub(super) fn compare<B: Tables, A: Tables>(
 /// it adds their totals and leaders too, also those that stay.
 pub(super) fn list_contests<B: Tables, A: Tables>(
     effect: &mut ActEffect,
-    shown: Shown,
+    visibility: Shown,
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
-    let [old, new] = summaries(shown, before, after)?;
+    let [old, new] = summaries(visibility, before, after)?;
     let encoded = new.iter().map(|it| summary::encode(after, it));
     effect.summaries = encoded.collect::<Result<_, _>>()?;
     let Some(rules) = after.shared_rules()?.filter(|rules| rules.has_contests()) else {
@@ -76,7 +76,7 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
             let mut earlier = earlier.iter().flat_map(Ranking::lines);
             let earlier = earlier.find(|it| it.group == line.group);
             effect.totals.push(TotalEffect {
-                name: whole_name(&rules, new, line),
+                name: full_name(&rules, new, line),
                 before: earlier.map_or_else(|| "0".to_owned(), |it| it.total.decimal(0)),
                 after: line.total.decimal(0),
                 ..TotalEffect::default()
@@ -91,13 +91,13 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
 }
 
 fn summaries<B: Tables, A: Tables>(
-    shown: Shown,
+    visibility: Shown,
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<[Vec<Summary>; 2], Fault> {
     Ok([
-        Summary::of_contests(before, shown)?,
-        Summary::of_contests(after, shown)?,
+        Summary::of_contests(before, visibility)?,
+        Summary::of_contests(after, visibility)?,
     ])
 }
 
@@ -113,10 +113,10 @@ fn lead(
         let seated = ranking.iter().flat_map(|it| {
             it.seated()
                 .into_iter()
-                .map(move |line| (line, remark(it, line)))
+                .map(move |line| (line, seat_suffix(it, line)))
         });
         seated
-            .map(|(line, remark)| whole_name(rules, summary, line) + remark)
+            .map(|(line, seat_suffix)| full_name(rules, summary, line) + seat_suffix)
             .collect()
     });
     let has_seats = summaries.iter().any(|it| it.rules().method().seats() > 1);
@@ -133,7 +133,7 @@ fn lead(
 }
 
 /// A change of a seat must show as a change of the names.
-fn remark(ranking: &Ranking, line: &Line) -> &'static str {
+fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     match (ranking.threshold(), line.seat) {
         (_, Seat::Tied) if !ranking.method().is_plain() => " (tied)",
         _ if ranking.winners().challenged.contains(&line.group) => " (unless write-ins win)",
@@ -143,7 +143,7 @@ fn remark(ranking: &Ranking, line: &Line) -> &'static str {
     }
 }
 
-fn whole_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
+fn full_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
     let name = rules.row_name(&contest.rules().whole_group(&line.group));
     name.unwrap_or(&line.name).to_owned()
 }
@@ -154,7 +154,7 @@ fn totals(
     [old, new]: [&Results; 2],
     [before, after]: &[Vec<Summary>; 2],
 ) -> Vec<TotalEffect> {
-    let places = rules.award().map_or(0, |_| PLACES);
+    let decimals = rules.award().map_or(0, |_| DECIMALS);
     let [old, new] = [(old, national(before)), (new, national(after))];
     let changed = rules.groups().iter().filter_map(|group| {
         let [(before, national_before), (after, national_after)] =
@@ -163,7 +163,7 @@ fn totals(
                 let row = rows.find(|row| row.group.as_ref() == Some(&group.id));
                 let total = row.map_or_else(Sde::zero, |row| row.sde.clone());
                 (
-                    total.decimal(places),
+                    total.decimal(decimals),
                     national.get(&group.id).copied().unwrap_or(0),
                 )
             });

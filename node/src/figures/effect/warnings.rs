@@ -10,7 +10,7 @@ use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::{Amendment, CertifiedTotals, Decision, Gate, Role, Scope};
 
-use super::{NodeFacts, Previewed, certified, decision, name_of};
+use super::{NodeFacts, PreviewDetails, certified_totals, name_of, release_decision};
 use crate::figures::{early, trace};
 
 /// Most acts need two signers of one role.
@@ -23,7 +23,7 @@ const PAIRED_ROLES: [Role; 5] = [
 ];
 
 /// How far a signer's clock may be ahead of the node's without a warning.
-const CLOCK_SECONDS: u64 = 60;
+const MAX_CLOCK_LEAD_SECONDS: u64 = 60;
 
 /// An act with its effect, and the warnings found so far.
 pub(super) struct Warnings<'w, T> {
@@ -31,12 +31,12 @@ pub(super) struct Warnings<'w, T> {
     pub(super) node: &'w NodeFacts<'w>,
     pub(super) leaf: &'w Leaf,
     /// The narrower scopes for which the same act is signed.
-    pub(super) named: &'w [Scope],
+    pub(super) extra_scopes: &'w [Scope],
     pub(super) effect: &'w ActEffect,
     pub(super) before: &'w NightState,
     pub(super) after: &'w NightState,
-    pub(super) previewed: &'w Previewed,
-    pub(super) found: Vec<Warning>,
+    pub(super) details: &'w PreviewDetails,
+    pub(super) warnings: Vec<Warning>,
 }
 
 impl<T: Tables> Warnings<'_, T> {
@@ -44,26 +44,26 @@ impl<T: Tables> Warnings<'_, T> {
     /// act only those about what stays.
     pub(super) fn list(mut self) -> Result<Vec<Warning>, Fault> {
         if !self.effect.recorded {
-            self.of_obstacles(self.previewed.refusal.as_ref())?;
-            if !self.found.is_empty() {
-                return Ok(self.found);
+            self.check_obstacles(self.details.refusal.as_ref())?;
+            if !self.warnings.is_empty() {
+                return Ok(self.warnings);
             }
-            self.of_times()?;
-            self.of_embargo()?;
-            self.of_results();
-            self.of_open_work()?;
-            self.of_keys();
+            self.check_times()?;
+            self.check_embargo()?;
+            self.check_results();
+            self.check_open_work()?;
+            self.check_keys();
         }
-        self.of_what_stays();
-        self.of_review();
-        Ok(self.found)
+        self.check_exceptions();
+        self.check_review();
+        Ok(self.warnings)
     }
 
     /// Names the reasons for a review, except those that reviewers give themselves.
-    fn of_review(&mut self) {
+    fn check_review(&mut self) {
         let is_own =
             |code: &&FindingCode| matches!(code, FindingCode::Asked | FindingCode::HeldByReview);
-        let codes = self.previewed.held_for.iter().filter(|code| !is_own(code));
+        let codes = self.details.held_for.iter().filter(|code| !is_own(code));
         let codes: Vec<String> = codes.map(ToString::to_string).collect();
         if !codes.is_empty() {
             let text = format!(
@@ -79,12 +79,12 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     pub(super) fn add(&mut self, code: Code, text: impl Into<String>) {
-        self.found.push(warning(code, text));
+        self.warnings.push(warning(code, text));
     }
 
     pub(super) fn add_names(&mut self, code: Code, names: Vec<String>, text: impl Into<String>) {
         let count = super::count(names.len());
-        self.found.push(Warning {
+        self.warnings.push(Warning {
             count,
             names,
             ..warning(code, text)
@@ -95,13 +95,14 @@ impl<T: Tables> Warnings<'_, T> {
         self.before.embargoed && !self.after.embargoed
     }
 
-    fn of_obstacles(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
+    fn check_obstacles(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
         let view = View::new(self.tables);
         let is_judged = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
         if refusal == Some(&Refusal::Embargoed) {
             self.add(Code::Embargoed, Refusal::Embargoed.to_string());
-        } else if is_judged && let Some(later) = self.overtaking()? {
-            self.found.push(self.later_leaf(Code::Overtaken, later)?);
+        } else if is_judged && let Some(later) = self.overtaking_leaf()? {
+            self.warnings
+                .push(self.later_leaf_warning(Code::Overtaken, later)?);
         } else if self.effect.totals_outdated {
             let text = "the results have changed since the totals in the log";
             self.add(Code::TotalsOutdated, text);
@@ -116,7 +117,7 @@ impl<T: Tables> Warnings<'_, T> {
                 Code::Refused
             };
             self.add(code, refusal.to_string());
-        } else if let Some(totals) = certified(self.leaf)
+        } else if let Some(totals) = certified_totals(self.leaf)
             && has_test_votes(&view, &totals)?
         {
             let text = "the totals in the log include votes of the test line";
@@ -126,10 +127,10 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     /// The newest leaf that has overtaken the act, or one of those that are signed with it.
-    fn overtaking(&self) -> Result<Option<LeafIndex>, Fault> {
+    fn overtaking_leaf(&self) -> Result<Option<LeafIndex>, Fault> {
         let mut newest = self.view().overtaking(self.leaf)?;
         if let Leaf::Publish(gate) = self.leaf {
-            for scope in self.named.iter().cloned() {
+            for scope in self.extra_scopes.iter().cloned() {
                 let act = Leaf::Publish(Gate {
                     scope,
                     ..gate.clone()
@@ -141,7 +142,7 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     /// A warning about a leaf that has followed the first signature.
-    fn later_leaf(&self, code: Code, index: LeafIndex) -> Result<Warning, Fault> {
+    fn later_leaf_warning(&self, code: Code, index: LeafIndex) -> Result<Warning, Fault> {
         let view = self.view();
         let entry = view.leaf(index)?.unwrap_or_default();
         let later = Leaf::parse_entry(&entry).ok().map(|(leaf, _)| leaf);
@@ -156,7 +157,7 @@ impl<T: Tables> Warnings<'_, T> {
             (Some(Leaf::Manifest(_)), _) => "the log was recovered".to_owned(),
             _ => "results were withheld".to_owned(),
         };
-        let time = (self.node.recorded_at)(index).or(early::claimed(&view, index)?);
+        let time = (self.node.recorded_at)(index).or(early::claimed_time(&view, index)?);
         Ok(Warning {
             names,
             time: time.map_or(0, note::UnixSeconds::get),
@@ -164,17 +165,18 @@ impl<T: Tables> Warnings<'_, T> {
         })
     }
 
-    fn of_times(&mut self) -> Result<(), Fault> {
+    fn check_times(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        if let Some((later, _)) = super::undone(&view, self.leaf, self.node.recorded_at)? {
-            self.found.push(self.later_leaf(Code::MayUndo, later)?);
+        if let Some((later, _)) = super::undone_leaf(&view, self.leaf, self.node.recorded_at)? {
+            self.warnings
+                .push(self.later_leaf_warning(Code::MayUndo, later)?);
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
-        let is_ahead = time > self.node.now.get().saturating_add(CLOCK_SECONDS);
+        let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
         if is_ahead && matches!(self.leaf, Leaf::Publish(_)) && view.named_by(self.leaf)?.is_none()
         {
             let text = "the first signer's clock is ahead, so a hold might not cancel this act";
-            self.found.push(Warning {
+            self.warnings.push(Warning {
                 time,
                 ..warning(Code::SignedAhead, text)
             });
@@ -182,12 +184,12 @@ impl<T: Tables> Warnings<'_, T> {
         Ok(())
     }
 
-    fn of_embargo(&mut self) -> Result<(), Fault> {
+    fn check_embargo(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
         if self.ends_embargo() {
             let text =
                 "This ends the embargo. Every report becomes public and cannot be hidden again.";
-            self.add_names(Code::EndsEmbargo, self.staying(), text);
+            self.add_names(Code::EndsEmbargo, self.remaining_scopes(), text);
             let planned = view.embargo()?;
             let time = planned
                 .as_ref()
@@ -196,7 +198,7 @@ impl<T: Tables> Warnings<'_, T> {
             if let Some((planned, time)) = planned.zip(time).filter(|it| self.node.now.get() < it.1)
             {
                 let text = format!("the release is planned for {planned}");
-                self.found.push(Warning {
+                self.warnings.push(Warning {
                     time,
                     ..warning(Code::BeforePlannedTime, text)
                 });
@@ -210,20 +212,20 @@ impl<T: Tables> Warnings<'_, T> {
         Ok(())
     }
 
-    fn of_results(&mut self) {
+    fn check_results(&mut self) {
         let (effect, before, after) = (self.effect, self.before, self.after);
-        if certified(self.leaf).is_some() && !before.closed {
+        if certified_totals(self.leaf).is_some() && !before.closed {
             let text = "the night is open, and certifying closes it for good";
             self.add(Code::ClosesNight, text);
         }
         if !effect.broken_rules.is_empty() {
             let rules = effect.broken_rules.join("; ");
             let text = format!("the new figures break a rule: {rules}");
-            self.found.push(Warning {
+            self.warnings.push(Warning {
                 count: super::count(effect.broken_rules.len()),
                 names: effect.broken_rules.clone(),
                 findings: self
-                    .previewed
+                    .details
                     .broken_rules
                     .iter()
                     .map(trace::encode_finding)
@@ -233,7 +235,7 @@ impl<T: Tables> Warnings<'_, T> {
         }
         let takes_record =
             matches!(self.leaf, Leaf::Review(it) if matches!(it.decision, Decision::Take(_)));
-        if takes_record && self.previewed.keeps_figures {
+        if takes_record && self.details.keeps_figures {
             let text =
                 "that record has the figures that count already, so taking it settles no finding";
             self.add(Code::TakesSameFigures, text);
@@ -257,7 +259,7 @@ impl<T: Tables> Warnings<'_, T> {
             self.add(Code::EndsCertification, text);
         }
         let [old, new] = [before, after].map(|it| Official::parse(&it.official));
-        if decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
+        if release_decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
             let text = "the results are certified, but the results page calls them unofficial while any are withheld";
             self.add(Code::HidesCertified, text);
         }
@@ -272,7 +274,7 @@ impl<T: Tables> Warnings<'_, T> {
         }
     }
 
-    fn of_keys(&mut self) {
+    fn check_keys(&mut self) {
         let (before, after) = (self.before, self.after);
         let keys = |night: &NightState, role: Role| night.keys.get(role.as_str()).copied();
         for role in PAIRED_ROLES {
@@ -296,17 +298,17 @@ impl<T: Tables> Warnings<'_, T> {
         }
     }
 
-    fn of_what_stays(&mut self) {
-        let Some((_, release)) = decision(self.leaf) else {
+    fn check_exceptions(&mut self) {
+        let Some((_, release)) = release_decision(self.leaf) else {
             return;
         };
-        let (code, stays) = match release {
+        let (code, label) = match release {
             Release::Withheld => (Code::StaysPublic, "still public"),
             Release::Released => (Code::StaysWithheld, "still withheld"),
         };
-        let names = self.staying();
+        let names = self.remaining_scopes();
         if !names.is_empty() {
-            let text = format!("{stays}, by name: {}", names.join(", "));
+            let text = format!("{label}, by name: {}", names.join(", "));
             self.add_names(code, names, text);
         }
         if release == Release::Withheld && !self.after.embargoed && !self.effect.recorded {
@@ -316,11 +318,11 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     /// The places that keep the opposite decision.
-    fn staying(&self) -> Vec<String> {
+    fn remaining_scopes(&self) -> Vec<String> {
         let is_signed = |scope: &str| self.effect.acts.iter().any(|act| act.scope == scope);
-        let staying = self.effect.exceptions.iter();
-        let staying = staying.filter(|it| !is_signed(&it.scope));
-        staying
+        let remaining_scopes = self.effect.exceptions.iter();
+        let remaining_scopes = remaining_scopes.filter(|it| !is_signed(&it.scope));
+        remaining_scopes
             .map(|it| format!("{} ({}, {} reported)", it.name, it.scope, it.reported))
             .collect()
     }
@@ -336,8 +338,11 @@ pub(super) fn warning(code: Code, text: impl Into<String>) -> Warning {
 }
 
 /// Whether current totals differ from the published sums, which leave out the test line.
-fn has_test_votes<T: Tables>(view: &View<'_, T>, named: &CertifiedTotals) -> Result<bool, Fault> {
-    let entry = view.leaf(named.index)?.unwrap_or_default();
+fn has_test_votes<T: Tables>(
+    view: &View<'_, T>,
+    certified: &CertifiedTotals,
+) -> Result<bool, Fault> {
+    let entry = view.leaf(certified.index)?.unwrap_or_default();
     let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (
         Leaf::parse_entry(&entry),
         view.counted_results(Basis::Reported)?,
@@ -345,7 +350,7 @@ fn has_test_votes<T: Tables>(view: &View<'_, T>, named: &CertifiedTotals) -> Res
         return Ok(false);
     };
     Ok(totals.rows.iter().any(|row| {
-        let mut shown = counted.statewide.iter();
-        shown.any(|it| it.group == row.group && it.numbers != row.numbers)
+        let mut rows = counted.statewide.iter();
+        rows.any(|it| it.group == row.group && it.numbers != row.numbers)
     }))
 }

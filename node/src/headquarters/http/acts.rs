@@ -15,9 +15,9 @@ use receipt::VoucherCode;
 use serde::Serialize;
 use telemetry::{DeskAccess, Lane};
 
-use super::desk::{CallerKind, shown};
+use super::desk::{CallerKind, desk_response};
 use super::refused::refused;
-use super::waiting::Waiting;
+use super::waiting::WaitingCache;
 use super::{access_log, lookups, sign_in, signed_in};
 use crate::Core;
 use crate::consensus::barrier;
@@ -30,10 +30,10 @@ use crate::headquarters::security_keys::Challenges;
 use crate::headquarters::work;
 
 /// The minimum length of a session: 128 random bits in base64.
-const SESSION: usize = 22;
+const MIN_SESSION_CHARS: usize = 22;
 
 /// The minimum number of digits of a PIN.
-const PIN: usize = 4;
+const MIN_PIN_DIGITS: usize = 4;
 
 /// The challenge for a security key, and the keys that a person has added. All are in base64.
 #[derive(Serialize)]
@@ -46,60 +46,60 @@ pub(crate) struct KeyChallenge {
 /// `POST /v1/headquarters/acts`
 pub(crate) async fn act(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     State(challenges): State<Arc<Challenges>>,
     extensions: Extensions,
     headers: HeaderMap,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let asked: DeskRequest = serde_json::from_slice(&body)
-        .map_err(|error| Problem::bad(format!("the request must be JSON: {error}")))?;
-    if !is_signed(&asked) {
+    let request: DeskRequest = serde_json::from_slice(&body)
+        .map_err(|error| Problem::bad_request(format!("the request must be JSON: {error}")))?;
+    if !is_signed(&request) {
         networks::check(&core.desks, &extensions)?;
     }
-    if let DeskRequest::Card { key, card } = &asked {
-        let known = sign_in::card(&core, key, card).await?;
-        return Ok(answer::json(&known));
+    if let DeskRequest::Card { key, card } = &request {
+        let known_card = sign_in::card(&core, key, card).await?;
+        return Ok(answer::json(&known_card));
     }
-    if let DeskRequest::FindCode { code, unit } = asked {
+    if let DeskRequest::FindCode { code, unit } = request {
         return lookups::find_code(&core, &headers, code, unit).await;
     }
-    if let DeskRequest::SignIn { card, pin, .. } = &asked
-        && sign_in::chooses_trivial(&core, card, pin).await?
+    if let DeskRequest::SignIn { card, pin, .. } = &request
+        && sign_in::is_trivial_first_pin(&core, card, pin).await?
     {
         return Ok(refused(&Refusal::TrivialPin));
     }
-    if let DeskRequest::Challenge { number } = asked {
-        return draw(&core, &challenges, number).await;
+    if let DeskRequest::Challenge { number } = request {
+        return new_challenge(&core, &challenges, number).await;
     }
-    if let DeskRequest::Scan { note } = &asked
-        && has_ended_card(&core, note).await?
+    if let DeskRequest::Scan { note } = &request
+        && has_retired_card(&core, note).await?
     {
         let what = "a card that signed this is out of use; sign again with another".to_owned();
         return Ok(refused(&Refusal::Malformed { what }));
     }
     // Registrars see the keys that wait for them, because their signature is checked together with the request.
-    let by = if matches!(asked, DeskRequest::Staff { .. }) {
+    let caller_kind = if matches!(request, DeskRequest::Staff { .. }) {
         CallerKind::Registrar
     } else {
         CallerKind::AnybodyElse
     };
-    let (mut command, session) = command(&core, &challenges, asked, session(&headers)).await?;
-    let caller = Caller::of(&extensions);
+    let (mut command, session) = command(&core, &challenges, request, session(&headers)).await?;
+    let caller = Caller::from_extensions(&extensions);
     if let Command::Knock { source, .. } = &mut command {
         // The state limits how many waiting desks one source can have.
         *source = Some(SecretHash::of_source(&caller.source.to_string()));
     }
-    match carry_out(&core, command).await? {
+    match execute(&core, command).await? {
         Answer::Done { item } => {
             if caller.lane == Lane::Desk {
-                core.admission.judged(&caller, true);
+                core.admission.record_auth(&caller, true);
             }
-            shown(&core, &waiting, session, by, item).await
+            desk_response(&core, &waiting, session, caller_kind, item).await
         }
         Answer::Refused(refusal) => {
             if refusal == Refusal::BadSignature {
-                core.admission.judged(&caller, false);
+                core.admission.record_auth(&caller, false);
             }
             Ok(refused(&refusal))
         }
@@ -108,7 +108,7 @@ pub(crate) async fn act(
 
 /// Brings a command to its answer, and logs who got access. A person whose key was revoked can only leave, or offer
 /// another key. One registrar can make a card, so a card must be admitted before it removes a waiting emergency stop.
-async fn carry_out(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
+async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
         && let Some((person, key)) = signed_in::with_key(core, session).await?
@@ -122,18 +122,18 @@ async fn carry_out(core: &Arc<Core>, command: Command) -> Result<Answer, Problem
         }
         author = Some(person.number);
     }
-    let answer = work::take(core, &command).await?;
+    let answer = work::submit(core, &command).await?;
     if matches!(answer, Answer::Done { .. }) {
         // The leader has recorded the action. This waits until this node has applied it as well, so that the answer
         // shows it.
-        let _ = barrier::pass(core).await;
+        let _ = barrier::wait(core).await;
     }
     access_log::record(core, command, &answer, author).await;
     Ok(answer)
 }
 
 /// Whether a card that is out of use has signed a note. The ledger still lists the keys of such cards.
-async fn has_ended_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
+async fn has_retired_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
     let Ok(note) = note::SignedNote::parse(note.as_bytes()) else {
         return Ok(false);
     };
@@ -141,9 +141,9 @@ async fn has_ended_card(core: &Arc<Core>, note: &str) -> Result<bool, Problem> {
 }
 
 /// Whether registrars, publishers or chairs sign these requests. Signed requests are accepted from every network.
-const fn is_signed(asked: &DeskRequest) -> bool {
+const fn is_signed(request: &DeskRequest) -> bool {
     matches!(
-        asked,
+        request,
         DeskRequest::Staff { .. }
             | DeskRequest::Forget { .. }
             | DeskRequest::Scan { .. }
@@ -153,7 +153,7 @@ const fn is_signed(asked: &DeskRequest) -> bool {
 }
 
 /// Creates a challenge for a security key.
-async fn draw(
+async fn new_challenge(
     core: &Arc<Core>,
     challenges: &Challenges,
     number: Option<PersonNumber>,
@@ -162,12 +162,12 @@ async fn draw(
         Some(number) => security_keys(core, number).await?,
         None => Vec::new(),
     };
-    let challenge = challenges.draw(Instant::now());
-    let drawn = KeyChallenge {
+    let challenge = challenges.new_challenge(Instant::now());
+    let response = KeyChallenge {
         challenge: challenge.ok_or_else(|| Problem::unavailable("try again in a minute"))?,
         credentials: credentials.into_iter().map(|key| key.id).collect(),
     };
-    Ok(answer::json(&drawn))
+    Ok(answer::json(&response))
 }
 
 /// The security keys of a person.
@@ -186,16 +186,16 @@ async fn security_keys(
 async fn command(
     core: &Arc<Core>,
     challenges: &Challenges,
-    asked: DeskRequest,
+    request: DeskRequest,
     session: Option<SecretHash>,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
-    Ok(match asked {
+    Ok(match request {
         DeskRequest::SignIn {
             card,
             pin,
             session,
             station,
-        } => with_pin(&card, &pin, &session, station)?,
+        } => pin_sign_in(&card, &pin, &session, station)?,
         DeskRequest::ProvenSignIn { note, card } => sign_in::with_card(core, note, card).await?,
         DeskRequest::ProvenTouch { text, touch } => sign_in::with_security_key(text, touch)?,
         DeskRequest::Touch {
@@ -205,7 +205,7 @@ async fn command(
             station,
         } => {
             check_touch(core, challenges, number, &touch).await?;
-            vouched(number, new_session(&session)?, station)
+            vouched_command(number, new_session(&session)?, station)
         }
         DeskRequest::Knock {
             session,
@@ -227,16 +227,18 @@ async fn command(
         }
         DeskRequest::AddKey(added) => {
             let credential = credential(challenges, &added)?;
-            by_session(session, Act::AddSecurityKey { credential })?
+            session_command(session, Act::AddSecurityKey { credential })?
         }
         // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
         DeskRequest::Act(Act::AddSecurityKey { .. })
         | DeskRequest::Card { .. }
         | DeskRequest::FindCode { .. }
         | DeskRequest::Challenge { .. } => {
-            return Err(Problem::bad("a security key is added by touching it"));
+            return Err(Problem::bad_request(
+                "a security key is added by touching it",
+            ));
         }
-        DeskRequest::Act(act) => by_session(session, act)?,
+        DeskRequest::Act(act) => session_command(session, act)?,
         DeskRequest::ProvenAct { note } => (Command::ProvenAct { note }, session),
         DeskRequest::Staff { note } => (Command::Staff { note }, None),
         DeskRequest::Forget { note } => (Command::Forget { note }, None),
@@ -254,17 +256,20 @@ async fn check_touch(
     touch: &Touch,
 ) -> Result<(), Problem> {
     let keys = security_keys(core, number).await?;
-    let answers = |key| challenges.is_answered(touch, key, Instant::now());
-    if keys.iter().any(|key| key.id == touch.id && answers(key)) {
+    let has_answered = |key| challenges.is_answered(touch, key, Instant::now());
+    if keys
+        .iter()
+        .any(|key| key.id == touch.id && has_answered(key))
+    {
         return Ok(());
     }
     let reason = Some(Refusal::BadSignature.code());
     access_log::write(core, DeskAccess::Refused, Some(number), reason, None);
-    Err(untouched())
+    Err(touch_error())
 }
 
 /// The command for signing in with a security key that this node has checked.
-fn vouched(
+fn vouched_command(
     person: PersonNumber,
     session: SecretHash,
     station: String,
@@ -281,17 +286,17 @@ fn vouched(
 /// A newly added security key, in the form in which it is stored for its owner.
 fn credential(challenges: &Challenges, added: &AddedKey) -> Result<String, Problem> {
     let added = challenges.added(added, Instant::now());
-    let added = serde_json::to_string(&added.ok_or_else(untouched)?);
+    let added = serde_json::to_string(&added.ok_or_else(touch_error)?);
     Ok(added.unwrap_or_default())
 }
 
-fn untouched() -> Problem {
-    let sentence = "the security key has not answered as it should; try it once more";
-    Problem::new(StatusCode::FORBIDDEN, sentence)
+fn touch_error() -> Problem {
+    let message = "the security key has not answered as it should; try it once more";
+    Problem::new(StatusCode::FORBIDDEN, message)
 }
 
 /// The command for an action of a signed-in person.
-fn by_session(
+fn session_command(
     session: Option<SecretHash>,
     act: Act,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
@@ -304,23 +309,25 @@ fn by_session(
 }
 
 fn new_session(text: &str) -> Result<SecretHash, Problem> {
-    let long = text.len() >= SESSION;
-    let session = long.then(|| SecretHash::of_session(text));
-    session.ok_or_else(|| Problem::bad("a session is at least 22 random characters"))
+    let is_long_enough = text.len() >= MIN_SESSION_CHARS;
+    let session = is_long_enough.then(|| SecretHash::of_session(text));
+    session.ok_or_else(|| Problem::bad_request("a session is at least 22 random characters"))
 }
 
 /// The command for signing in with the code of a card and a PIN.
-fn with_pin(
+fn pin_sign_in(
     card: &str,
     pin: &str,
     session: &str,
     station: String,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let card = VoucherCode::parse(card)
-        .map_err(|error| Problem::bad(format!("the code of the card was misread: {error}")))?
+        .map_err(|error| {
+            Problem::bad_request(format!("the code of the card was misread: {error}"))
+        })?
         .to_string();
-    if pin.len() < PIN || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(Problem::bad("a PIN has at least four digits"));
+    if pin.len() < MIN_PIN_DIGITS || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
+        return Err(Problem::bad_request("a PIN has at least four digits"));
     }
     let session = new_session(session)?;
     let command = Command::SignIn {
@@ -341,7 +348,7 @@ mod tests {
         let card = VoucherCode::from_bytes([7; 10]).to_string();
         let session = "a random session of a tab";
         let (command, _) =
-            with_pin(&card.to_lowercase(), "5831", session, "desk 4".to_owned()).unwrap();
+            pin_sign_in(&card.to_lowercase(), "5831", session, "desk 4".to_owned()).unwrap();
         let logged = serde_json::to_string(&command).unwrap();
         for secret in [card.as_str(), "5831", "a random session"] {
             assert!(!logged.contains(secret), "{logged}");
@@ -354,7 +361,7 @@ mod tests {
         let card = VoucherCode::from_bytes([7; 10]).to_string();
         for (card, pin) in [("ABCD", "5831"), (card.as_str(), "58"), (&card, "12a4")] {
             let session = "a random session of a tab";
-            let refused = with_pin(card, pin, session, String::new());
+            let refused = pin_sign_in(card, pin, session, String::new());
             assert!(refused.is_err(), "{card} {pin}");
         }
     }

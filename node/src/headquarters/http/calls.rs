@@ -10,10 +10,10 @@ use axum::response::Response;
 use headquarters::{CallStatus, EnteredReport, Headquarters, MessageToChair};
 use ledger::View;
 
-use super::waiting::Waiting;
+use super::waiting::WaitingCache;
 use crate::front::Caller;
 use crate::front::answer;
-use crate::front::claim::question;
+use crate::front::claim::signed_request;
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
@@ -22,42 +22,43 @@ use crate::{Core, ReadFor};
 /// status.
 pub(crate) async fn call(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     extensions: Extensions,
     headers: HeaderMap,
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let Some(question) = question(&headers) else {
+    let Some(signed_request) = signed_request(&headers) else {
         return Ok(answer::json(&CallStatus::default()));
     };
-    let own = id.clone();
+    let own_unit = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
-        let asked = work.asked_for_call(&question)?;
-        if !asked.is_ok_and(|asked| asked == own.as_str()) {
+        let signed_for = work.asked_for_call(&signed_request)?;
+        if !signed_for.is_ok_and(|signed_for| signed_for == own_unit.as_str()) {
             return Ok((false, None));
         }
-        Ok((true, View::new(tables).entered_report(&own)?))
+        Ok((true, View::new(tables).entered_report(&own_unit)?))
     });
-    let (is_hers, entered) = read.await?;
-    core.admission.judged(&Caller::of(&extensions), is_hers);
-    if !is_hers {
-        let sentence = "only the chair of a precinct is told of her call";
-        return Err(Problem::new(StatusCode::FORBIDDEN, sentence));
+    let (is_chair, entered) = read.await?;
+    core.admission
+        .record_auth(&Caller::from_extensions(&extensions), is_chair);
+    if !is_chair {
+        let message = "only the chair of a precinct is told of her call";
+        return Err(Problem::new(StatusCode::FORBIDDEN, message));
     }
-    let standings = waiting.calls(&core).await?;
-    let standing = standings.get(id.as_str());
+    let calls = waiting.calls(&core).await?;
+    let progress = calls.get(id.as_str());
     let messages = waiting.messages(&core).await?;
-    let unread = messages.unread_by(id.as_str()).map(|sent| MessageToChair {
-        number: sent.number,
-        note: sent.note.clone(),
-        enrolment: sent.enrolment.clone(),
+    let unread = messages.unread_by(id.as_str()).map(|it| MessageToChair {
+        number: it.number,
+        note: it.note.clone(),
+        enrolment: it.enrolment.clone(),
     });
     let call = CallStatus {
         origin: core.whoami.origin.to_string(),
-        waits: standing.is_some(),
-        progress: standing.cloned().unwrap_or_default(),
+        waits: progress.is_some(),
+        progress: progress.cloned().unwrap_or_default(),
         messages: unread.collect(),
         entered: entered.map(|(leaf, counts)| EnteredReport {
             leaf_hash: leaf.hash.to_hex(),

@@ -7,7 +7,7 @@ use axum::response::Response;
 use headquarters::Refusal;
 
 use super::signed_in::SignedIn;
-use super::waiting::Waiting;
+use super::waiting::WaitingCache;
 use crate::Core;
 use crate::front::answer;
 use crate::front::problem::Problem;
@@ -15,12 +15,12 @@ use crate::front::problem::Problem;
 /// `GET /v1/headquarters/chairs`
 pub(crate) async fn chairs(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     SignedIn(person): SignedIn,
 ) -> Result<Response, Problem> {
     if !person.ok_or(Refusal::SignedOut)?.role.calls_people() {
         return Err(Refusal::NotYours.into());
     }
-    let board = waiting.chairs(&core).await?;
-    Ok(answer::json(&*board))
+    let chairs = waiting.chairs(&core).await?;
+    Ok(answer::json(&*chairs))
 }

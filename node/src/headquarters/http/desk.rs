@@ -13,10 +13,10 @@ use headquarters::{
 };
 use ledger::{Fault, RuleChange, Tables, View};
 use note::b64;
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 
-use super::waiting::Waiting;
-use crate::caching::HEARD;
+use super::waiting::WaitingCache;
+use crate::caching::CONFIRMED_AGO;
 use crate::figures::snapshot::confirmed_ms_ago;
 use crate::front::answer;
 use crate::front::claim::session;
@@ -28,20 +28,20 @@ use crate::{Core, ReadFor};
 /// `GET /v1/headquarters`. A node without a leader answers too, so a header gives the age of its state.
 pub(crate) async fn desk(
     State(core): State<Arc<Core>>,
-    State(waiting): State<Arc<Waiting>>,
+    State(waiting): State<Arc<WaitingCache>>,
     extensions: Extensions,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     let session = session(&headers);
-    let by = match networks::check(&core.desks, &extensions) {
+    let caller_kind = match networks::check(&core.desks, &extensions) {
         Ok(()) => CallerKind::AnybodyElse,
         // Registrars sign lists from any network, and need the nodes' time for it.
         Err(_outside) if session.is_none() => CallerKind::Outsider,
         Err(outside) => return Err(outside.into()),
     };
-    let mut response = shown(&core, &waiting, session, by, None).await?;
-    let heard_ms = confirmed_ms_ago(&core);
-    response.headers_mut().insert(HEARD, heard_ms.into());
+    let mut response = desk_response(&core, &waiting, session, caller_kind, None).await?;
+    let age_ms = confirmed_ms_ago(&core);
+    response.headers_mut().insert(CONFIRMED_AGO, age_ms.into());
     Ok(response)
 }
 
@@ -54,14 +54,14 @@ pub(super) enum CallerKind {
     Outsider,
 }
 
-pub(super) async fn shown(
+pub(super) async fn desk_response(
     core: &Arc<Core>,
-    waiting: &Waiting,
+    waiting: &WaitingCache,
     session: Option<SecretHash>,
-    by: CallerKind,
-    made: Option<ItemId>,
+    caller_kind: CallerKind,
+    new_item: Option<ItemId>,
 ) -> Result<Response, Problem> {
-    let waits = waiting.waits(core).await?;
+    let queues_state = waiting.waiting_work(core).await?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
@@ -77,16 +77,16 @@ pub(super) async fn shown(
             embargoed: view.is_embargoed()?,
             time: Some(work.time()?),
             proofs: view.follows(RuleChange::ProvenActs)?,
-            queues: waits.queues.clone(),
-            mailbox_silent_seconds: waits.mailbox_silent,
-            made,
-            forgotten: erase::forgotten_here(core, &work)?,
+            queues: queues_state.queues.clone(),
+            mailbox_silent_seconds: queues_state.mailbox_silent,
+            made: new_item,
+            forgotten: erase::last_erasure(core, &work)?,
             still_open: work.still_open()?,
             ..Desk::default()
         };
-        match by {
+        match caller_kind {
             CallerKind::Registrar => {
-                desk.offered = offered(&view, &work)?;
+                desk.offered = pending_offers(&view, &work)?;
                 desk.cards = Some(work.card_holders()?);
             }
             CallerKind::Outsider => desk.queues.clear(),
@@ -108,8 +108,8 @@ pub(super) async fn shown(
                 desk.proposals = work.proposals()?;
             }
             desk.version = work.version()?;
-            let sent = work.decision(person.sent)?;
-            desk.me = Some(me(&view, person, sent, session)?);
+            let decision = work.decision(person.sent)?;
+            desk.me = Some(own_profile(&view, person, decision, session)?);
         } else {
             // The names of the people who work here are shown only to signed-in people.
             desk.queues
@@ -122,10 +122,13 @@ pub(super) async fn shown(
 }
 
 /// The keys that still need the signatures of two registrars.
-fn offered<T: Tables>(view: &View<'_, T>, work: &Headquarters<'_, T>) -> Result<Vec<Offer>, Fault> {
-    let mut in_force = view.keys_of(Place::Operator)?;
-    in_force.extend(view.keys_of(Place::Reviewer)?);
-    in_force.extend(view.keys_of(Place::Publisher)?);
+fn pending_offers<T: Tables>(
+    view: &View<'_, T>,
+    work: &Headquarters<'_, T>,
+) -> Result<Vec<Offer>, Fault> {
+    let mut in_force = view.keys_of(KeyRole::Operator)?;
+    in_force.extend(view.keys_of(KeyRole::Reviewer)?);
+    in_force.extend(view.keys_of(KeyRole::Publisher)?);
     let mut offers = Vec::new();
     let people = work.people()?.into_iter();
     for person in people.filter(|person| !person.dismissed) {
@@ -145,10 +148,10 @@ fn offered<T: Tables>(view: &View<'_, T>, work: &Headquarters<'_, T>) -> Result<
     Ok(offers)
 }
 
-fn me<T: Tables>(
+fn own_profile<T: Tables>(
     view: &View<'_, T>,
     person: Person,
-    sent: Option<DecisionView>,
+    decision: Option<DecisionView>,
     session: Session,
 ) -> Result<Me, Fault> {
     let in_force = view.keys_of(person.role.signs_as())?;
@@ -170,7 +173,7 @@ fn me<T: Tables>(
         name: person.name,
         role: person.role,
         queue: person.queue,
-        sent,
+        sent: decision,
         station: session.station,
         proven: session.key.is_some(),
         ended: person.ended,
@@ -182,9 +185,9 @@ fn me<T: Tables>(
 
 /// The names of the precincts whose first report waits for reviewers, by their ids.
 fn uncounted<T: Tables>(view: &View<'_, T>) -> Result<BTreeMap<String, String>, Fault> {
-    let named = view.uncounted_units()?.into_iter().map(|id| {
+    let entries = view.uncounted_units()?.into_iter().map(|id| {
         let name = view.unit(&id)?.map(|it| it.unit.name);
         Ok((id.to_string(), name.unwrap_or_default()))
     });
-    named.collect()
+    entries.collect()
 }

@@ -15,7 +15,7 @@ use crate::Core;
 use crate::front::answer;
 use crate::front::path::image_hash;
 use crate::front::problem::Problem;
-use crate::headquarters::images::{NotTaken, UploadState, find, take};
+use crate::headquarters::images::{ImageError, UploadState, append_part, find};
 
 /// The progress of an upload.
 #[derive(Serialize)]
@@ -31,10 +31,10 @@ pub(crate) struct UploadProgress {
 /// than expected changes nothing, so clients can send an empty part to read the progress.
 pub(crate) async fn part(
     State(core): State<Arc<Core>>,
-    Path((image, at)): Path<(String, u64)>,
+    Path((image, offset)): Path<(String, u64)>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let received = match take(&core, image_hash(&image)?, at, body).await? {
+    let received = match append_part(&core, image_hash(&image)?, offset, body).await? {
         UploadState::Part(bytes) => UploadProgress {
             bytes,
             stored: false,
@@ -68,13 +68,13 @@ pub(crate) async fn image(
     let bytes = find(&core, hash).await?;
     let bytes = bytes.ok_or_else(|| Problem::not_found("no node has this image yet"))?;
     // The media type is generic, so that browsers show the image only when a page draws it, and never run its content.
-    let fixed = [
+    let headers_out = [
         (header::CONTENT_TYPE, "application/octet-stream"),
         // Several people may share a tablet, so it must not keep a copy.
         (header::CACHE_CONTROL, "no-store"),
         (header::CONTENT_DISPOSITION, "attachment"),
     ];
-    Ok((fixed, bytes).into_response())
+    Ok((headers_out, bytes).into_response())
 }
 
 /// Refuses callers who are not signed in at headquarters.
@@ -88,16 +88,16 @@ pub(super) fn check_viewer(SignedIn(person): &SignedIn) -> Result<(), Problem> {
     Ok(())
 }
 
-impl From<NotTaken> for Problem {
-    fn from(error: NotTaken) -> Self {
+impl From<ImageError> for Problem {
+    fn from(error: ImageError) -> Self {
         match error {
-            NotTaken::Unknown => Self::not_found(error.to_string()),
-            NotTaken::OtherSize => Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()),
-            NotTaken::NoRoom | NotTaken::NotWritten => {
+            ImageError::Unknown => Self::not_found(error.to_string()),
+            ImageError::OtherSize => Self::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()),
+            ImageError::NoRoom | ImageError::NotWritten => {
                 Self::new(StatusCode::INSUFFICIENT_STORAGE, error.to_string())
             }
-            NotTaken::NotRecorded(error) => error.into(),
-            NotTaken::Read(error) => error.into(),
+            ImageError::Record(error) => error.into(),
+            ImageError::Read(error) => error.into(),
         }
     }
 }

@@ -26,8 +26,8 @@ pub(crate) async fn list(
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
     if !is_registrar(&core, &headers).await? {
-        let sentence = "the list of photographs needs a request that a registrar has signed";
-        return Err(Problem::new(StatusCode::UNAUTHORIZED, sentence));
+        let message = "the list of photographs needs a request that a registrar has signed";
+        return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
     let photographs = work::read(&core, |work| work.photographs()).await?;
     Ok(answer::json(&photographs))
@@ -35,7 +35,8 @@ pub(crate) async fn list(
 
 /// Whether a registrar's valid request to read came with a call.
 pub(super) async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Result<bool, Problem> {
-    let request = claim::question(headers).and_then(|it| SignedNote::parse(it.as_bytes()).ok());
+    let request =
+        claim::signed_request(headers).and_then(|it| SignedNote::parse(it.as_bytes()).ok());
     let Some(request) = request else {
         return Ok(false);
     };

@@ -30,10 +30,10 @@ pub(crate) async fn preview(
     ChosenContest(contest): ChosenContest,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = Decision::of(&query)?;
+    let decision = Decision::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
-        let then = decision.applied_to(tables)?;
-        let view = View::new(&then).of_contest(contest);
+        let overlay = decision.apply(tables)?;
+        let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Shown::Released)
     });
     Ok(answer::json(&published(&reading.await?)))
@@ -45,10 +45,10 @@ pub(crate) async fn page(
     State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let decision = Decision::of(&query)?;
+    let decision = Decision::from_query(&query)?;
     let reading = core.read_tables(ReadFor::Chair, move |_, tables| {
-        let then = decision.applied_to(tables)?;
-        let mut totals = export::page::Totals::for_publishers(&View::new(&then))?;
+        let overlay = decision.apply(tables)?;
+        let mut totals = export::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
             totals.paper = papers.read(&View::new(tables))?.counts();
         }
@@ -78,19 +78,19 @@ struct Decision {
 }
 
 impl Decision {
-    fn of(query: &BTreeMap<String, String>) -> Result<Self, Problem> {
+    fn from_query(query: &BTreeMap<String, String>) -> Result<Self, Problem> {
         let release = match query.get("act").map(String::as_str) {
             Some("publish") => Release::Released,
             Some("hold") => Release::Withheld,
-            Some(_) | None => return Err(Problem::bad("`act` is publish or hold")),
+            Some(_) | None => return Err(Problem::bad_request("`act` is publish or hold")),
         };
         let scope = match (query.get("county"), query.get("unit")) {
             (Some(county), _) => CountyId::parse(county).map(Scope::County),
             (None, Some(unit)) => UnitId::parse(unit).map(Scope::Unit),
             (None, None) => Ok(Scope::All),
         };
-        let scope =
-            scope.map_err(|_| Problem::bad("this cannot be the id of a county or a unit"))?;
+        let scope = scope
+            .map_err(|_| Problem::bad_request("this cannot be the id of a county or a unit"))?;
         Ok(Self {
             release,
             scope,
@@ -98,7 +98,7 @@ impl Decision {
         })
     }
 
-    fn applied_to<T: Tables>(self, tables: &T) -> Result<Overlay<'_, T>, Fault> {
+    fn apply<T: Tables>(self, tables: &T) -> Result<Overlay<'_, T>, Fault> {
         let mut scopes = vec![self.scope.clone()];
         if self.with_named {
             let exceptions = View::new(tables).exceptions(&self.scope, self.release)?;
@@ -110,7 +110,7 @@ impl Decision {
 
 fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     let flag = query.get(name).map_or(Ok(false), |value| value.parse());
-    flag.map_err(|_| Problem::bad(format!("`{name}` is true or false")))
+    flag.map_err(|_| Problem::bad_request(format!("`{name}` is true or false")))
 }
 
 /// `GET /v1/headquarters/effect?text=&named=&new=`
@@ -123,10 +123,10 @@ pub(crate) async fn effect(
         with_named: flag(&query, "named")?,
         is_new: flag(&query, "new")?,
     };
-    let question = effect::Question::parse(&request).map_err(Problem::bad)?;
+    let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::bad_request)?;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
-    let _ = barrier::pass(&core).await;
-    let effect = effect::read(&core, ReadFor::Chair, question).await?;
+    let _ = barrier::wait(&core).await;
+    let effect = effect::read(&core, ReadFor::Chair, effect_query).await?;
     Ok(answer::json(&effect))
 }
 

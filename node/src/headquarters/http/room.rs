@@ -24,17 +24,17 @@ pub(crate) async fn room(
     if person.is_none_or(|person| person.role != Role::Supervisor) {
         return Err(Refusal::NotYours.into());
     }
-    let ((came, seconds), quiet) = {
+    let ((recent_count, seconds), quiet) = {
         let (timeline, now) = (timeline.read(&core).await?, core.now_seconds());
-        (timeline.came_lately(now), timeline.quiet_for(now))
+        (timeline.recent_reports(now), timeline.quiet_for(now))
     };
     let reading = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
-        let progress = Progress::of(&View::new(tables))?;
+        let progress = Progress::read(&View::new(tables))?;
         let pace = Pace {
             reported: progress.reported,
-            expected: progress.all,
-            came,
+            expected: progress.total,
+            came: recent_count,
             within: Duration::from_secs(seconds),
             quiet: quiet.map(Duration::from_secs),
         };
@@ -66,7 +66,7 @@ pub(crate) fn machines(core: &Core) -> Machines {
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let answer = core.observed().present(voters, status.ordinal, now);
+    let answer = core.observations().present(voters, status.ordinal, now);
     Machines {
         nodes: voters.len(),
         answer,

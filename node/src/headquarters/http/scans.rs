@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::images::check_viewer;
 use super::signed_in::SignedIn;
-use crate::caching::Published;
+use crate::caching::PublishedHeaders;
 use crate::figures::unit::county_name;
 use crate::front::answer::{self, TaggedContent};
 use crate::front::path::image_hash;
@@ -25,7 +25,7 @@ use crate::{Core, ReadFor};
 
 /// A copy that was withheld or taken back must vanish from caches, also while no node answers. The answer that it is
 /// missing is cached too, because only a new answer replaces the copy. Some CDNs heed only `stale-if-error=0`.
-const BRIEFLY: &str = "public, max-age=1, must-revalidate, stale-if-error=0";
+const SHORT_CACHE: &str = "public, max-age=1, must-revalidate, stale-if-error=0";
 
 /// A released copy of a sheet.
 #[derive(Debug, Serialize)]
@@ -41,12 +41,15 @@ pub(crate) struct ReleasedScan {
 }
 
 /// The released copies of a unit's sheets. There are none while its results are withheld, because the sheet shows them.
-pub(crate) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<ReleasedScan>, Fault> {
+pub(crate) fn released_scans<T: Tables>(
+    tables: &T,
+    unit: &UnitId,
+) -> Result<Vec<ReleasedScan>, Fault> {
     if View::new(tables).released(unit)? != Some(Release::Released) {
         return Ok(Vec::new());
     }
     let scans = Headquarters::new(tables, 0).released_scans(unit.as_str())?;
-    let shown = scans.into_iter().filter_map(|scan| {
+    let copies = scans.into_iter().filter_map(|scan| {
         let released = scan.released?;
         Some(ReleasedScan {
             original: scan.original,
@@ -55,19 +58,23 @@ pub(crate) fn of_unit<T: Tables>(tables: &T, unit: &UnitId) -> Result<Vec<Releas
             note: released.note,
         })
     });
-    Ok(shown.collect())
+    Ok(copies.collect())
 }
 
 /// `GET /v1/scans/{image}`: a released copy. The public can read images only here.
 pub(crate) async fn scan(
     State(core): State<Arc<Core>>,
     Path(image): Path<String>,
-    published: Published,
+    published: PublishedHeaders,
     headers: HeaderMap,
 ) -> Response {
     let answer = released_copy(core, &image, &headers).await.into_response();
     let is_final = answer.status() == StatusCode::NOT_FOUND || answer.status().as_u16() < 400;
-    (published.kept(is_final.then_some(BRIEFLY)), answer).into_response()
+    (
+        published.with_cache_control(is_final.then_some(SHORT_CACHE)),
+        answer,
+    )
+        .into_response()
 }
 
 async fn released_copy(
@@ -77,21 +84,21 @@ async fn released_copy(
 ) -> Result<Response, Problem> {
     let missing = || Problem::not_found("no released scan has this hash");
     let hash = image_hash(image)?;
-    let kind = core.read_tables(ReadFor::Public, move |_, tables| {
-        released_kind(tables, &hash)
+    let content_type = core.read_tables(ReadFor::Public, move |_, tables| {
+        released_media_type(tables, &hash)
     });
-    let kind = kind.await?.ok_or_else(missing)?;
+    let content_type = content_type.await?.ok_or_else(missing)?;
     let bytes = find(&core, hash).await?.ok_or_else(missing)?;
     let tagged = TaggedContent {
         tag: hash,
-        keep: BRIEFLY,
-        kind,
+        cache_control: SHORT_CACHE,
+        content_type,
     };
     Ok(tagged.answer(headers, || (None, bytes)))
 }
 
 /// The media type of a released copy, if the public may see it now.
-fn released_kind<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static str>, Fault> {
+fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static str>, Fault> {
     let work = Headquarters::new(tables, 0);
     let Some(scan) = work.scan_of_copy(&b64::encode_hash(copy))? else {
         return Ok(None);
@@ -102,9 +109,9 @@ fn released_kind<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'static s
         None => None,
     };
     let released = scan.released.filter(|_| release == Some(Release::Released));
-    let kind = released.map(|released| released.copy.media_type);
+    let content_type = released.map(|released| released.copy.media_type);
     let mut known = COPY_MEDIA_TYPES.into_iter();
-    Ok(known.find(|known| kind.as_deref() == Some(known)))
+    Ok(known.find(|known| content_type.as_deref() == Some(known)))
 }
 
 /// `GET /v1/headquarters/scans`, for signed-in people.
@@ -118,11 +125,11 @@ pub(crate) async fn list(
         let roster = View::new(tables).shared_roster()?;
         let listed = scans.into_iter().map(|scan| {
             let id = UnitId::parse(&scan.unit).ok();
-            let named = roster.as_ref().zip(id).and_then(|(roster, id)| {
+            let names = roster.as_ref().zip(id).and_then(|(roster, id)| {
                 let unit = roster.unit(&id)?;
                 Some((unit.name.clone(), county_name(roster, unit)))
             });
-            let (name, county) = named.unwrap_or_default();
+            let (name, county) = names.unwrap_or_default();
             ListedScan { scan, name, county }
         });
         Ok(ScanList {

@@ -23,10 +23,10 @@ pub(super) async fn with_card(
     card: SecretHash,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let text = SignedNote::parse(note.as_bytes());
-    let text = text.map_err(|error| Problem::bad(error.to_string()))?;
+    let text = text.map_err(|error| Problem::bad_request(error.to_string()))?;
     let new = parse_signed_text::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
     let SignInWith::Card { key, pin } = new.with else {
-        return Err(Problem::bad("this sign-in names no card"));
+        return Err(Problem::bad_request("this sign-in names no card"));
     };
     let session = new.session;
     let command = if is_listed(core, &key).await? {
@@ -53,15 +53,15 @@ pub(super) fn with_security_key(
 
 /// Whether a registrar has listed a card with this key. If not, this node first catches up with the cluster.
 async fn is_listed(core: &Arc<Core>, key: &str) -> Result<bool, Problem> {
-    let look = || {
+    let lookup = || {
         let key = key.to_owned();
         work::read(core, move |work| work.knows_card_key(&key))
     };
-    if look().await? {
+    if lookup().await? {
         return Ok(true);
     }
-    let _ = barrier::pass(core).await;
-    Ok(look().await?)
+    let _ = barrier::wait(core).await;
+    Ok(lookup().await?)
 }
 
 /// The owner of a card that is used to sign in.
@@ -92,7 +92,7 @@ pub(super) async fn card(
 
 /// Whether a person chooses a PIN that is easy to guess. Programs are exempt: they keep their card in a file and need
 /// not remember a PIN.
-pub(super) async fn chooses_trivial(
+pub(super) async fn is_trivial_first_pin(
     core: &Arc<Core>,
     code: &str,
     pin: &str,

@@ -13,31 +13,36 @@ use std::time::Duration;
 use headquarters::readiness::Headcount;
 use headquarters::{CallProgress, ChairsBoard, Messages};
 
-use crate::figures::newest::Newest;
+use crate::figures::newest::ResponseCache;
 use crate::headquarters::work::{self, WaitingWork};
 use crate::{Core, ReadError, ReadFor};
 
 /// The largest age of the queues on a desk. A desk requests them every two seconds, and after each saved keystroke.
-const QUEUES: Duration = Duration::from_millis(500);
+const QUEUES_MAX_AGE: Duration = Duration::from_millis(500);
 
 /// The largest age of a chair's call status.
-const CALLS: Duration = Duration::from_secs(2);
+const CALLS_MAX_AGE: Duration = Duration::from_secs(2);
 
 /// The last results.
 #[derive(Debug, Default)]
-pub(crate) struct Waiting {
-    waits: Newest<(), WaitingWork>,
-    calls: Newest<(), BTreeMap<String, CallProgress>>,
-    messages: Newest<(), Messages>,
-    chairs: Newest<(), ChairsBoard>,
-    headcount: Newest<(), Headcount>,
+pub(crate) struct WaitingCache {
+    waiting_work: ResponseCache<(), WaitingWork>,
+    calls: ResponseCache<(), BTreeMap<String, CallProgress>>,
+    messages: ResponseCache<(), Messages>,
+    chairs: ResponseCache<(), ChairsBoard>,
+    headcount: ResponseCache<(), Headcount>,
 }
 
-impl Waiting {
+impl WaitingCache {
     /// The queues and the mailbox.
-    pub(super) async fn waits(&self, core: &Arc<Core>) -> Result<Arc<WaitingWork>, ReadError> {
-        let look = core.read_tables(ReadFor::Chair, |core, tables| work::waits(core, tables));
-        self.waits.younger_than(QUEUES, look).await
+    pub(super) async fn waiting_work(
+        &self,
+        core: &Arc<Core>,
+    ) -> Result<Arc<WaitingWork>, ReadError> {
+        let read = core.read_tables(ReadFor::Chair, |core, tables| {
+            work::waiting_work(core, tables)
+        });
+        self.waiting_work.get_fresh(QUEUES_MAX_AGE, read).await
     }
 
     /// The status of all chairs' calls, by unit.
@@ -45,30 +50,30 @@ impl Waiting {
         &self,
         core: &Arc<Core>,
     ) -> Result<Arc<BTreeMap<String, CallProgress>>, ReadError> {
-        let look = work::read(core, |work| work.calls());
-        self.calls.younger_than(CALLS, look).await
+        let read = work::read(core, |work| work.calls());
+        self.calls.get_fresh(CALLS_MAX_AGE, read).await
     }
 
     /// The messages to chairs.
     pub(super) async fn messages(&self, core: &Arc<Core>) -> Result<Arc<Messages>, ReadError> {
-        let look = work::read(core, |work| work.messages());
-        self.messages.younger_than(CALLS, look).await
+        let read = work::read(core, |work| work.messages());
+        self.messages.get_fresh(CALLS_MAX_AGE, read).await
     }
 
     /// The chairs by county, and the cards by role.
     pub(crate) async fn headcount(&self, core: &Arc<Core>) -> Result<Arc<Headcount>, ReadError> {
-        let look = work::read(core, |work| work.headcount());
-        self.headcount.younger_than(QUEUES, look).await
+        let read = work::read(core, |work| work.headcount());
+        self.headcount.get_fresh(QUEUES_MAX_AGE, read).await
     }
 
     /// Every precinct with its chair.
     pub(super) async fn chairs(&self, core: &Arc<Core>) -> Result<Arc<ChairsBoard>, ReadError> {
-        let look = work::read(core, |work| {
+        let read = work::read(core, |work| {
             Ok(ChairsBoard {
                 chairs: work.chairs()?,
                 messages: work.sent_to_many()?,
             })
         });
-        self.chairs.younger_than(QUEUES, look).await
+        self.chairs.get_fresh(QUEUES_MAX_AGE, read).await
     }
 }

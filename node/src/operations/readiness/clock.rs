@@ -16,8 +16,8 @@ pub(super) struct ClockLead {
 }
 
 impl ClockLead {
-    pub(super) fn of(core: &Core) -> Self {
-        Self::new(core.clock.seconds(), core.heard_clocks())
+    pub(super) fn measure(core: &Core) -> Self {
+        Self::new(core.clock.seconds(), core.peer_clocks())
     }
 
     fn new(own: UnixSeconds, mut clocks: Vec<UnixSeconds>) -> Self {
@@ -44,7 +44,7 @@ impl ClockLead {
         let outvoted = "the other nodes' clocks; set this machine's clock";
         let tied =
             "another node's clock; either side may be wrong, so check the time on every node";
-        let (lead, rest) = if self.blocks_cosigning() {
+        let (lead, detail) = if self.blocks_cosigning() {
             (self.over_later, outvoted)
         } else if self.over_earlier < -limit {
             (self.over_earlier, outvoted)
@@ -58,7 +58,7 @@ impl ClockLead {
         let side = if lead > 0 { "ahead of" } else { "behind" };
         Readiness::Warning(
             Cause::ClockDiffers,
-            format!("{} s {side} {rest}", lead.unsigned_abs()),
+            format!("{} s {side} {detail}", lead.unsigned_abs()),
         )
     }
 }

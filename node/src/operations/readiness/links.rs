@@ -13,9 +13,9 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
     if links.is_cut_off(own) {
         let why = failures(links, status, &broken);
         // A leader that takes no calls leads on if no other node can, and it still records its own callers' reports.
-        let records =
+        let is_recording =
             status.role == Role::Leader && links.calls_majority(own) && !links.is_ignored(own);
-        return if records {
+        return if is_recording {
             Readiness::Warning(
                 Cause::LinkBroken,
                 format!("it records only the reports that reach it directly: {why}"),
@@ -28,15 +28,15 @@ pub(super) fn check(links: &LinkMap, status: &ReplicaStatus) -> Readiness {
         };
     }
     let is_leader = |node: &u64| status.leader == Some(*node);
-    let single = broken
+    let suspects = broken
         .into_iter()
         .filter(|it| is_leader(it) || !links.is_cut_off(*it));
-    let single: Vec<u64> = single.collect();
-    if single.is_empty() {
+    let suspects: Vec<u64> = suspects.collect();
+    if suspects.is_empty() {
         return Readiness::Passed;
     }
-    let why = failures(links, status, &single);
-    if single.iter().any(is_leader) {
+    let why = failures(links, status, &suspects);
+    if suspects.iter().any(is_leader) {
         Readiness::Failed(
             Cause::LinkBroken,
             format!("the link to the leader is broken: {why}"),

@@ -20,31 +20,31 @@ use telemetry::ExportFormat;
 use crate::config::Publisher;
 use crate::figures::Compressed;
 use crate::figures::contest::{self, ContestNames};
-use crate::figures::newest::Newest;
+use crate::figures::newest::ResponseCache;
 use crate::process::lock;
 use crate::{Core, ReadError};
 
 /// The largest number of leaves on one page of the feed. It is also the default.
-const PAGE: u64 = 500;
+const MAX_PAGE_LEAVES: u64 = 500;
 
 /// The number of contests whose publication and files are kept. Each has a copy of its precincts.
-const KEPT_CONTESTS: usize = 32;
+const CACHED_CONTESTS: usize = 32;
 
 /// The publications, with the newest ones cached.
 #[derive(Debug)]
-pub(crate) struct Issues {
+pub(crate) struct ExportCache {
     core: Arc<Core>,
     /// Under `None` the publication of the whole election.
-    newest: Newest<Option<ContestId>, Issue>,
+    by_contest: ResponseCache<Option<ContestId>, ExportSet>,
     /// One publication for each contest, all from one size of the log.
-    together: Newest<(), Vec<Arc<Issue>>>,
+    all_contests: ResponseCache<(), Vec<Arc<ExportSet>>>,
     /// Only one file is written at a time, because checking the largest takes a hundred megabytes of memory.
     writing: tokio::sync::Mutex<()>,
 }
 
 /// The publication at one size of the log, with the files written so far.
 #[derive(Debug)]
-pub(crate) struct Issue {
+pub(crate) struct ExportSet {
     pub(crate) publication: Publication,
     supplement: export::Supplement,
     pub(crate) contests: ContestNames,
@@ -64,7 +64,7 @@ pub(crate) struct FeedPage {
 
 /// Why a file or page is not available.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum NotIssued {
+pub(crate) enum ExportError {
     /// The state cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
@@ -73,21 +73,21 @@ pub(crate) enum NotIssued {
     Undated,
     /// The file failed its check.
     #[error("the file failed its check and is not offered: {0}")]
-    Unsound(DownloadFault),
+    Invalid(DownloadFault),
     /// The cursor is after the end of the log.
     #[error("the cursor is after the end of this node's log")]
     BeyondLog,
     /// The page cannot be written.
     #[error("the page could not be written")]
-    Unwritten,
+    WriteFailed,
 }
 
-impl Issues {
+impl ExportCache {
     pub(crate) fn new(core: Arc<Core>) -> Self {
         Self {
             core,
-            newest: Newest::at_most(KEPT_CONTESTS),
-            together: Newest::default(),
+            by_contest: ResponseCache::with_capacity(CACHED_CONTESTS),
+            all_contests: ResponseCache::default(),
             writing: tokio::sync::Mutex::default(),
         }
     }
@@ -97,68 +97,73 @@ impl Issues {
         &self,
         format: Download,
         contest: Option<ContestId>,
-    ) -> Result<Arc<Issue>, NotIssued> {
+    ) -> Result<Arc<ExportSet>, ExportError> {
         self.newest(contest.filter(|_| !format.has_all_contests()))
             .await
     }
 
     /// The current publication of one contest, or of the whole election.
-    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<Issue>, NotIssued> {
+    async fn newest(&self, contest: Option<ContestId>) -> Result<Arc<ExportSet>, ExportError> {
         let make = async {
-            let made = self
-                .core
-                .read_for_caller(move |core, view| Issue::read(core, &view.of_contest(contest)));
-            let issue = made.await?.ok_or(NotIssued::Undated)?;
-            Ok((issue.publication.log.size.get(), issue))
+            let read = self.core.read_for_caller(move |core, view| {
+                ExportSet::read(core, &view.of_contest(contest))
+            });
+            let export_set = read.await?.ok_or(ExportError::Undated)?;
+            Ok((export_set.publication.log.size.get(), export_set))
         };
         let size = self.core.applied_size().get();
-        self.newest.get(contest, size, Duration::ZERO, make).await
+        self.by_contest
+            .get(contest, size, Duration::ZERO, make)
+            .await
     }
 
     /// The current publications from which the files of all contests are made. They are read from one state.
     pub(crate) async fn for_all_files(
         &self,
         format: Download,
-    ) -> Result<Vec<Arc<Issue>>, NotIssued> {
+    ) -> Result<Vec<Arc<ExportSet>>, ExportError> {
         if format.has_all_contests() {
             return Ok(vec![self.newest(None).await?]);
         }
         let make = async {
-            let made = self.core.read_for_caller(|core, view| {
+            let read = self.core.read_for_caller(|core, view| {
                 let views = view.contests()?;
-                let issues = views.iter().map(|view| Issue::read(core, view));
-                let issues: Option<Vec<Issue>> = issues.collect::<Result<_, _>>()?;
-                Ok((view.tree_size()?.get(), issues))
+                let exports = views.iter().map(|view| ExportSet::read(core, view));
+                let exports: Option<Vec<ExportSet>> = exports.collect::<Result<_, _>>()?;
+                Ok((view.tree_size()?.get(), exports))
             });
-            let (size, issues) = made.await?;
-            let issues = issues.ok_or(NotIssued::Undated)?.into_iter();
-            Ok::<_, NotIssued>((size, issues.map(Arc::new).collect()))
+            let (size, exports) = read.await?;
+            let exports = exports.ok_or(ExportError::Undated)?.into_iter();
+            Ok::<_, ExportError>((size, exports.map(Arc::new).collect()))
         };
         let size = self.core.applied_size().get();
-        let issues = self.together.get((), size, Duration::ZERO, make).await?;
-        Ok(Vec::clone(&issues))
+        let exports = self
+            .all_contests
+            .get((), size, Duration::ZERO, make)
+            .await?;
+        Ok(Vec::clone(&exports))
     }
 
     /// A file of an issue. It is written and checked when it is first requested.
     pub(crate) async fn file(
         &self,
-        issue: &Arc<Issue>,
+        export_set: &Arc<ExportSet>,
         format: Download,
-    ) -> Result<Compressed, NotIssued> {
+    ) -> Result<Compressed, ExportError> {
         let _turn = self.writing.lock().await;
-        if let Some(file) = issue.written(format) {
+        if let Some(file) = export_set.cached_file(format) {
             return Ok(file);
         }
-        let of = Arc::clone(issue);
+        let source = Arc::clone(export_set);
         let writing = crate::process::blocking::run(move || {
             format
-                .checked_with(&of.publication, &of.supplement)
+                .checked_with(&source.publication, &source.supplement)
                 .map(Compressed::new)
         });
-        let written = writing.await.map_err(|_panicked| ReadError::CutShort)?;
-        let file = written.map_err(|fault| self.failed(format, fault))?;
-        let file = file.map_err(|_| NotIssued::Unwritten)?;
-        let mut files = lock(&issue.files);
+        let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
+        let file = written.map_err(|fault| self.report_failure(format, fault))?;
+        let file = file.map_err(|_| ExportError::WriteFailed)?;
+        let mut files = lock(&export_set.files);
         files.insert(format, file.clone());
         Ok(file)
     }
@@ -169,51 +174,60 @@ impl Issues {
         contest: Option<ContestId>,
         cursor: u64,
         limit: u64,
-    ) -> Result<FeedPage, NotIssued> {
-        let limit = if limit == 0 { PAGE } else { limit.min(PAGE) };
-        let issue = self.newest(contest).await?;
-        let size = issue.publication.log.size.get();
+    ) -> Result<FeedPage, ExportError> {
+        let limit = if limit == 0 {
+            MAX_PAGE_LEAVES
+        } else {
+            limit.min(MAX_PAGE_LEAVES)
+        };
+        let export_set = self.newest(contest).await?;
+        let size = export_set.publication.log.size.get();
         if cursor > size {
-            return Err(NotIssued::BeyondLog);
+            return Err(ExportError::BeyondLog);
         }
         let next = cursor.saturating_add(limit).min(size);
         let leaves = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
         let from = LeafIndex::new(cursor);
         let changes = self
             .core
-            .read_for_caller(move |_, view| within(view, contest, view.changes(from, leaves)?))
+            .read_for_caller(move |_, view| {
+                filter_by_contest(view, contest, view.changes(from, leaves)?)
+            })
             .await?;
-        let publication = &issue.publication;
+        let publication = &export_set.publication;
         let logged = export::logged(&changes, &publication.roster);
         let page = Page::of(publication, &logged, from, LeafIndex::new(next));
         let json = page.to_json().map_err(|error| {
             tracing::error!(%error, "a page of the feed could not be written");
-            NotIssued::Unwritten
+            ExportError::WriteFailed
         })?;
         let json = json.into();
         Ok(FeedPage { json, next, size })
     }
 
     /// Counts and logs a file that failed its check.
-    fn failed(&self, format: Download, fault: DownloadFault) -> NotIssued {
-        self.core.metrics.exports_failed.increment(counted(format));
-        let (place, cell) = match &fault {
+    fn report_failure(&self, format: Download, fault: DownloadFault) -> ExportError {
+        self.core
+            .metrics
+            .exports_failed
+            .increment(metric_label(format));
+        let (location, cell) = match &fault {
             DownloadFault::Data(fault) => (Some(fault.place.as_str()), Some(fault.cell.as_str())),
             DownloadFault::Press(_) => (None, None),
         };
         tracing::error!(
             format = format.as_str(),
-            place,
+            place = location,
             cell,
             error = %fault,
             "an export failed its check and is not offered"
         );
-        NotIssued::Unsound(fault)
+        ExportError::Invalid(fault)
     }
 }
 
 /// Leaves out the changes of units that do not have the contest.
-fn within<T: Tables>(
+fn filter_by_contest<T: Tables>(
     view: &View<'_, T>,
     contest: Option<ContestId>,
     mut changes: Vec<LeafChange>,
@@ -223,7 +237,7 @@ fn within<T: Tables>(
     };
     for change in &mut changes {
         for unit in std::mem::take(&mut change.units) {
-            if contest::of_unit(view, &unit.unit)?.contains(&contest) {
+            if contest::unit_contests(view, &unit.unit)?.contains(&contest) {
                 change.units.push(unit);
             }
         }
@@ -231,7 +245,7 @@ fn within<T: Tables>(
     Ok(changes)
 }
 
-impl Issue {
+impl ExportSet {
     fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let contests = ContestNames::read(view)?;
         let supplement = export::Supplement::read(view)?;
@@ -243,7 +257,7 @@ impl Issue {
         }))
     }
 
-    fn written(&self, format: Download) -> Option<Compressed> {
+    fn cached_file(&self, format: Download) -> Option<Compressed> {
         let files = lock(&self.files);
         files.get(&format).cloned()
     }
@@ -289,7 +303,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
     )
 }
 
-fn counted(format: Download) -> ExportFormat {
+fn metric_label(format: Download) -> ExportFormat {
     match format {
         Download::Data(Format::CsvTidy) => ExportFormat::CsvTidy,
         Download::Data(Format::CsvWide) => ExportFormat::CsvWide,
