@@ -14,16 +14,16 @@ use proto::v1;
 use receipt::founders::{Founder, founders_hash};
 use receipt::{Bundle, BundledManifest, Election, Manifest, NodeLine, OrderVerb};
 
-use crate::members::look_until;
-use crate::members::view::STATUS;
+use crate::members::poll_until;
+use crate::members::view::STATUS_TIMEOUT;
 use crate::order;
 
 /// How long the nodes may take to begin to answer.
-const UP: Duration = Duration::from_secs(5);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the nodes may take to elect a leader and apply leaf 0.
-const START: Duration = Duration::from_secs(20);
+const FIRST_LEAF_TIMEOUT: Duration = Duration::from_secs(20);
 /// How long the first node may take with the largest manifest. It answers within 45 seconds.
-const INIT: Duration = Duration::from_secs(50);
+const INIT_TIMEOUT: Duration = Duration::from_secs(50);
 pub use crate::members::Error;
 pub use crate::members::view::statuses;
 
@@ -46,8 +46,8 @@ impl Start<'_> {
     pub async fn initialize(&self, clock: &impl Clock) -> Result<(), Error> {
         let connections = self.connections;
         let nodes = &self.election.first().manifest().nodes;
-        let members = members_of(connections, nodes, clock).await?;
-        if !started(connections, 1).await {
+        let members = fetch_members(connections, nodes, clock).await?;
+        if !has_started(connections, 1).await {
             // Later versions that were signed before the night have no part in the start.
             let bundle = first_version(self.bundle, self.election.first().manifest());
             let first = Start {
@@ -56,13 +56,13 @@ impl Start<'_> {
             };
             let request = first.request(members, clock)?;
             admit(connections, &request).await?;
-            let init = connections.one(0, INIT, |channel| {
+            let init = connections.one(0, INIT_TIMEOUT, |channel| {
                 let request = request.clone();
                 async move { connection::election_client(channel).init(request).await }
             });
-            begun(connections, init.await)?;
+            check_init_answer(connections, init.await)?;
         }
-        until_started(connections, 1, clock).await
+        wait_until_started(connections, 1, clock).await
     }
 
     /// Starts the nodes of a recovering version with the recovered leaves. It admits every node, sends
@@ -78,15 +78,16 @@ impl Start<'_> {
         let size = u64::try_from(leaves.len())
             .unwrap_or(u64::MAX)
             .saturating_add(1);
-        let members = members_of(connections, &manifest.nodes, clock).await?;
-        if !started(connections, size).await {
+        let members = fetch_members(connections, &manifest.nodes, clock).await?;
+        if !has_started(connections, size).await {
             let start = self.request(members, clock)?;
             admit_all(connections, &start).await?;
-            let parts = recovery_of(start, leaves);
-            let patience =
-                START.saturating_add(PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)));
+            let parts = recovery_requests(start, leaves);
+            let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
+                TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
+            );
             let answer = connections
-                .one(0, patience, |channel| {
+                .one(0, timeout, |channel| {
                     let parts = parts.clone();
                     async move {
                         connection::election_client(channel)
@@ -95,9 +96,9 @@ impl Start<'_> {
                     }
                 })
                 .await;
-            begun(connections, answer)?;
+            check_init_answer(connections, answer)?;
         }
-        until_started(connections, size, clock).await
+        wait_until_started(connections, size, clock).await
     }
 
     /// Tells the nodes of a recovering version to take only these notes. An empty list lets them take all again.
@@ -107,7 +108,7 @@ impl Start<'_> {
         notes: &[LeafHash],
         clock: &impl Clock,
     ) -> Result<(), Error> {
-        let members = members_of(self.connections, &manifest.nodes, clock).await?;
+        let members = fetch_members(self.connections, &manifest.nodes, clock).await?;
         let hashes = notes.iter().map(|hash| hash.as_bytes().to_vec().into());
         let leaf_hashes = hashes.collect();
         let request = v1::InitRequest {
@@ -144,30 +145,30 @@ impl Start<'_> {
 /// The first version alone, with its files.
 fn first_version(bundle: &Bundle, first: &Manifest) -> Bundle {
     let is_first = |bundled: &&BundledManifest| bundled.note.text_hash() == first.genesis();
-    let named = first.named_files();
+    let named_files = first.named_files();
     let files = bundle.files.iter();
     Bundle {
         manifests: bundle.manifests.iter().filter(is_first).cloned().collect(),
         files: files
-            .filter(|(hash, _)| named.contains(hash))
+            .filter(|(hash, _)| named_files.contains(hash))
             .map(|(hash, file)| (*hash, file.clone()))
             .collect(),
     }
 }
 
 /// The longest that one leaf may take to be committed and applied again.
-const PER_LEAF: Duration = Duration::from_millis(50);
+const TIMEOUT_PER_LEAF: Duration = Duration::from_millis(50);
 /// The most leaves and bytes in one message.
-const LEAVES: usize = 256;
-const BYTES: usize = 3 * 1024 * 1024;
+const MAX_LEAVES: usize = 256;
+const MAX_BYTES: usize = 3 * 1024 * 1024;
 
 /// Splits the start request and the leaves into messages.
-fn recovery_of(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::RecoverRequest> {
+fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::RecoverRequest> {
     use v1::recover_request::Part;
     let mut parts = vec![Part::Start(start)];
     let (mut entries, mut bytes) = (Vec::new(), 0_usize);
     for leaf in leaves {
-        if entries.len() >= LEAVES || bytes.saturating_add(leaf.len()) > BYTES {
+        if entries.len() >= MAX_LEAVES || bytes.saturating_add(leaf.len()) > MAX_BYTES {
             let entries = std::mem::take(&mut entries);
             parts.push(Part::Leaves(v1::Leaves { entries }));
             bytes = 0;
@@ -192,7 +193,7 @@ pub async fn retire(
         bundle: Some(bundle::to_wire(bundle)),
     };
     let answers = connections
-        .all(STATUS, |channel| {
+        .all(STATUS_TIMEOUT, |channel| {
             let request = request.clone();
             async move { connection::election_client(channel).retire(request).await }
         })
@@ -204,7 +205,7 @@ pub async fn retire(
 }
 
 /// The nodes' descriptions of themselves, if they are exactly the nodes that the manifest names.
-async fn members_of(
+async fn fetch_members(
     connections: &Connections,
     nodes: &[NodeLine],
     clock: &impl Clock,
@@ -217,7 +218,9 @@ async fn members_of(
         answers.collect::<Result<Vec<_>, _>>()
     };
     // Nodes that were just started may still be opening their databases.
-    let members = look_until(clock, UP, answers).await?.into_iter();
+    let members = poll_until(clock, STARTUP_TIMEOUT, answers)
+        .await?
+        .into_iter();
     let members = members.map(|status| v1::Member {
         ordinal: status.ordinal,
         name: status.node,
@@ -233,31 +236,31 @@ async fn members_of(
     if members.len() == nodes.len() && nodes.iter().all(is_named) {
         return Ok(members.into_values().collect());
     }
-    let named = nodes
+    let expected = nodes
         .iter()
         .map(|node| format!("{} ({})", node.id, node.ordinal));
-    let found = members
+    let actual = members
         .values()
         .map(|it| format!("{} ({})", it.name, it.ordinal));
     Err(Error::OtherNodes(format!(
         "the manifest names {}; the addresses lead to {}",
-        named.collect::<Vec<_>>().join(", "),
-        found.collect::<Vec<_>>().join(", ")
+        expected.collect::<Vec<_>>().join(", "),
+        actual.collect::<Vec<_>>().join(", ")
     )))
 }
 
 /// Waits until every node has applied that many leaves.
-async fn until_started(
+async fn wait_until_started(
     connections: &Connections,
     size: u64,
     clock: &impl Clock,
 ) -> Result<(), Error> {
-    let look = async || started(connections, size).await.then_some(()).ok_or(());
-    look_until(clock, START, look)
+    let poll = async || has_started(connections, size).await.then_some(()).ok_or(());
+    poll_until(clock, FIRST_LEAF_TIMEOUT, poll)
         .await
         .map_err(|()| Error::NotInTime {
             what: "every node to have the manifest".to_owned(),
-            patience: START,
+            patience: FIRST_LEAF_TIMEOUT,
         })
 }
 
@@ -265,39 +268,39 @@ async fn until_started(
 /// none, because a node that lost its directory must not be readmitted in this way.
 async fn admit(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
     let statuses = statuses(connections).await;
-    let holds_leaves = |status: &v1::NodeStatus| status.tree_size > 0;
+    let has_leaves = |status: &v1::NodeStatus| status.tree_size > 0;
     let is_new = |status: &v1::NodeStatus| status.role == "uninitialized";
-    let runs = statuses
+    let is_running = statuses
         .iter()
-        .any(|(_, status)| status.as_ref().is_ok_and(holds_leaves));
+        .any(|(_, status)| status.as_ref().is_ok_and(has_leaves));
     let new = statuses
         .iter()
         .find(|(_, status)| status.as_ref().is_ok_and(is_new));
-    if let (true, Some((address, _))) = (runs, new) {
+    if let (true, Some((address, _))) = (is_running, new) {
         return Err(Error::RunsWithout(address.clone()));
     }
     admit_all(connections, request).await
 }
 
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
-    let answers = connections.all(START, |channel| {
+    let answers = connections.all(FIRST_LEAF_TIMEOUT, |channel| {
         let request = request.clone();
         async move { connection::election_client(channel).admit(request).await }
     });
     for (address, answer) in answers.await {
-        settled(answer.map_err(|trouble| Error::NoAnswer { address, trouble })?)?;
+        check_refusal(answer.map_err(|trouble| Error::NoAnswer { address, trouble })?)?;
     }
     Ok(())
 }
 
 /// Reads the answer of the node that starts the cluster. A timeout is no error here: the caller checks
 /// whether the nodes have started.
-fn begun(
+fn check_init_answer(
     connections: &Connections,
     answer: Result<v1::InitResponse, Trouble>,
 ) -> Result<(), Error> {
     match (answer, connections.address(0)) {
-        (Ok(response), _) => settled(response),
+        (Ok(response), _) => check_refusal(response),
         (Err(Trouble::TimedOut), _) | (Err(_), None) => Ok(()),
         (Err(trouble), Some(address)) => Err(Error::NoAnswer {
             address: address.clone(),
@@ -306,7 +309,7 @@ fn begun(
     }
 }
 
-fn settled(response: v1::InitResponse) -> Result<(), Error> {
+fn check_refusal(response: v1::InitResponse) -> Result<(), Error> {
     match response.result {
         Some(v1::init_response::Result::Refused(refusal)) => Err(refusal.into()),
         Some(v1::init_response::Result::Initialized(_)) | None => Ok(()),
@@ -314,7 +317,7 @@ fn settled(response: v1::InitResponse) -> Result<(), Error> {
 }
 
 /// Whether every node has applied that many leaves.
-async fn started(connections: &Connections, size: u64) -> bool {
+async fn has_started(connections: &Connections, size: u64) -> bool {
     let statuses = statuses(connections).await;
     statuses
         .iter()

@@ -6,7 +6,7 @@ use note::{NoteError, SignedNote, SignerKey, UnixSeconds};
 use receipt::{AllowedBuilds, BuildFreeze, Election, Order, OrderVerb};
 
 /// How long an order is valid, in seconds. Nodes refuse orders that are valid for more than 300.
-const HOLDS: u64 = 60;
+const VALID_SECONDS: u64 = 60;
 
 /// Signs an order to do this, based on the status that was seen (see [`Order::expects`]).
 pub(crate) fn sign(
@@ -18,7 +18,7 @@ pub(crate) fn sign(
 ) -> Result<SignedNote, NoteError> {
     let order = Order {
         header: chair::header(election, &mut SystemRandom, now),
-        until: UnixSeconds::new(now.get().saturating_add(HOLDS)),
+        until: UnixSeconds::new(now.get().saturating_add(VALID_SECONDS)),
         expects,
         verb,
     };

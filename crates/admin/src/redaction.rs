@@ -21,75 +21,77 @@ use self::named::Block;
 pub use self::named::is_secret as is_secret_name;
 
 /// Replaces a secret.
-const CUT: &str = "[a secret was here]";
+const PLACEHOLDER: &str = "[a secret was here]";
 
 /// Redacts several texts in the same way.
 #[derive(Debug, Default)]
 pub struct Redaction {
     /// The addresses of the nodes, which are public.
-    kept: BTreeSet<IpAddr>,
-    seen: BTreeMap<IpAddr, usize>,
+    public_addresses: BTreeSet<IpAddr>,
+    numbers: BTreeMap<IpAddr, usize>,
 }
 
 impl Redaction {
     /// A redaction that keeps these addresses.
-    pub fn keeping(kept: BTreeSet<IpAddr>) -> Self {
+    pub fn keeping(public_addresses: BTreeSet<IpAddr>) -> Self {
         Self {
-            kept,
-            seen: BTreeMap::new(),
+            public_addresses,
+            numbers: BTreeMap::new(),
         }
     }
 
     /// The text without secrets and addresses.
     pub fn apply(&mut self, text: &str) -> String {
         let text = keys::without_blocks(text);
-        let mut shown = String::with_capacity(text.len());
+        let mut output = String::with_capacity(text.len());
         let mut block = Block::default();
         for line in text.split_inclusive('\n') {
-            if block.goes_on(line) {
+            if block.continues(line) {
                 continue;
             }
-            let line = named::cut(line, &mut block);
-            let line = keys::cut(&line);
-            let line = links::cut(&line);
-            let line = codes::cut(&line);
-            self.addresses(&line, &mut shown);
+            let line = named::redact(line, &mut block);
+            let line = keys::redact(&line);
+            let line = links::redact(&line);
+            let line = codes::redact(&line);
+            self.redact_addresses(&line, &mut output);
         }
-        shown
+        output
     }
 
-    fn addresses(&mut self, line: &str, shown: &mut String) {
+    fn redact_addresses(&mut self, line: &str, output: &mut String) {
         for piece in line.split_inclusive(ends_word) {
             let word = piece.trim_end_matches(ends_word);
             let after = piece.get(word.len()..).unwrap_or_default();
-            self.word(word, shown);
-            shown.push_str(after);
+            self.redact_word(word, output);
+            output.push_str(after);
         }
     }
 
-    fn word(&mut self, word: &str, shown: &mut String) {
+    fn redact_word(&mut self, word: &str, output: &mut String) {
         // The word may be at the end of a sentence or before an explanation.
         let bare = word.trim_end_matches(['.', ':']);
         let address = bare.parse::<SocketAddr>().map(|address| address.ip());
         match address.or_else(|_| bare.parse::<IpAddr>()) {
-            Ok(address) if !self.stays(address) => {
-                let next = self.seen.len().saturating_add(1);
-                let number = self.seen.entry(address).or_insert(next);
-                shown.extend(["address-", &number.to_string()]);
-                shown.push_str(word.get(bare.len()..).unwrap_or_default());
+            Ok(address) if !self.is_public(address) => {
+                let next = self.numbers.len().saturating_add(1);
+                let number = self.numbers.entry(address).or_insert(next);
+                output.extend(["address-", &number.to_string()]);
+                output.push_str(word.get(bare.len()..).unwrap_or_default());
             }
-            Ok(_) | Err(_) => shown.push_str(word),
+            Ok(_) | Err(_) => output.push_str(word),
         }
     }
 
-    fn stays(&self, address: IpAddr) -> bool {
-        address.is_loopback() || address.is_unspecified() || self.kept.contains(&address)
+    fn is_public(&self, address: IpAddr) -> bool {
+        address.is_loopback()
+            || address.is_unspecified()
+            || self.public_addresses.contains(&address)
     }
 }
 
 /// The characters that can be next to an address in logs, JSON and settings.
-fn ends_word(sign: char) -> bool {
-    sign.is_whitespace() || "\"'`()[]{}<>,;=|/\\".contains(sign)
+fn ends_word(c: char) -> bool {
+    c.is_whitespace() || "\"'`()[]{}<>,;=|/\\".contains(c)
 }
 
 #[cfg(test)]
@@ -154,13 +156,16 @@ mod tests {
             "ABCDEFGH", "4711", "Zk3v", "hunter2", "HUNTER2", "and more", "sheets",
         ];
         for secret in secrets {
-            let shown = Redaction::default().apply(&format!("before\n{secret}\nafter\n"));
+            let output = Redaction::default().apply(&format!("before\n{secret}\nafter\n"));
             for part in told {
-                assert!(!shown.contains(part), "{part} of {secret} is left: {shown}");
+                assert!(
+                    !output.contains(part),
+                    "{part} of {secret} is left: {output}"
+                );
             }
             assert!(
-                shown.starts_with("before\n") && shown.ends_with("\nafter\n"),
-                "{shown}"
+                output.starts_with("before\n") && output.ends_with("\nafter\n"),
+                "{output}"
             );
         }
     }

@@ -6,18 +6,18 @@ use std::net::SocketAddr;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use reqwest::{Client, StatusCode};
 
+use crate::browser::{Browser, describe_error, resolve, with_retry};
 use crate::site::Site;
-use crate::web::{Web, cause_of, resolve, within};
 
 /// Files that are requested from one machine at a time.
-const TOGETHER: usize = 8;
+const PARALLEL_REQUESTS: usize = 8;
 
 /// Reading stops here. The largest script of the pages has a sixth of it.
-const MOST_BYTES: usize = 2 << 20;
+const MAX_BYTES: usize = 2 << 20;
 
 /// A machine's answer to the request for one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Served {
+pub enum FileResponse {
     /// Its content.
     File(Vec<u8>),
     /// The machine says that it has no such file.
@@ -27,7 +27,7 @@ pub enum Served {
 }
 
 /// One machine's answers by path, or why it did not answer every request.
-pub type Download = Result<BTreeMap<String, Served>, String>;
+pub type Download = Result<BTreeMap<String, FileResponse>, String>;
 
 /// Requests these paths from each machine. It trusts `authority` beside this machine's authorities.
 pub async fn download(
@@ -35,38 +35,40 @@ pub async fn download(
     authority: &[u8],
     paths: &[String],
 ) -> Result<Vec<(SocketAddr, Download)>, String> {
-    let web = Web::new(authority);
+    let browser = Browser::new(authority);
     let mut downloads = Vec::new();
     for machine in resolve(site).await? {
-        let client = web.builder(site, Some(machine)).build();
-        let client = client.map_err(cause_of)?;
+        let client = browser.builder(site, Some(machine)).build();
+        let client = client.map_err(describe_error)?;
         let requests = paths.iter().map(|path| get(&client, site, path));
         let requests: Vec<_> = requests.collect();
-        let files = stream::iter(requests).buffered(TOGETHER).try_collect();
+        let files = stream::iter(requests)
+            .buffered(PARALLEL_REQUESTS)
+            .try_collect();
         downloads.push((machine, files.await));
     }
     Ok(downloads)
 }
 
-async fn get(client: &Client, site: &Site, path: &str) -> Result<(String, Served), String> {
+async fn get(client: &Client, site: &Site, path: &str) -> Result<(String, FileResponse), String> {
     let url = format!("{site}{path}");
-    let served = within(|| read(client, &url)).await?;
-    Ok((path.to_owned(), served))
+    let response = with_retry(|| read(client, &url)).await?;
+    Ok((path.to_owned(), response))
 }
 
-async fn read(client: &Client, url: &str) -> Result<Served, String> {
-    let mut answer = client.get(url).send().await.map_err(cause_of)?;
+async fn read(client: &Client, url: &str) -> Result<FileResponse, String> {
+    let mut answer = client.get(url).send().await.map_err(describe_error)?;
     match answer.status() {
-        StatusCode::NOT_FOUND => return Ok(Served::Missing),
-        StatusCode::FORBIDDEN => return Ok(Served::Forbidden),
+        StatusCode::NOT_FOUND => return Ok(FileResponse::Missing),
+        StatusCode::FORBIDDEN => return Ok(FileResponse::Forbidden),
         status if !status.is_success() => return Err(format!("it answers {status}")),
         _ => {}
     }
     let mut bytes = Vec::new();
-    while bytes.len() < MOST_BYTES
-        && let Some(chunk) = answer.chunk().await.map_err(cause_of)?
+    while bytes.len() < MAX_BYTES
+        && let Some(chunk) = answer.chunk().await.map_err(describe_error)?
     {
         bytes.extend_from_slice(&chunk);
     }
-    Ok(Served::File(bytes))
+    Ok(FileResponse::File(bytes))
 }

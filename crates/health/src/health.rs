@@ -20,7 +20,7 @@ pub struct Health {
     pub(crate) around: Vec<Row>,
     pub(crate) headquarters: Vec<Row>,
     #[serde(skip)]
-    pub(crate) hour: Hour,
+    pub(crate) charts: ChartData,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -71,7 +71,7 @@ pub(crate) struct Progress {
 
 /// The data of the charts.
 #[derive(Debug, Default)]
-pub(crate) struct Hour {
+pub(crate) struct ChartData {
     /// The oldest first; the last one is now.
     pub(crate) minutes: Vec<Minute>,
     /// The times of day an hour and half an hour ago.
@@ -82,7 +82,7 @@ pub(crate) struct Hour {
 #[derive(Debug, Clone)]
 pub(crate) struct Minute {
     /// In Unix seconds.
-    pub(crate) begins: u64,
+    pub(crate) start: u64,
     pub(crate) receipts: Option<u64>,
     pub(crate) longest_wait_ms: Option<u64>,
     /// The nodes that stopped answering.
@@ -108,10 +108,10 @@ impl Badge {
     pub(crate) const GOOD: Self = State::Good.badge("Good");
     pub(crate) const NOT_CHECKED: Self = State::NotChecked.badge("Not checked");
 
-    pub(crate) fn row(self, name: impl Into<String>, says: impl Into<String>) -> Row {
+    pub(crate) fn row(self, name: impl Into<String>, message: impl Into<String>) -> Row {
         Row {
             name: name.into(),
-            says: says.into(),
+            says: message.into(),
             badge: self,
         }
     }

@@ -2,7 +2,7 @@
 //! continues when every node is gone. It sees no votes and no names of people or precincts.
 //!
 //! ```text
-//! observer  asks the nodes (`members`), the addresses on the cards and for readers (`web`), and the backups' folder
+//! observer  asks the nodes (`members`), the addresses on the cards and for readers (`browser`), and the backups' folder
 //! history   remembers the last hour, and when each node last answered
 //! judge     turns one look into `Health`: a headline, problems with their runbooks, and rows
 //! text      `Health` for a terminal
@@ -12,25 +12,25 @@
 //! download  fetches the pages from every machine behind an address
 //! ```
 
+mod browser;
 mod download;
 mod health;
 mod history;
 mod judge;
-mod look;
 mod members;
 mod metrics;
 mod observer;
 mod page;
 mod server;
 mod site;
+mod snapshot;
 mod text;
-mod web;
-mod words;
+mod wording;
 
-pub use download::{Download, Served, download};
+pub use browser::check_results;
+pub use download::{Download, FileResponse, download};
 pub use health::Health;
-pub use look::{Comparison, Comparisons, TestReports};
 pub use observer::{Observer, Targets};
-pub use server::Newest;
+pub use server::LatestHealth;
 pub use site::Site;
-pub use web::check_results;
+pub use snapshot::{Comparison, Comparisons, TestReports};

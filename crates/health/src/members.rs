@@ -8,17 +8,17 @@ use client_core::connection::{Connections, Error, NodeAddress};
 use proto::v1::activity_client::ActivityClient;
 use proto::v1::{GetActivityRequest, NodeStatus};
 
-use crate::look::NodeLook;
+use crate::snapshot::NodeSnapshot;
 
 /// As long as a request for the status may take.
-const PATIENCE: Duration = Duration::from_secs(3);
+const TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
 const TEST_SECONDS: u64 = 10;
 
 #[derive(Debug)]
 pub(crate) struct Members {
-    given: Vec<NodeAddress>,
+    configured: Vec<NodeAddress>,
     authority: Vec<u8>,
     connections: Connections,
     /// The id of the node at each address.
@@ -26,19 +26,19 @@ pub(crate) struct Members {
 }
 
 impl Members {
-    pub(crate) fn new(given: Vec<NodeAddress>, authority: Vec<u8>) -> Result<Self, Error> {
+    pub(crate) fn new(configured: Vec<NodeAddress>, authority: Vec<u8>) -> Result<Self, Error> {
         Ok(Self {
-            connections: Connections::open(&given, &authority)?,
-            given,
+            connections: Connections::open(&configured, &authority)?,
+            configured,
             authority,
             names: BTreeMap::new(),
         })
     }
 
     /// Asks every node, and once more if the answers name other voters.
-    pub(crate) async fn ask(&mut self) -> (View, Vec<NodeLook>) {
-        let answers = self.ask_known().await;
-        let voters = self.learn(&answers.0);
+    pub(crate) async fn fetch(&mut self) -> (View, Vec<NodeSnapshot>) {
+        let answers = self.fetch_known().await;
+        let voters = self.update_voters(&answers.0);
         if self.connections.addresses().eq(&voters) {
             return answers;
         }
@@ -46,24 +46,24 @@ impl Members {
             return answers;
         };
         self.connections = connections;
-        self.ask_known().await
+        self.fetch_known().await
     }
 
-    async fn ask_known(&self) -> (View, Vec<NodeLook>) {
+    async fn fetch_known(&self) -> (View, Vec<NodeSnapshot>) {
         let activity = |channel| async move {
             let mut client = ActivityClient::new(channel);
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
             View::tested_within(&self.connections, TEST_SECONDS),
-            self.connections.all(PATIENCE, activity)
+            self.connections.all(TIMEOUT, activity)
         );
         let nodes = view.nodes.iter().zip(activities);
         let nodes = nodes.map(|((address, status), (_, activity))| {
             let name = status.as_ref().ok().map(|status| &status.node);
             let name = name.or_else(|| self.names.get(address.as_str())).cloned();
             let known = || admin::members::links::name_at(&view, address).map(str::to_owned);
-            NodeLook {
+            NodeSnapshot {
                 name: name.or_else(known).unwrap_or_else(|| address.to_string()),
                 activity: activity.ok(),
             }
@@ -74,22 +74,29 @@ impl Members {
 
     /// The addresses of the voters; empty if no node knows them. A given address is preferred to the one in the member
     /// list, unless there are too few: then it is a name for several nodes.
-    fn learn(&mut self, view: &View) -> Vec<NodeAddress> {
-        for seen in view.seen() {
-            let name = seen.says.node.clone();
-            self.names.insert(seen.address.to_string(), name);
+    fn update_voters(&mut self, view: &View) -> Vec<NodeAddress> {
+        for node in view.responding() {
+            let name = node.status().node.clone();
+            self.names.insert(node.address.to_string(), name);
         }
-        let started = view.seen().map(|it| it.says).filter(|it| it.tree_size > 0);
+        let started = view.statuses().filter(|it| it.tree_size > 0);
         let newest = started.max_by_key(|status: &&NodeStatus| status.membership_index);
         let voters = newest.iter().flat_map(|status| &status.members);
         let voters: Vec<_> = voters.filter(|member| member.voter).collect();
-        let is_complete = self.given.len() >= voters.len();
+        let is_complete = self.configured.len() >= voters.len();
         let addresses = voters.into_iter().filter_map(|voter| {
             self.names
                 .insert(voter.api_address.clone(), voter.name.clone());
-            let is_its = |it: &&NodeAddress| self.names.get(it.as_str()) == Some(&voter.name);
-            let given = self.given.iter().find(is_its).filter(|_| is_complete);
-            given.cloned().or_else(|| voter.api_address.parse().ok())
+            let is_its_address =
+                |it: &&NodeAddress| self.names.get(it.as_str()) == Some(&voter.name);
+            let configured = self
+                .configured
+                .iter()
+                .find(is_its_address)
+                .filter(|_| is_complete);
+            configured
+                .cloned()
+                .or_else(|| voter.api_address.parse().ok())
         });
         addresses.collect()
     }

@@ -2,13 +2,13 @@
 
 use std::fmt::Display;
 
-use crate::look::{AddressLook, Comparison, Look};
+use crate::snapshot::{AddressProbe, Comparison, Snapshot};
 
-pub(crate) fn encode(look: &Look) -> String {
-    let (outside, comparisons) = (&look.outside, &look.comparisons);
-    let addresses = || outside.addresses.iter().flatten();
+pub(crate) fn encode(snapshot: &Snapshot) -> String {
+    let (external, comparisons) = (&snapshot.external, &snapshot.comparisons);
+    let addresses = || external.addresses.iter().flatten();
     let differs = |it: &Comparison| (String::new(), it.differs().into());
-    let results = outside.results.iter();
+    let results = external.results.iter();
     let is_up = results.clone().map(|it| (String::new(), it.is_ok().into()));
     let age = results.flatten().map(|age| (String::new(), *age));
     [
@@ -20,7 +20,7 @@ pub(crate) fn encode(look: &Look) -> String {
         gauge(
             "tally_canary_certificate_expiry_timestamp_seconds",
             "When the certificate of this machine behind an address of the cards or for readers expires.",
-            outside.with_certificates().flat_map(certificates),
+            external.with_certificates().flat_map(certificates),
         ),
         gauge(
             "tally_canary_scripts_changed",
@@ -47,7 +47,7 @@ pub(crate) fn encode(look: &Look) -> String {
 }
 
 /// A name that leads to no machine has one series, so that it raises the same alert.
-fn machines(address: &AddressLook) -> Vec<(String, u64)> {
+fn machines(address: &AddressProbe) -> Vec<(String, u64)> {
     let Ok(machines) = &address.machines else {
         return vec![(labels(address, "none"), 0)];
     };
@@ -58,12 +58,12 @@ fn machines(address: &AddressLook) -> Vec<(String, u64)> {
     series.collect()
 }
 
-fn certificates(address: &AddressLook) -> impl Iterator<Item = (String, u64)> {
+fn certificates(address: &AddressProbe) -> impl Iterator<Item = (String, u64)> {
     let machines = address.machines.iter().flatten();
-    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.certificate_ends?)))
+    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.certificate_expiry?)))
 }
 
-fn labels(address: &AddressLook, machine: impl Display) -> String {
+fn labels(address: &AddressProbe, machine: impl Display) -> String {
     let site = address.site.to_string();
     format!("{{address={site:?},machine=\"{machine}\"}}")
 }

@@ -10,17 +10,17 @@ use client_core::connection::{Error, NodeAddress};
 use futures::future::OptionFuture;
 use tokio::sync::watch;
 
+use crate::browser::Browser;
 use crate::health::Health;
 use crate::history::History;
-use crate::look::{Backup, Comparisons, Look, Outside, TestReports};
 use crate::members::Members;
-use crate::server::Newest;
+use crate::server::LatestHealth;
 use crate::site::Site;
-use crate::web::Web;
+use crate::snapshot::{Backup, Comparisons, ExternalChecks, Snapshot, TestReports};
 use crate::{judge, metrics};
 
 /// The pause between two visits of the addresses. Each costs the machines new connections.
-const VISITS: Duration = Duration::from_secs(4);
+const PROBE_INTERVAL: Duration = Duration::from_secs(4);
 
 /// What to watch. Parts that are `None` are shown as not checked.
 #[derive(Debug, Clone)]
@@ -42,10 +42,10 @@ pub struct Targets {
 pub struct Observer {
     targets: Targets,
     members: Members,
-    web: Web,
-    outside: Option<(Instant, Outside)>,
+    browser: Browser,
+    external: Option<(Instant, ExternalChecks)>,
     history: History,
-    newest: Newest,
+    latest: LatestHealth,
     comparisons: watch::Sender<Comparisons>,
 }
 
@@ -54,18 +54,18 @@ impl Observer {
     pub fn new(targets: Targets) -> Result<Self, Error> {
         Ok(Self {
             members: Members::new(targets.nodes.clone(), targets.authority.clone())?,
-            web: Web::new(&targets.authority),
+            browser: Browser::new(&targets.authority),
             targets,
-            outside: None,
+            external: None,
             history: History::default(),
-            newest: Newest::default(),
+            latest: LatestHealth::default(),
             comparisons: watch::Sender::default(),
         })
     }
 
     /// The result of its last look, from now on.
-    pub fn newest(&self) -> Newest {
-        self.newest.clone()
+    pub fn latest(&self) -> LatestHealth {
+        self.latest.clone()
     }
 
     /// Where the caller puts the results of its own checks. Each look shows the newest ones.
@@ -76,52 +76,56 @@ impl Observer {
     /// Looks every two seconds until it is dropped. `canary` gives the state of this process's own test reports.
     pub async fn watch(mut self, canary: impl Fn() -> Option<TestReports>) -> Infallible {
         loop {
-            self.look(canary()).await;
+            self.poll(canary()).await;
             tokio::time::sleep(Duration::from_secs(2)).await;
         }
     }
 
     /// Asks all targets at once. That takes some seconds if one does not answer.
-    pub async fn look(&mut self, canary: Option<TestReports>) -> Arc<Health> {
+    pub async fn poll(&mut self, canary: Option<TestReports>) -> Arc<Health> {
         let is_due = self
-            .outside
+            .external
             .as_ref()
-            .is_none_or(|(at, _)| at.elapsed() >= VISITS);
-        let visiting = is_due.then(|| Box::pin(visit(&self.web, &self.targets)));
-        let asking = Box::pin(self.members.ask());
-        let ((view, nodes), visited) = futures::join!(asking, OptionFuture::from(visiting));
-        if let Some(outside) = visited {
-            self.outside = Some((Instant::now(), outside));
+            .is_none_or(|(at, _)| at.elapsed() >= PROBE_INTERVAL);
+        let probing = is_due.then(|| Box::pin(probe_external(&self.browser, &self.targets)));
+        let fetching = Box::pin(self.members.fetch());
+        let ((view, nodes), probed) = futures::join!(fetching, OptionFuture::from(probing));
+        if let Some(external) = probed {
+            self.external = Some((Instant::now(), external));
         }
         if view
-            .seen()
-            .any(|it| it.says.tree_size > 0 && !it.says.rehearsal)
+            .responding()
+            .any(|it| it.status().tree_size > 0 && !it.status().rehearsal)
         {
-            self.web.trust_only_as_phones();
+            self.browser.trust_only_as_phones();
         }
-        let look = Look {
+        let snapshot = Snapshot {
             now: SystemClock::start().unix().get(),
             view,
             nodes,
-            outside: self.outside.clone().map(|(_, it)| it).unwrap_or_default(),
+            external: self.external.clone().map(|(_, it)| it).unwrap_or_default(),
             canary,
             comparisons: self.comparisons.borrow().clone(),
         };
-        self.history.add(&look);
-        let health = judge::health(&look, &self.history);
-        self.newest.replace(health, metrics::encode(&look))
+        self.history.add(&snapshot);
+        let health = judge::health(&snapshot, &self.history);
+        self.latest.replace(health, metrics::encode(&snapshot))
     }
 }
 
-async fn visit(web: &Web, targets: &Targets) -> Outside {
+async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks {
     let [first, second] = &targets.addresses;
-    let open = |site| OptionFuture::from(Option::as_ref(site).map(|it| web.try_address(it)));
-    let results = OptionFuture::from(targets.readers.as_ref().map(|it| web.results_age(it)));
-    let certificates =
-        OptionFuture::from(targets.readers.as_ref().map(|it| web.certificates_at(it)));
+    let open = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
+    let results = OptionFuture::from(targets.readers.as_ref().map(|it| browser.results_age(it)));
+    let certificates = OptionFuture::from(
+        targets
+            .readers
+            .as_ref()
+            .map(|it| browser.certificates_at(it)),
+    );
     let (first, second, results, readers_certificates) =
         futures::join!(open(first), open(second), results, certificates);
-    Outside {
+    ExternalChecks {
         addresses: [first, second],
         readers: targets.readers.iter().map(Site::to_string).collect(),
         readers_certificates,

@@ -10,7 +10,7 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 
 use crate::health::Health;
-use crate::page::{self, CURRENT, runbooks};
+use crate::page::{self, MAX_AGE, runbooks};
 
 const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
                       base-uri 'none'; form-action 'none'";
@@ -18,20 +18,20 @@ const HTML: &str = "text/html; charset=utf-8";
 
 /// The result of an observer's last look. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub struct Newest(Arc<Mutex<Option<Judged>>>);
+pub struct LatestHealth(Arc<Mutex<Option<Entry>>>);
 
 #[derive(Debug, Clone)]
-struct Judged {
+struct Entry {
     at: Instant,
     health: Arc<Health>,
     metrics: String,
 }
 
-impl Newest {
+impl LatestHealth {
     /// The health page at `/`, with its runbooks.
     pub fn routes(&self) -> Router {
-        let style = async || answer("text/css", page::STYLE);
-        let script = async || answer("text/javascript", page::SCRIPT);
+        let style = async || response("text/css", page::STYLE);
+        let script = async || response("text/javascript", page::SCRIPT);
         Router::new()
             .route("/", get(health_page))
             .route("/runbooks/{name}", get(runbook))
@@ -47,7 +47,7 @@ impl Newest {
 
     pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {
         let health = Arc::new(health);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Judged {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Entry {
             at: Instant::now(),
             health: Arc::clone(&health),
             metrics,
@@ -55,29 +55,29 @@ impl Newest {
         health
     }
 
-    fn current(&self) -> Option<Judged> {
-        let judged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        judged.clone().filter(|it| it.at.elapsed() <= CURRENT)
+    fn current(&self) -> Option<Entry> {
+        let entry = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        entry.clone().filter(|it| it.at.elapsed() <= MAX_AGE)
     }
 }
 
-async fn health_page(State(newest): State<Newest>) -> Response {
-    let current = newest.current();
-    let shown = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
-    answer(HTML, page::health(shown).into_string())
+async fn health_page(State(latest): State<LatestHealth>) -> Response {
+    let current = latest.current();
+    let with_age = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
+    response(HTML, page::health(with_age).into_string())
 }
 
 async fn runbook(Path(name): Path<String>, RawQuery(query): RawQuery) -> Response {
     let node = query.as_deref().and_then(|it| it.strip_prefix("node="));
     match runbooks::page(name.trim_end_matches(".md"), node) {
-        Some(page) => answer(HTML, page.into_string()),
+        Some(page) => response(HTML, page.into_string()),
         None => (StatusCode::NOT_FOUND, "there is no such runbook\n").into_response(),
     }
 }
 
-fn answer(kind: &'static str, body: impl IntoResponse) -> Response {
+fn response(content_type: &'static str, body: impl IntoResponse) -> Response {
     let headers = [
-        (header::CONTENT_TYPE, kind),
+        (header::CONTENT_TYPE, content_type),
         (header::CACHE_CONTROL, "no-store"),
         (header::CONTENT_SECURITY_POLICY, POLICY),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),

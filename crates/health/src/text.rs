@@ -27,7 +27,7 @@ impl fmt::Display for Health {
         for node in &self.nodes {
             line(f, &node.name, node.badge, &node.lines.join(" · "))?;
         }
-        let now = self.hour.minutes.last();
+        let now = self.charts.minutes.last();
         let progress = self.progress.map(|it| {
             format!(
                 "{} of {}",
@@ -44,7 +44,7 @@ impl fmt::Display for Health {
         ] {
             writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(UNKNOWN))?;
         }
-        section(f, AROUND, &self.around)?;
+        section(f, SERVICES, &self.around)?;
         section(f, HEADQUARTERS, &self.headquarters)
     }
 }
@@ -52,7 +52,7 @@ impl fmt::Display for Health {
 pub(crate) const PROGRESS: &str = "Precincts that have reported";
 pub(crate) const RECEIPTS: &str = "Receipts a minute";
 pub(crate) const WAIT: &str = "Longest wait for a receipt, in ms";
-pub(crate) const AROUND: &str = "Around the nodes";
+pub(crate) const SERVICES: &str = "Around the nodes";
 pub(crate) const HEADQUARTERS: &str = "Waiting at headquarters";
 pub(crate) const UNKNOWN: &str = "–";
 
@@ -62,10 +62,10 @@ fn section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::Result
         .try_for_each(|row| line(f, &row.name, row.badge, &row.says))
 }
 
-fn line(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, says: &str) -> fmt::Result {
+fn line(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
     writeln!(
         f,
-        "  {name:<21} {} {:<16} {says}",
+        "  {name:<21} {} {:<16} {message}",
         badge.state.mark(),
         badge.label
     )

@@ -25,20 +25,20 @@ pub(crate) struct Activate {
 
 impl Act for Activate {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let wrong = || {
+        let not_a_successor = || {
             let what = format!("`{}` is not a successor manifest", self.manifest.display());
             Failure::new(Exit::Usage, what)
                 .now("give the note that the authority signed, with its line `successor`")
         };
         let note = SignedNote::parse(&files::read(&self.manifest)?)
-            .map_err(|error| wrong().because(&error))?;
-        let leaf = Leaf::parse(&note).map_err(|error| wrong().because(&error))?;
+            .map_err(|error| not_a_successor().because(&error))?;
+        let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().because(&error))?;
         let manifest = leaf
             .manifest()
             .filter(|manifest| manifest.effect == receipt::Effect::OnceActivated)
-            .ok_or_else(wrong)?;
+            .ok_or_else(not_a_successor)?;
         if !leaf.is_of(session.election.id(), session.election.genesis()) {
-            return Err(wrong().why("it belongs to another election"));
+            return Err(not_a_successor().why("it belongs to another election"));
         }
         session.output.say(&format!(
             "successor: manifest {} of {}, {} nodes",

@@ -71,7 +71,7 @@ impl BackupCommand {
 }
 
 /// The content of a backup as JSON.
-fn inside(file: &Path, inventory: &Inventory) -> Value {
+fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
     json!({
         "file": file.display().to_string(),
         "election": inventory.election.to_string(),
@@ -115,10 +115,10 @@ fn describe(inventory: &Inventory) -> String {
 impl Inspect {
     fn run(self, output: Output) -> Outcome {
         let inventory = open(&self.file, Keep::Nothing)?;
-        let inside = inside(&self.file, &inventory);
-        output.result("tally.backup-inspected/v1", &inside, || {
-            let inside = describe(&inventory);
-            format!("{inside}\nevery file has the hash that was saved")
+        let json = inventory_json(&self.file, &inventory);
+        output.result("tally.backup-inspected/v1", &json, || {
+            let description = describe(&inventory);
+            format!("{description}\nevery file has the hash that was saved")
         })
     }
 }
@@ -126,23 +126,27 @@ impl Inspect {
 impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
-        let (inventory, judged) = verified(&self.file, &self.trust)?;
-        let mut proven = judged.verdict(&self.trust);
-        if let Some(fields) = proven.as_object_mut() {
-            fields.insert("backup".to_owned(), inside(&self.file, &inventory));
+        let (inventory, checked) = verify_file(&self.file, &self.trust)?;
+        let mut verdict = checked.verdict(&self.trust);
+        if let Some(fields) = verdict.as_object_mut() {
+            fields.insert("backup".to_owned(), inventory_json(&self.file, &inventory));
         }
-        output.result("tally.backup-verified/v1", &proven, || {
-            format!("{}\n{}", describe(&inventory), judged.describe(&self.trust))
+        output.result("tally.backup-verified/v1", &verdict, || {
+            format!(
+                "{}\n{}",
+                describe(&inventory),
+                checked.describe(&self.trust)
+            )
         })
     }
 }
 
 /// Unpacks a backup into a temporary folder and verifies it.
-pub(super) fn verified(file: &Path, trust: &Trust) -> Outcome<(Inventory, Judged)> {
-    let passing = temporary_folder()?;
-    let inventory = open(file, Keep::Passing(passing.path()))?;
-    let judged = prove(file, &inventory, passing.path(), trust)?;
-    Ok((inventory, judged))
+pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, Judged)> {
+    let temporary = temporary_folder()?;
+    let inventory = open(file, Keep::Passing(temporary.path()))?;
+    let checked = verify_unpacked(file, &inventory, temporary.path(), trust)?;
+    Ok((inventory, checked))
 }
 
 /// Reads a whole backup. If a file in it is damaged, the failure names the file.
@@ -161,7 +165,12 @@ fn open(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
 }
 
 /// Verifies the unpacked log, and compares it with the inventory.
-fn prove(file: &Path, inventory: &Inventory, folder: &Path, trust: &Trust) -> Outcome<Judged> {
+fn verify_unpacked(
+    file: &Path,
+    inventory: &Inventory,
+    folder: &Path,
+    trust: &Trust,
+) -> Outcome<Judged> {
     if let Some(pin) = trust::pin(trust)?
         && !pin.matches(&inventory.genesis)
     {
@@ -177,11 +186,11 @@ fn prove(file: &Path, inventory: &Inventory, folder: &Path, trust: &Trust) -> Ou
             "take the backup of this election; a rehearsal and the live election have different fingerprints",
         ));
     }
-    let judged = judge(folder, trust)?;
-    let (verified, election) = (&judged.verified, &judged.election);
+    let checked = judge(folder, trust)?;
+    let (verified, election) = (&checked.verified, &checked.election);
     let version = election.in_force(&inventory.origin, verified.size);
     let manifest = version.map(|version| version.manifest().version);
-    let same = inventory.genesis == *election.genesis()
+    let is_consistent = inventory.genesis == *election.genesis()
         && inventory.election == *election.id()
         && inventory.kind == election.kind()
         && manifest == Some(verified.manifest)
@@ -189,7 +198,7 @@ fn prove(file: &Path, inventory: &Inventory, folder: &Path, trust: &Trust) -> Ou
         && inventory.size == verified.size
         && inventory.root == verified.root
         && inventory.level == verified.level;
-    if !same {
+    if !is_consistent {
         return Err(Failure::new(
             Exit::Invalid,
             format!("the inventory of `{}` is not valid", file.display()),
@@ -197,5 +206,5 @@ fn prove(file: &Path, inventory: &Inventory, folder: &Path, trust: &Trust) -> Ou
         .why("its log is not the one that the inventory describes")
         .now("the inventory was changed; use another copy of the backup"));
     }
-    Ok(judged)
+    Ok(checked)
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use admin::members::look_until;
+use admin::members::poll_until;
 use caucus::{Kind, Roster, Rules, Unit, Worksheet};
 use clap::Args;
 use client_core::Client;
@@ -23,7 +23,7 @@ use serde::Serialize;
 use super::log_memory::LogMemory;
 use super::repeat::{Record, SharedRecord, gauge, repeat};
 use super::scripts;
-use super::watched::Watched;
+use super::watch_flags::WatchFlags;
 use crate::cli::chair::report;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, Passphrases, Patience, Remote, args, current_report,
@@ -31,7 +31,7 @@ use crate::cli::shared::{
 };
 
 /// How long the canary waits for a node that knows its last report. No node answers during an election.
-const ELECTION: Duration = Duration::from_secs(2);
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Report an empty sheet every minute, as a chair would, and verify its receipt.
 #[derive(Debug, Args)]
@@ -66,7 +66,7 @@ pub(crate) struct Canary {
     #[command(flatten)]
     patience: Patience,
     #[command(flatten)]
-    watched: Watched,
+    watch_flags: WatchFlags,
     #[command(flatten)]
     remote: Remote,
     #[command(flatten)]
@@ -95,7 +95,7 @@ impl Canary {
         let key = self.passphrases.signer(output, &self.key)?;
         let mut reporter = None;
         let report = async || {
-            let receipted = self.once(&key, &mut reporter).await?;
+            let receipted = self.report_once(&key, &mut reporter).await?;
             output.result("tally.canary/v1", &receipted, || {
                 format!(
                     "{}: leaf {}, its receipt after {} ms",
@@ -111,17 +111,20 @@ impl Canary {
 
     /// Starts the health page and the metrics, if they have an address.
     async fn serve(&self, output: Output, record: &SharedRecord) -> Outcome<()> {
-        if self.metrics.or(self.watched.listen).is_none() {
+        if self.metrics.or(self.watch_flags.listen).is_none() {
             return Ok(());
         }
-        let observer = self.watched.observer(output, &self.remote.network).await?;
+        let observer = self
+            .watch_flags
+            .observer(output, &self.remote.network)
+            .await?;
         if let Some(address) = self.metrics {
-            let newest = observer.newest();
-            let page = newest.routes();
-            let metrics = record.metrics(move |record| exposed(record) + &newest.metrics());
+            let latest = observer.latest();
+            let page = latest.routes();
+            let metrics = record.metrics(move |record| encode_metrics(record) + &latest.metrics());
             listener::serve(address, page.merge(metrics)).await?;
         }
-        self.compare(&observer)?;
+        self.start_comparisons(&observer)?;
         let (record, every_seconds) = (record.clone(), self.every);
         tokio::spawn(observer.watch(move || {
             let record = record.lock();
@@ -135,21 +138,29 @@ impl Canary {
     }
 
     /// Starts to compare the log with the remembered one, and the served scripts with this program's.
-    fn compare(&self, observer: &Observer) -> Outcome<()> {
-        let (network, sites) = (&self.remote.network, self.watched.sites());
+    fn start_comparisons(&self, observer: &Observer) -> Outcome<()> {
+        let (network, sites) = (&self.remote.network, self.watch_flags.sites());
         let folder = self.state.clone().or_else(|| args::own_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
-        LogMemory::new(folder, network.connect()?, self.pin()?).show_on(observer);
+        LogMemory::new(folder, network.connect()?, self.pin()?).report_to(observer);
         if !sites.is_empty() {
-            let (authority, all) = (files::read(network.authority()?)?, observer.comparisons());
-            let tell = move |found| all.send_modify(|all| all.scripts = Some(found));
-            tokio::spawn(scripts::watch(sites, authority, network.connect()?, tell));
+            let (authority, comparisons) =
+                (files::read(network.authority()?)?, observer.comparisons());
+            let on_result = move |comparison| {
+                comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison))
+            };
+            tokio::spawn(scripts::watch(
+                sites,
+                authority,
+                network.connect()?,
+                on_result,
+            ));
         }
         Ok(())
     }
 
     /// Sends one report. The election is opened by the first report that reaches a node.
-    async fn once<'k>(
+    async fn report_once<'k>(
         &self,
         key: &'k SignerKey,
         reporter: &mut Option<Reporter<'k>>,
@@ -165,7 +176,7 @@ impl Canary {
         let connections = self.remote.network.connect()?.reading_with(key);
         let election = self.election(&connections).await?;
         let unit = report::unit_of(key, &election)?;
-        counts_nothing(&unit, election.latest().roster())?;
+        check_test_unit(&unit, election.latest().roster())?;
         let client = Client::new(connections, Arc::new(election));
         Ok(Reporter {
             key,
@@ -196,9 +207,9 @@ impl Reporter<'_> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
         let find = async || current_report::find(self.client.connections(), &self.unit.id).await;
-        let standing = look_until(&self.clock, ELECTION, find).await?;
-        if let Some(standing) = &standing
-            && !standing.worksheet.is_zero()
+        let current = poll_until(&self.clock, ELECTION_TIMEOUT, find).await?;
+        if let Some(current) = &current
+            && !current.worksheet.is_zero()
         {
             return Err(Failure::new(
                 Exit::Usage,
@@ -211,22 +222,22 @@ impl Reporter<'_> {
         }
         let header = chair::header(election, &mut SystemRandom, self.clock.unix());
         let report = chair::Report {
-            seq: standing
+            seq: current
                 .as_ref()
                 .map_or(1, |head| head.seq.saturating_add(1)),
-            supersedes: standing.map(|head| head.hash),
-            ..chair::Report::first(self.unit.id.clone(), empty(rules))
+            supersedes: current.map(|head| head.hash),
+            ..chair::Report::first(self.unit.id.clone(), empty_sheet(rules))
         };
         let note = chair::report(header, report, self.key)
             .or_fail(Exit::Failed, "the empty sheet cannot be signed")?;
-        let began = self.clock.monotonic();
+        let started_at = self.clock.monotonic();
         let delivery = self.client.submit_signed(&note).await;
-        let took = self.clock.monotonic().saturating_sub(began);
+        let elapsed = self.clock.monotonic().saturating_sub(started_at);
         let receipt = receipt_of(delivery)?;
         Ok(ReceiptedReport {
             unit: self.unit.id.to_string(),
             leaf_index: receipt.index().get(),
-            milliseconds: u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
+            milliseconds: u64::try_from(elapsed.as_millis()).unwrap_or(u64::MAX),
         })
     }
 }
@@ -238,23 +249,23 @@ fn receipt_of(delivery: Delivery<Receipt>) -> Outcome<Receipt> {
         Delivery::Refused { refusal, .. } => {
             Err(Failure::new(Exit::Refused, "the report was refused").why(refusal.message))
         }
-        Delivery::NotYet(known) => {
+        Delivery::NotYet(pending) => {
             let failure = Failure::new(Exit::NoAnswer, "no receipt came in time");
-            Err(failure.why_each(known.troubles.values()))
+            Err(failure.why_each(pending.troubles.values()))
         }
     }
 }
 
 /// Checks that the unit's county sends no delegates, so that a sheet of zeros changes no result.
-fn counts_nothing(unit: &Unit, roster: &Roster) -> Outcome<()> {
-    let alone = match &unit.kind {
+fn check_test_unit(unit: &Unit, roster: &Roster) -> Outcome<()> {
+    let has_no_delegates = match &unit.kind {
         Kind::Precinct { county, .. } => {
             let county = roster.county(county);
             county.is_some_and(|county| county.ratio().0 == 0)
         }
         Kind::Satellite { .. } => false,
     };
-    if alone {
+    if has_no_delegates {
         return Ok(());
     }
     Err(
@@ -265,11 +276,11 @@ fn counts_nothing(unit: &Unit, roster: &Roster) -> Outcome<()> {
 }
 
 /// A sheet with zero in every cell.
-fn empty(rules: &Rules) -> Worksheet {
+fn empty_sheet(rules: &Rules) -> Worksheet {
     Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new())
 }
 
-fn exposed(record: &Record) -> String {
+fn encode_metrics(record: &Record) -> String {
     let Record {
         succeeded,
         failed,
@@ -287,18 +298,18 @@ fn exposed(record: &Record) -> String {
         "Reports without a receipt since the last that got one.",
         failed_since,
     );
-    let last = last.map(|(time, took)| {
+    let last = last.map(|(time, elapsed)| {
         let time = gauge(
             "tally_canary_last_success_timestamp_seconds",
             "When the last receipt came.",
             time,
         );
-        let took = gauge(
+        let elapsed = gauge(
             "tally_canary_roundtrip_seconds",
             "How long the last receipt took.",
-            format_args!("{}.{:03}", took / 1_000, took % 1_000),
+            format_args!("{}.{:03}", elapsed / 1_000, elapsed % 1_000),
         );
-        time + &took
+        time + &elapsed
     });
     reports + &since + &last.unwrap_or_default()
 }
@@ -312,11 +323,11 @@ mod tests {
     #[test]
     fn prometheus_sees_how_often_it_failed_since_the_last_receipt() {
         let mut record = Record::default();
-        record.note(None, UnixSeconds::new(10));
-        record.note(Some(1_045), UnixSeconds::new(20));
-        record.note(None, UnixSeconds::new(30));
-        record.note(None, UnixSeconds::new(40));
-        let text = exposed(&record);
+        record.add(None, UnixSeconds::new(10));
+        record.add(Some(1_045), UnixSeconds::new(20));
+        record.add(None, UnixSeconds::new(30));
+        record.add(None, UnixSeconds::new(40));
+        let text = encode_metrics(&record);
         for line in [
             "tally_canary_reports_total{result=\"receipted\"} 1",
             "tally_canary_reports_total{result=\"failed\"} 3",
@@ -324,7 +335,10 @@ mod tests {
             "tally_canary_last_success_timestamp_seconds 20",
             "tally_canary_roundtrip_seconds 1.045",
         ] {
-            assert!(text.lines().any(|found| found == line), "{line}: {text}");
+            assert!(
+                text.lines().any(|comparison| comparison == line),
+                "{line}: {text}"
+            );
         }
     }
 }

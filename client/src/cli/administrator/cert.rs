@@ -101,8 +101,8 @@ impl Issue {
         let api = authority.api(&node, &self.hosts, now)?;
         let peer = authority.peer(&node, now)?;
         let written = write(&self.folder, &[("api", &api), ("peer", &peer)])?;
-        if let Ok(about) = certificate::describe(&api.certificate) {
-            output.say(&format!("valid until {}", about.not_after));
+        if let Ok(description) = certificate::describe(&api.certificate) {
+            output.say(&format!("valid until {}", description.not_after));
         }
         output.files(&written)
     }
@@ -119,28 +119,32 @@ impl ShowCertificate {
             .iter()
             .map(describe)
             .collect::<Outcome<Vec<_>>>()?;
-        let shown = json!({ "certificates": certificates });
-        output.result("tally.certificates/v1", &shown, || {
-            let texts: Vec<String> = certificates.iter().map(words).collect();
+        let json = json!({ "certificates": certificates });
+        output.result("tally.certificates/v1", &json, || {
+            let texts: Vec<String> = certificates.iter().map(describe_certificate).collect();
             texts.join("\n\n")
         })
     }
 }
 
-fn words(about: &Description) -> String {
-    let kind = if about.authority { "authority" } else { "node" };
+fn describe_certificate(description: &Description) -> String {
+    let kind = if description.authority {
+        "authority"
+    } else {
+        "node"
+    };
     format!(
         "subject  {}\nissuer   {}\nkind     {kind}\nnames    {}\nvalid    {} to {}\nsha256   {}",
-        about.subject,
-        about.issuer,
-        if about.names.is_empty() {
+        description.subject,
+        description.issuer,
+        if description.names.is_empty() {
             "-".to_owned()
         } else {
-            about.names.join(", ")
+            description.names.join(", ")
         },
-        about.not_before,
-        about.not_after,
-        about.sha256,
+        description.not_before,
+        description.not_after,
+        description.sha256,
     )
 }
 

@@ -20,7 +20,7 @@ use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
-const LONGEST: u64 = 16 * 1024 * 1024;
+const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
 
 /// The pages of a node's operations address that are included.
 const PAGES: [&str; 3] = ["metrics", "readyz?verbose", "version"];
@@ -60,16 +60,16 @@ impl DebugBundle {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
-        let checkup = Checkup::of(&connections, &view, &[]).await;
+        let checkup = Checkup::run(&connections, &view, &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view
-            .seen()
-            .all(|node| node.says.embargo.is_some() || node.says.tree_size == 0);
+            .responding()
+            .all(|node| node.status().embargo.is_some() || node.status().tree_size == 0);
         let mut texts = vec![
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
             (
                 "status.json".to_owned(),
-                format!("{:#}\n", Cluster::of(view).json()),
+                format!("{:#}\n", Cluster::new(view).json()),
             ),
         ];
         for address in &self.operations {
@@ -81,7 +81,7 @@ impl DebugBundle {
         }
         for (number, path) in (1_usize..).zip(&self.add) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
-            let text = end_of(path).or_unreadable(path)?;
+            let text = read_tail(path).or_unreadable(path)?;
             // A file such as `mailbox.secret` contains only the secret, which the redaction could
             // not recognise.
             let text = if is_secret_name(&name) {
@@ -93,28 +93,28 @@ impl DebugBundle {
             };
             texts.push((format!("files/{number}-{}", file_name(&name)), text));
         }
-        let mut redaction = Redaction::keeping(self.own_addresses());
+        let mut redaction = Redaction::keeping(self.node_addresses());
         let texts: Vec<_> = texts
             .into_iter()
             .map(|(name, text)| (name, redaction.apply(&text)))
             .collect();
-        let packed = archive(&texts)
+        let bytes = archive(&texts)
             .ok_or_else(|| Failure::new(Exit::Failed, "a name is too long for the archive"))?;
-        files::write_private(&self.out, &packed)?;
-        let (file, holds) = (self.out.display().to_string(), texts.into_iter());
-        let holds: Vec<String> = holds.map(|(name, _)| name).collect();
-        let written = json!({ "file": file, "holds": holds });
+        files::write_private(&self.out, &bytes)?;
+        let (file, names) = (self.out.display().to_string(), texts.into_iter());
+        let names: Vec<String> = names.map(|(name, _)| name).collect();
+        let written = json!({ "file": file, "holds": names });
         output.result("tally.debug/v1", &written, || {
-            let holds = holds.join(", ");
-            format!("`{file}` contains {holds}.\nCheck it before you pass it on.")
+            let names = names.join(", ");
+            format!("`{file}` contains {names}.\nCheck it before you pass it on.")
         })
     }
 
     /// The IP addresses of the nodes, which are not redacted.
-    fn own_addresses(&self) -> BTreeSet<IpAddr> {
+    fn node_addresses(&self) -> BTreeSet<IpAddr> {
         let all = self.network.nodes.iter().chain(&self.operations);
-        let found = all.filter_map(|address| address.to_string().to_socket_addrs().ok());
-        found.flatten().map(|address| address.ip()).collect()
+        let resolved = all.filter_map(|address| address.to_string().to_socket_addrs().ok());
+        resolved.flatten().map(|address| address.ip()).collect()
     }
 }
 
@@ -149,24 +149,22 @@ async fn fetch_page(address: &NodeAddress, page: &str) -> String {
 }
 
 /// The end of a file, beginning with a whole line.
-fn end_of(path: &Path) -> io::Result<String> {
+fn read_tail(path: &Path) -> io::Result<String> {
     let mut file = File::open(path)?;
-    let begins = file.metadata()?.len().saturating_sub(LONGEST);
-    file.seek(SeekFrom::Start(begins))?;
+    let start = file.metadata()?.len().saturating_sub(MAX_FILE_BYTES);
+    file.seek(SeekFrom::Start(start))?;
     let mut bytes = Vec::new();
-    file.take(LONGEST).read_to_end(&mut bytes)?;
+    file.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
     let text = String::from_utf8_lossy(&bytes).into_owned();
     Ok(match text.split_once('\n') {
-        Some((_broken_off, rest)) if begins > 0 => rest.to_owned(),
+        Some((_broken_off, rest)) if start > 0 => rest.to_owned(),
         Some(_) | None => text,
     })
 }
 
 /// A file name that is valid on every system and short enough for the archive.
 fn file_name(name: &str) -> String {
-    let plain = |sign: char| sign.is_ascii_alphanumeric() || ".-_".contains(sign);
-    let signs = name
-        .chars()
-        .map(|sign| if plain(sign) { sign } else { '_' });
-    signs.take(60).collect()
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || ".-_".contains(c);
+    let chars = name.chars().map(|c| if is_plain(c) { c } else { '_' });
+    chars.take(60).collect()
 }

@@ -26,7 +26,7 @@ use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
 use super::scripts;
-use super::status::{ended, not_checked_in_words, restartable_in_words};
+use super::status::{exit_for_health, not_checked_line, restartable_line};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{
     Outcome, Output, Wording, effect, files, installed, warnings, without_nulls,
@@ -72,41 +72,46 @@ pub(crate) struct Checkup {
 
 impl Doctor {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let (view, checkup) = self.examine(output).await?;
+        let (view, checkup) = self.run_checks(output).await?;
         if self.checklist.readiness {
-            let list = self.judge(output, &view, &checkup).await?;
+            let list = self.build_checklist(output, &view, &checkup).await?;
             return readiness::show(output, &list, &view);
         }
-        output.result("tally.doctor/v1", &checkup.json(), || checkup.words())?;
-        Ok(ended(checkup.is_healthy(), &view))
+        output.result("tally.doctor/v1", &checkup.json(), || checkup.text())?;
+        Ok(exit_for_health(checkup.is_healthy(), &view))
     }
 
     /// The list that `--readiness` prints.
     pub(crate) async fn readiness(self, output: Output) -> Outcome<Readiness> {
-        let (view, checkup) = self.examine(output).await?;
-        self.judge(output, &view, &checkup).await
+        let (view, checkup) = self.run_checks(output).await?;
+        self.build_checklist(output, &view, &checkup).await
     }
 
-    async fn judge(&self, output: Output, view: &View, checkup: &Checkup) -> Outcome<Readiness> {
-        let found = (view, checkup.checks.as_slice());
+    async fn build_checklist(
+        &self,
+        output: Output,
+        view: &View,
+        checkup: &Checkup,
+    ) -> Outcome<Readiness> {
+        let findings = (view, checkup.checks.as_slice());
         let list = self
             .checklist
-            .list(output, &self.network, &self.pages, found);
+            .list(output, &self.network, &self.pages, findings);
         Box::pin(list).await.map(readiness::with_installed_paths)
     }
 
-    async fn examine(&self, output: Output) -> Outcome<(View, Checkup)> {
+    async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
-        let mut checkup = Checkup::of(&connections, &view, &self.pages).await;
+        let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
         let authority = files::read(self.network.authority()?)?;
         let scripts = scripts::check(&self.pages, &authority, &view).await;
         checkup.checks.extend(scripts);
         if let Some(site) = &self.readers {
-            checkup.checks.push(readers(site, &authority).await);
+            checkup.checks.push(check_readers(site, &authority).await);
         }
         if !output.json && !checkup.early.is_empty() {
-            checkup.reword(&Wording::default().with_zone_of(&self.network).await);
+            checkup.apply_wording(&Wording::default().with_zone_of(&self.network).await);
         }
         Ok((view, checkup))
     }
@@ -114,12 +119,12 @@ impl Doctor {
 
 impl Checkup {
     /// Checks the nodes, and the certificates at the addresses that phones open: `pages`, or else the nodes.
-    pub(crate) async fn of(connections: &Connections, view: &View, pages: &[NodeAddress]) -> Self {
+    pub(crate) async fn run(connections: &Connections, view: &View, pages: &[NodeAddress]) -> Self {
         let now = SystemClock::start().unix();
-        let mut checks = if view.seen().next().is_some() {
-            checkup::until(view, now, bundle::closes(connections).await)
+        let mut checks = if view.responding().next().is_some() {
+            checkup::run_until(view, now, bundle::closes(connections).await)
         } else {
-            checkup::of(view, now)
+            checkup::run(view, now)
         };
         let night = match view.leader() {
             Ok(_) => effect::fetch(connections, "").await,
@@ -141,7 +146,7 @@ impl Checkup {
     }
 
     /// Writes the times of early reports for people.
-    fn reword(&mut self, wording: &Wording) {
+    fn apply_wording(&mut self, wording: &Wording) {
         if let Some(new) = early_reports(&self.early, wording)
             && let Some(old) = self.checks.iter_mut().find(|it| it.check == new.check)
         {
@@ -156,9 +161,9 @@ impl Checkup {
 
     pub(crate) fn json(&self) -> Value {
         let check = |it: &Check| {
-            let (check, verdict, says) = (it.check, it.verdict, &it.says);
+            let (check, verdict, message) = (it.check, it.verdict, it.message());
             without_nulls(
-                json!({ "check": check, "verdict": verdict, "says": says, "mend": remedy(it) }),
+                json!({ "check": check, "verdict": verdict, "says": message, "mend": remedy(it) }),
             )
         };
         json!({
@@ -169,26 +174,26 @@ impl Checkup {
         })
     }
 
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let lines = self.checks.iter().zip(1..).flat_map(|(check, number)| {
             let mark = match check.verdict {
                 Verdict::Passed => '✓',
                 Verdict::Warning => '!',
                 Verdict::Failed => '✗',
             };
-            let mend = remedy(check).map(|mend| format!("      {mend}"));
-            let line = format!("{number:>2} {mark} {}", check.says);
-            [Some(line), mend].into_iter().flatten()
+            let remedy = remedy(check).map(|remedy| format!("      {remedy}"));
+            let line = format!("{number:>2} {mark} {}", check.message());
+            [Some(line), remedy].into_iter().flatten()
         });
-        let restart = restartable_in_words(&self.restartable);
-        let lines = lines.chain(not_checked_in_words(&self.not_checked));
+        let restart = restartable_line(&self.restartable);
+        let lines = lines.chain(not_checked_line(&self.not_checked));
         lines.chain([restart]).collect::<Vec<_>>().join("\n")
     }
 }
 
 /// Whether readers get current results.
-async fn readers(site: &Site, authority: &[u8]) -> Check {
-    let (verdict, says, mend) = match ::health::check_results(site, authority).await {
+async fn check_readers(site: &Site, authority: &[u8]) -> Check {
+    let (verdict, message, remedy) = match ::health::check_results(site, authority).await {
         Ok(()) => (
             Verdict::Passed,
             format!("{site} gives readers current results"),
@@ -203,21 +208,21 @@ async fn readers(site: &Site, authority: &[u8]) -> Check {
     Check {
         check: "readers",
         verdict,
-        says,
-        mend,
+        says: message,
+        mend: remedy,
     }
 }
 
 /// A warning if reports came before the election opened.
 fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
-    const MOST_NAMED: usize = 10;
-    let first = early.iter().take(MOST_NAMED).map(|report| {
+    const MAX_NAMED: usize = 10;
+    let first = early.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
         let on = wording.pick("on", "at");
         format!("{} ({}) {on} {time}", report.name, report.unit)
     });
-    let more = early.len().saturating_sub(MOST_NAMED);
-    let named: Vec<String> = first
+    let more = early.len().saturating_sub(MAX_NAMED);
+    let names: Vec<String> = first
         .chain((more > 0).then(|| format!("and {more} more")))
         .collect();
     (!early.is_empty()).then(|| Check {
@@ -225,7 +230,7 @@ fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
         verdict: Verdict::Warning,
         says: format!(
             "these reports came before the election opened, and they count: {}",
-            named.join(wording.pick("; ", ", "))
+            names.join(wording.pick("; ", ", "))
         ),
         mend: Some(warnings::EARLY_REMEDY),
     })
@@ -234,11 +239,13 @@ fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
 /// How to fix a problem, with the paths of this machine.
 fn remedy(check: &Check) -> Option<String> {
     let program = std::env::current_exe().unwrap_or_default();
-    check.mend.map(|text| name_documents(text, &program))
+    check
+        .remedy()
+        .map(|text| with_document_paths(text, &program))
 }
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
-pub(crate) fn name_documents(text: &str, program: &Path) -> String {
+pub(crate) fn with_document_paths(text: &str, program: &Path) -> String {
     let Some(share) = installed::share(program) else {
         return text.to_owned();
     };
@@ -264,11 +271,11 @@ mod tests {
         let text = "ops/runbooks/TallyDiskFilling.md says what may go";
         let prefix = tempfile::tempdir().unwrap();
         let program = prefix.path().join("bin/tally");
-        assert_eq!(name_documents(text, &program), text);
+        assert_eq!(with_document_paths(text, &program), text);
         std::fs::create_dir_all(prefix.path().join("share/tally/runbooks")).unwrap();
         let prefix = prefix.path().display();
         assert_eq!(
-            name_documents(text, &program),
+            with_document_paths(text, &program),
             format!("{prefix}/share/tally/runbooks/TallyDiskFilling.md says what may go")
         );
     }

@@ -11,7 +11,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use admin::members::View;
-use admin::members::view::Seen;
+use admin::members::view::RespondingNode;
 use auditor::log::fetch::fetch_checkpoint;
 use auditor::log::source::Source;
 use auditor::log::verify::judge;
@@ -85,13 +85,15 @@ impl LogMemory {
     }
 
     /// Checks until the runtime ends, for the health page of this observer.
-    pub(crate) fn show_on(self, observer: &Observer) {
-        let all = observer.comparisons();
-        tokio::spawn(self.watch(move |found| all.send_modify(|all| all.log = Some(found))));
+    pub(crate) fn report_to(self, observer: &Observer) {
+        let comparisons = observer.comparisons();
+        tokio::spawn(self.watch(move |comparison| {
+            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison))
+        }));
     }
 
     /// Checks until it is dropped, and tells each result. A new loss is also printed.
-    pub(super) async fn watch(mut self, tell: impl Fn(Comparison)) -> Infallible {
+    pub(super) async fn watch(mut self, on_result: impl Fn(Comparison)) -> Infallible {
         let mut was_lost = false;
         loop {
             let comparison = Box::pin(self.check()).await;
@@ -99,7 +101,7 @@ impl LogMemory {
                 warn(&format!("{sentence}; follow ops/runbooks/TallyLogLost.md"));
             }
             was_lost = comparison.differs();
-            tell(comparison);
+            on_result(comparison);
             tokio::time::sleep(PERIOD).await;
         }
     }
@@ -108,11 +110,11 @@ impl LogMemory {
     pub(crate) async fn check(&mut self) -> Comparison {
         // A folder that cannot be used must not hide a loss, so the check is made all the same.
         let read = self.read();
-        let proven = self.compare().await;
-        let kept = read.and_then(|()| self.save());
+        let proven_size = self.compare().await;
+        let saved = read.and_then(|()| self.save());
         let histories = self.record.histories.iter();
-        let lost = histories.filter_map(|it| Some((it.lost_since?, it.stated()?.size)));
-        match (lost.min(), kept, proven) {
+        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parsed_checkpoint()?.size)));
+        match (lost.min(), saved, proven_size) {
             (Some((since, size)), ..) => Comparison::Differs(format!(
                 "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
                  have been restored from snapshots",
@@ -144,33 +146,40 @@ impl LogMemory {
         }
         let directories = logs.iter().map(|log| log.directory.clone());
         record.directories.extend(directories);
-        let is_kept = async |stated: &Checkpoint| {
-            let answers = logs.iter().map(|log| log.has(stated));
+        let majority_has = async |remembered: &Checkpoint| {
+            let answers = logs.iter().map(|log| log.has(remembered));
             let answers = join_all(answers).await;
-            let is_common =
-                |it: &bool| answers.iter().filter(|one| **one == Some(*it)).count() >= majority;
+            let is_common = |it: &bool| {
+                answers
+                    .iter()
+                    .filter(|answer| **answer == Some(*it))
+                    .count()
+                    >= majority
+            };
             [true, false].into_iter().find(is_common)
         };
         let current = newest.checkpoint();
-        if is_kept(current).await != Some(true) {
+        if majority_has(current).await != Some(true) {
             return None;
         }
         let (mut histories, mut size, mut is_decided) = (Vec::new(), current.size, true);
         let now = SystemClock::start().unix().get();
         for mut history in std::mem::take(&mut record.histories) {
-            let Some(stated) = history.stated() else {
+            let Some(remembered) = history.parsed_checkpoint() else {
                 continue;
             };
-            if stated.origin != current.origin && election.recovery_of(&stated.origin).is_some() {
+            if remembered.origin != current.origin
+                && election.recovery_of(&remembered.origin).is_some()
+            {
                 continue;
             }
-            let verdict = is_kept(&stated).await;
+            let verdict = majority_has(&remembered).await;
             match verdict {
-                Some(true) => (history.lost_since, size) = (None, size.max(stated.size)),
+                Some(true) => (history.lost_since, size) = (None, size.max(remembered.size)),
                 Some(false) => history.lost_since = history.lost_since.or(Some(now)),
                 None => is_decided &= history.lost_since.is_some(),
             }
-            if verdict != Some(true) || stated.size > current.size {
+            if verdict != Some(true) || remembered.size > current.size {
                 histories.push(history);
             }
         }
@@ -187,9 +196,9 @@ impl LogMemory {
 
     /// The logs of the nodes that show a checkpoint of this election. New nodes need a newer bundle.
     async fn valid_logs(&mut self) -> Option<Vec<NodeLog>> {
-        let view = View::of(&self.connections).await;
+        let view = View::fetch(&self.connections).await;
         let logs = view
-            .seen()
+            .responding()
             .map(|node| NodeLog::fetch(&self.connections, node));
         let mut logs: Vec<NodeLog> = join_all(logs).await.into_iter().flatten().collect();
         logs.retain(|log| log.published.is_some());
@@ -234,22 +243,25 @@ impl LogMemory {
 }
 
 impl History {
-    fn stated(&self) -> Option<Checkpoint> {
+    fn parsed_checkpoint(&self) -> Option<Checkpoint> {
         let signed = SignedCheckpoint::parse(self.checkpoint.as_bytes()).ok()?;
         Some(signed.checkpoint().clone())
     }
 }
 
 impl NodeLog {
-    pub(super) async fn fetch(connections: &Connections, node: Seen<'_>) -> Result<Self, Trouble> {
+    pub(super) async fn fetch(
+        connections: &Connections,
+        node: RespondingNode<'_>,
+    ) -> Result<Self, Trouble> {
         let (published, size, root) = fetch_checkpoint(connections, node.index).await?;
         Ok(Self {
             source: Source::Node {
                 connections: connections.clone(),
                 node: node.index,
             },
-            is_ready: node.says.ready,
-            directory: node.says.incarnation.clone(),
+            is_ready: node.status().ready,
+            directory: node.status().incarnation.clone(),
             size,
             root,
             published: SignedCheckpoint::parse(&published).ok(),
@@ -264,14 +276,16 @@ impl NodeLog {
         let proof = self.source.consistency(size, self.size).await?;
         Ok(self
             .root
-            .is_some_and(|own| proof.verify(size, self.size, root, &own).is_ok()))
+            .is_some_and(|own_root| proof.verify(size, self.size, root, &own_root).is_ok()))
     }
 
     /// `None` if the node may only lag, or sends no proof.
-    async fn has(&self, stated: &Checkpoint) -> Option<bool> {
-        if self.size < stated.size && !self.is_ready {
+    async fn has(&self, remembered: &Checkpoint) -> Option<bool> {
+        if self.size < remembered.size && !self.is_ready {
             return None;
         }
-        self.begins_with(stated.size, &stated.root).await.ok()
+        self.begins_with(remembered.size, &remembered.root)
+            .await
+            .ok()
     }
 }

@@ -17,4 +17,4 @@ pub(crate) mod repeat;
 mod scripts;
 pub(crate) mod status;
 pub(crate) mod top;
-mod watched;
+mod watch_flags;

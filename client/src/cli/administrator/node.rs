@@ -131,13 +131,13 @@ impl Keygen {
         let keyword = if self.spare { "spare" } else { "node" };
         let (id, log, cosigner) = (&self.id, log.verifier(), cosigner.verifier());
         let line = format!("{keyword} {ordinal} {id} {log} {cosigner}");
-        let made = json!({
+        let json = json!({
             "line": line,
             "log_key": log_file.display().to_string(),
             "cosigner_key": cosigner_file.display().to_string(),
         });
         output.say("keep the secret keys here; give this line to the authority, for the manifest:");
-        output.result("tally.node-keys/v1", &made, || line)
+        output.result("tally.node-keys/v1", &json, || line)
     }
 
     /// The log key: the given one, or a new one.
@@ -146,23 +146,23 @@ impl Keygen {
             return Ok(make_log_key(&self.origin, &mut SystemRandom));
         };
         let key = self.passphrases.signer(output, file)?;
-        let (found, origin) = (key.verifier().name(), &self.origin);
-        if found == origin.key_name() {
+        let (name, origin) = (key.verifier().name(), &self.origin);
+        if name == origin.key_name() {
             return Ok(key);
         }
         let what = format!("`{}` is not the key of `{origin}`", file.display());
         Err(Failure::new(Exit::Usage, what)
-            .why(format!("it is the key of {found}"))
+            .why(format!("it is the key of {name}"))
             .now("give the `log.key` of the first node of this log"))
     }
 
     /// The passphrase for this node's keys. A second file only opens the given log key.
     fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
-        let mut own = self.passphrases.clone();
+        let mut passphrases = self.passphrases.clone();
         if self.log_key.is_some() {
-            own.files.truncate(1);
+            passphrases.files.truncate(1);
         }
-        own.new_passphrase(output)
+        passphrases.new_passphrase(output)
     }
 }
 

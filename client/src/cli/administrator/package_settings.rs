@@ -29,16 +29,16 @@ impl Etc {
     /// Finds the folder, which the package creates.
     pub(crate) fn below(root: &Path) -> Outcome<Self> {
         let folder = root.join("etc/tally");
-        let shown = folder.display();
+        let path = folder.display();
         let metadata = std::fs::metadata(&folder)
-            .or_fail(Exit::Usage, format!("cannot use `{shown}`"))
+            .or_fail(Exit::Usage, format!("cannot use `{path}`"))
             .now("install the Debian package `tally` on this machine: it creates the folder")?;
         let (user, group) = (metadata.uid(), metadata.gid());
         if root == Path::new("/") && group == 0 {
-            let what = format!("`{shown}` belongs to the group root");
+            let what = format!("`{path}` belongs to the group root");
             return Err(Failure::new(Exit::Usage, what)
                 .why("nodes run as the user tally and could not read their keys")
-                .now(format!("run `chown root:tally {shown}`")));
+                .now(format!("run `chown root:tally {path}`")));
         }
         Ok(Self {
             folder,
@@ -109,20 +109,20 @@ impl Etc {
         for (name, bytes) in files {
             self.write(&path.join(name), bytes)?;
         }
-        self.hand_over(path, FOLDER_MODE)?;
+        self.set_owner_and_mode(path, FOLDER_MODE)?;
         File::open(path)?.sync_all()
     }
 
     fn write(&self, path: &Path, bytes: &[u8]) -> io::Result<()> {
         let mut file = create_new(path, 0o600)?;
         file.write_all(bytes)?;
-        self.hand_over(path, FILE_MODE)?;
+        self.set_owner_and_mode(path, FILE_MODE)?;
         file.sync_all()
     }
 
     /// Sets the owner before the permissions, so that the file is never readable for the group of the user who runs
     /// this.
-    fn hand_over(&self, path: &Path, mode: u32) -> io::Result<()> {
+    fn set_owner_and_mode(&self, path: &Path, mode: u32) -> io::Result<()> {
         chown(path, Some(self.user), Some(self.group))?;
         std::fs::set_permissions(path, Permissions::from_mode(mode))
     }

@@ -51,11 +51,11 @@ impl ExportPages {
             .iter()
             .map(|node| format!("https://{node}"))
             .collect();
-        let room = Room::at(&self.folder)?;
+        let target = Room::at(&self.folder)?;
         let mut written = 0_usize;
         for (name, file) in unpacked() {
             if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {
-                room.clear();
+                target.clear();
                 return Err(failure);
             }
             written = written.saturating_add(1);

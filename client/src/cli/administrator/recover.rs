@@ -38,7 +38,7 @@ use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, effect, files, trust, warn,
 };
-pub(crate) use list::{CopySummary, HandedIn};
+pub(crate) use list::{CopySummary, EvidenceFlags};
 
 /// Continue from a copy of the log after a majority of the nodes was lost for good.
 #[derive(Debug, Subcommand)]
@@ -105,7 +105,7 @@ impl RecoverCommand {
 
 impl Start {
     async fn start(self, output: Output) -> Outcome {
-        let (opened, leaves) = open_with(&self.remote.trust, self.from.as_deref())?;
+        let (opened, leaves) = open_copy(&self.remote.trust, self.from.as_deref())?;
         let manifest = recovering_version(&opened)?;
         check_copy(manifest, &leaves)?;
         let key = self.administrator.key(output)?;
@@ -147,12 +147,12 @@ impl Start {
             "refill": refilled,
         });
         output.result("tally.recovered/v1", &started, || {
-            let headquarters = HEADQUARTERS.replace("{photographs}", &photographs.to_string());
+            let headquarters = HEADQUARTERS_ADVICE.replace("{photographs}", &photographs.to_string());
             let restored = (amendments > 0)
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
             let restored = restored.unwrap_or_default();
             let next = "send lost reports again with `tally recover refill`";
-            let next = refilled.as_ref().map_or_else(|| next.to_owned(), Refilled::words);
+            let next = refilled.as_ref().map_or_else(|| next.to_owned(), Refilled::text);
             format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{restored}{headquarters}")
         })?;
         Ok(refilled.as_ref().map_or(Exit::Done, Refilled::exit))
@@ -167,19 +167,19 @@ impl Start {
         output: Output,
     ) -> Outcome<Option<Refilled>> {
         let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
-        let done = |step: Result<(), cluster::Error>| {
+        let check = |step: Result<(), cluster::Error>| {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
                 .now("fix the problem and run this command again; it continues where it stopped")
         };
         let Some(out) = &self.out else {
-            done(start.recover(manifest, leaves, &clock).await)?;
+            check(start.recover(manifest, leaves, &clock).await)?;
             return Ok(None);
         };
         files::make_folder(out)?;
         let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
         let hashes: Vec<_> = notes.iter().map(|it| it.note.leaf_hash()).collect();
-        done(start.expect_only(manifest, &hashes, &clock).await)?;
-        done(start.recover(manifest, leaves, &clock).await)?;
+        check(start.expect_only(manifest, &hashes, &clock).await)?;
+        check(start.recover(manifest, leaves, &clock).await)?;
         let newest = bundle::fetch(
             start.connections,
             Fingerprint::of(*opened.election.genesis()),
@@ -190,14 +190,14 @@ impl Start {
         let client = Client::new(start.connections.clone(), Arc::new(election));
         let log = refill::longest_log(start.connections).await;
         let refilled = refill::send(&client, &notes, log.as_deref(), out).await?;
-        done(start.expect_only(manifest, &[], &clock).await)?;
+        check(start.expect_only(manifest, &[], &clock).await)?;
         Ok(Some(refilled))
     }
 }
 
 /// The data that a recovered log does not have. Headquarters' data about people is not in the public log, so no backup
 /// has it.
-const HEADQUARTERS: &str = "\
+const HEADQUARTERS_ADVICE: &str = "\
 headquarters has no data yet; restore it in this order:
   cards: `tally headquarters restore --lists cards.lists`, with the file that was written with the cards; without it, print \
 new cards with the same numbers with `tally headquarters cards`
@@ -225,13 +225,13 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
 fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
-            let (signed, given) = (recovered.size, leaves.len());
+            let (signed, size) = (recovered.size, leaves.len());
             Err(Failure::new(
                 Exit::Invalid,
                 "this is not the copy that the authority has signed",
             )
             .why(format!(
-                "that copy has {signed} leaves; this one has {given}, and another root"
+                "that copy has {signed} leaves; this one has {size}, and another root"
             ))
             .now("nothing was sent; give --from the folder that `tally recover manifest` got"))
         }
@@ -248,16 +248,16 @@ impl Retire {
         for (address, answer) in cluster::retire(&connections, &opened.bundle).await {
             match answer {
                 Ok(()) => retired.push(address.to_string()),
-                Err(trouble) => not_reached.push(format!("{address}: {trouble}")),
+                Err(error) => not_reached.push(format!("{address}: {error}")),
             }
         }
         let answer = json!({ "retired": retired, "not_reached": not_reached });
         output.result("tally.retired/v1", &answer, || {
-            let done = retired.iter();
-            let done = done.map(|node| format!("{node} no longer signs or accepts anything"));
-            let open = not_reached.iter();
-            let open = open.map(|node| format!("not retired: {node}"));
-            done.chain(open).collect::<Vec<_>>().join("\n")
+            let lines = retired.iter();
+            let lines = lines.map(|node| format!("{node} no longer signs or accepts anything"));
+            let failed = not_reached.iter();
+            let failed = failed.map(|node| format!("not retired: {node}"));
+            lines.chain(failed).collect::<Vec<_>>().join("\n")
         })?;
         Ok(Exit::NoAnswer.unless(not_reached.is_empty()))
     }
@@ -265,39 +265,39 @@ impl Retire {
 
 /// The election to continue with, and the leaves of the copy. The copy also has the manifest versions that came into
 /// force before the loss, with their leaves. A bundle from elsewhere may be older, so the two are combined.
-pub(crate) fn open_with(
+pub(crate) fn open_copy(
     trust: &Trust,
     copy: Option<&Path>,
 ) -> Outcome<(VerifiedElection, Vec<Vec<u8>>)> {
-    let packed = copy.map(|copy| copy.join(BUNDLE));
-    let packed = packed.filter(|folder| folder.is_dir());
-    let given = Trust {
-        bundle: trust.bundle.clone().or_else(|| packed.clone()),
+    let bundle_folder = copy.map(|copy| copy.join(BUNDLE));
+    let bundle_folder = bundle_folder.filter(|folder| folder.is_dir());
+    let bundle_trust = Trust {
+        bundle: trust.bundle.clone().or_else(|| bundle_folder.clone()),
         fingerprint: trust.fingerprint,
     };
-    let mut opened = trust::open_folder(&given)?;
-    let leaves = copy_of(copy, &opened)?;
-    let Some(folder) = packed else {
+    let mut opened = trust::open_folder(&bundle_trust)?;
+    let leaves = read_copy(copy, &opened)?;
+    let Some(folder) = bundle_folder else {
         return Ok((opened, leaves));
     };
-    let beside = bundle::read_folder(&folder).or_unreadable(&folder)?;
-    opened.bundle.files.extend(beside.files);
-    for bundled in beside.manifests {
-        let known = |other: &BundledManifest| other.note.bytes() == bundled.note.bytes();
-        if !opened.bundle.manifests.iter().any(known) {
+    let copy_bundle = bundle::read_folder(&folder).or_unreadable(&folder)?;
+    opened.bundle.files.extend(copy_bundle.files);
+    for bundled in copy_bundle.manifests {
+        let is_same = |other: &BundledManifest| other.note.bytes() == bundled.note.bytes();
+        if !opened.bundle.manifests.iter().any(is_same) {
             opened.bundle.manifests.push(bundled);
         }
     }
-    let mut placed = opened.bundle.clone();
-    for bundled in &mut placed.manifests {
-        let place = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
-        if let Some(place) = place.and_then(|place| u64::try_from(place).ok()) {
-            bundled.leaf = Some(LeafIndex::new(place));
+    let mut indexed = opened.bundle.clone();
+    for bundled in &mut indexed.manifests {
+        let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
+        if let Some(index) = index.and_then(|index| u64::try_from(index).ok()) {
+            bundled.leaf = Some(LeafIndex::new(index));
             bundled.receipt = None;
         }
     }
     let pin = Fingerprint::of(*opened.election.genesis());
-    let election = Election::open(&placed, pin)
+    let election = Election::open(&indexed, pin)
         .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
         .now("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
     opened.election = Arc::new(election);
@@ -305,7 +305,7 @@ pub(crate) fn open_with(
 }
 
 /// The leaves of the copy. Without a copy it is only the first manifest, with which every log begins.
-fn copy_of(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<u8>>> {
+fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<u8>>> {
     if let Some(folder) = from {
         return log::read_leaves(folder);
     }

@@ -13,7 +13,7 @@ use note::UnixSeconds;
 use crate::cli::shared::{Exit, Outcome, Output};
 
 /// The content type of Prometheus' text format.
-const KIND: &str = "text/plain; version=0.0.4; charset=utf-8";
+const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// The results so far.
 #[derive(Debug, Default)]
@@ -28,7 +28,7 @@ pub(super) struct Record {
 
 impl Record {
     /// Records a success with its measure, or a failure.
-    pub(super) fn note(&mut self, success: Option<u64>, now: UnixSeconds) {
+    pub(super) fn add(&mut self, success: Option<u64>, now: UnixSeconds) {
         if let Some(measure) = success {
             self.succeeded = self.succeeded.saturating_add(1);
             self.failed_since = 0;
@@ -49,34 +49,39 @@ impl SharedRecord {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The route `GET /metrics`, whose text `exposed` writes.
+    /// The route `GET /metrics`, whose text `encode_metrics` writes.
     pub(super) fn metrics(
         &self,
-        exposed: impl Fn(&Record) -> String + Clone + Send + Sync + 'static,
+        encode_metrics: impl Fn(&Record) -> String + Clone + Send + Sync + 'static,
     ) -> Router {
         let record = self.clone();
-        let metrics = async move || ([(header::CONTENT_TYPE, KIND)], exposed(&record.lock()));
+        let metrics = async move || {
+            (
+                [(header::CONTENT_TYPE, METRICS_TYPE)],
+                encode_metrics(&record.lock()),
+            )
+        };
         Router::new().route("/metrics", get(metrics))
     }
 }
 
-/// Calls `work` every `every` seconds, even after failures, until it was called `most` times or Ctrl-C is pressed.
+/// Calls `work` every `every` seconds, even after failures, until it was called `max_runs` times or Ctrl-C is pressed.
 /// `work` returns the measure of a success.
 pub(super) async fn repeat(
     output: Output,
-    (every, most): (u64, Option<u64>),
+    (every, max_runs): (u64, Option<u64>),
     record: &SharedRecord,
     mut work: impl AsyncFnMut() -> Outcome<u64>,
 ) -> Outcome {
     let clock = SystemClock::start();
     let repeated = async {
-        let mut times = 0_u64;
+        let mut runs = 0_u64;
         loop {
-            let done = work().await;
+            let result = work().await;
             record
                 .lock()
-                .note(done.as_ref().ok().copied(), clock.unix());
-            let exit = match done {
+                .add(result.as_ref().ok().copied(), clock.unix());
+            let exit = match result {
                 Ok(_) => Exit::Done,
                 // Errors in the command line do not go away by themselves.
                 Err(failure) if failure.exit == Exit::Usage => return Err(failure),
@@ -85,15 +90,15 @@ pub(super) async fn repeat(
                     failure.exit
                 }
             };
-            times = times.saturating_add(1);
-            if most.is_some_and(|most| times >= most) {
+            runs = runs.saturating_add(1);
+            if max_runs.is_some_and(|max_runs| runs >= max_runs) {
                 return Ok(exit);
             }
             clock.sleep(Duration::from_secs(every)).await;
         }
     };
     tokio::select! {
-        ended = repeated => ended,
+        outcome = repeated => outcome,
         _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
     }
 }

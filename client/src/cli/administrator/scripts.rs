@@ -8,7 +8,7 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
 use client_core::connection::{Connections, NodeAddress};
-use health::{Comparison, Download, Served, Site};
+use health::{Comparison, Download, FileResponse, Site};
 
 use crate::cli::shared::page_files::{self, exported, exported_nodes};
 
@@ -17,9 +17,9 @@ pub(super) const SCRIPTS: &str = "scripts";
 /// The pause between two comparisons of the canary. Each downloads all files from every machine.
 const PERIOD: Duration = Duration::from_secs(30);
 
-const CHANGED: &str = "if the pages were exported by another version, export them again; otherwise take that server \
+const CHANGED_ADVICE: &str = "if the pages were exported by another version, export them again; otherwise take that server \
                        out of use and replace the cards that were opened there, as docs/SECURITY.md says";
-const NOT_COMPARED: &str =
+const NOT_COMPARED_ADVICE: &str =
     "run the `tally` of the nodes' package, from a machine that reaches this address";
 
 /// How a machine's files differ from this program's.
@@ -39,11 +39,11 @@ pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) 
     let sites = pages
         .iter()
         .map(|page| (format!("https://{page}"), page.as_str().parse()));
-    let found = differences(sites.collect(), authority).await;
+    let differences = differences(sites.collect(), authority).await;
     // One node cannot turn a failure into a warning by naming another version.
-    let mut versions = view.seen().map(|node| node.says.version.as_str());
+    let mut versions = view.responding().map(|node| node.status().version.as_str());
     let is_in_use = versions.any(|version| version == client_core::VERSION);
-    Some(judge(&found, is_in_use))
+    Some(to_check(&differences, is_in_use))
 }
 
 /// Compares these sites until it is dropped, and tells each result. Other scripts are expected during an upgrade.
@@ -51,24 +51,24 @@ pub(super) async fn watch(
     sites: Vec<Site>,
     authority: Vec<u8>,
     connections: Connections,
-    tell: impl Fn(Comparison),
+    on_result: impl Fn(Comparison),
 ) -> Infallible {
     loop {
-        let before = View::of(&connections).await;
+        let before = View::fetch(&connections).await;
         let named = sites
             .iter()
             .map(|site| (site.to_string(), Ok(site.clone())));
-        let found = differences(named.collect(), &authority).await;
-        let is_settled = is_settled(&before) && is_settled(&View::of(&connections).await);
-        let check = judge(&found, is_settled);
-        let has_files = found
+        let differences = differences(named.collect(), &authority).await;
+        let is_settled = is_settled(&before) && is_settled(&View::fetch(&connections).await);
+        let check = to_check(&differences, is_settled);
+        let has_files = differences
             .iter()
             .any(|(_, it)| matches!(it, Difference::Files(_)));
-        tell(match check.verdict {
+        on_result(match check.verdict {
             Verdict::Passed => {
                 Comparison::Same(format!("those of version {}", client_core::VERSION))
             }
-            Verdict::Failed => Comparison::Differs(check.says),
+            Verdict::Failed => Comparison::Differs(check.message().to_owned()),
             Verdict::Warning if has_files => Comparison::Unknown(
                 "the canary and the nodes do not all run one version".to_owned(),
             ),
@@ -80,11 +80,11 @@ pub(super) async fn watch(
 
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
 fn is_settled(view: &View) -> bool {
-    let statuses = || view.seen().map(|node| node.says);
+    let statuses = || view.statuses();
     let frozen = statuses().filter(|it| it.allowed_builds == [client_core::VERSION]);
-    let is_own =
+    let is_own_version =
         statuses().next().is_some() && statuses().all(|it| it.version == client_core::VERSION);
-    is_own || frozen.count() > view.nodes.len() / 2
+    is_own_version || frozen.count() > view.nodes.len() / 2
 }
 
 /// The machines behind these named sites whose files differ or could not be compared.
@@ -92,24 +92,26 @@ async fn differences(
     sites: Vec<(String, Result<Site, &'static str>)>,
     authority: &[u8],
 ) -> Vec<(String, Difference)> {
-    let own: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
-    let paths: Vec<String> = own.keys().map(|name| path_of(name)).collect();
-    let mut found = Vec::new();
+    let expected: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
+    let paths: Vec<String> = expected.keys().map(|name| path_of(name)).collect();
+    let mut differences = Vec::new();
     for (name, site) in sites {
         let machines = match site {
-            Ok(_) if own.is_empty() => Err("this program was built without pages".to_owned()),
+            Ok(_) if expected.is_empty() => Err("this program was built without pages".to_owned()),
             Ok(site) => health::download(&site, authority, &paths).await,
             Err(cause) => Err(cause.to_owned()),
         };
         match machines {
-            Ok(machines) => found.extend(machines.into_iter().filter_map(|(machine, files)| {
-                let server = format!("{name} on {}", machine.ip());
-                Some((server, compare(&own, files)?))
-            })),
-            Err(cause) => found.push((name, Difference::Unknown(cause))),
+            Ok(machines) => {
+                differences.extend(machines.into_iter().filter_map(|(machine, files)| {
+                    let server = format!("{name} on {}", machine.ip());
+                    Some((server, compare(&expected, files)?))
+                }))
+            }
+            Err(cause) => differences.push((name, Difference::Unknown(cause))),
         }
     }
-    found
+    differences
 }
 
 fn path_of(name: &str) -> String {
@@ -119,34 +121,34 @@ fn path_of(name: &str) -> String {
     }
 }
 
-fn compare(own: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<Difference> {
-    let served = match download {
-        Ok(served) => served,
+fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<Difference> {
+    let responses = match download {
+        Ok(responses) => responses,
         Err(cause) => return Some(Difference::Unknown(cause)),
     };
-    let nodes = match served.get("/report") {
-        Some(Served::File(html)) => exported_nodes(&String::from_utf8_lossy(html)),
-        Some(Served::Missing | Served::Forbidden) | None => None,
+    let nodes = match responses.get("/report") {
+        Some(FileResponse::File(html)) => exported_nodes(&String::from_utf8_lossy(html)),
+        Some(FileResponse::Missing | FileResponse::Forbidden) | None => None,
     };
-    let differs = |name: &str, file: &[u8]| match (served.get(&path_of(name)), &nodes) {
-        (Some(Served::File(bytes)), None) => bytes != file,
-        (Some(Served::File(bytes)), Some(nodes)) => *bytes != exported(name, file, nodes),
+    let differs = |name: &str, file: &[u8]| match (responses.get(&path_of(name)), &nodes) {
+        (Some(FileResponse::File(bytes)), None) => bytes != file,
+        (Some(FileResponse::File(bytes)), Some(nodes)) => *bytes != exported(name, file, nodes),
         // Nodes may show the desks only to the networks of headquarters.
-        (Some(Served::Forbidden), _) => name != "desk.html",
-        (Some(Served::Missing) | None, _) => true,
+        (Some(FileResponse::Forbidden), _) => name != "desk.html",
+        (Some(FileResponse::Missing) | None, _) => true,
     };
-    let changed = own.iter().filter(|(name, file)| differs(name, file));
+    let changed = expected.iter().filter(|(name, file)| differs(name, file));
     let changed: Vec<String> = changed.map(|(name, _)| path_of(name)).collect();
     (!changed.is_empty()).then_some(Difference::Files(changed))
 }
 
 /// Other files are a failure if a node runs the version of this program.
-fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
+fn to_check(differences: &[(String, Difference)], is_in_use: bool) -> Check {
     let version = client_core::VERSION;
-    let mut says = Vec::new();
-    let (mut verdict, mut remedy) = (Verdict::Warning, Some(NOT_COMPARED));
-    for (server, difference) in found {
-        says.push(match difference {
+    let mut sentences = Vec::new();
+    let (mut verdict, mut remedy) = (Verdict::Warning, Some(NOT_COMPARED_ADVICE));
+    for (server, difference) in differences {
+        sentences.push(match difference {
             Difference::Unknown(cause) => {
                 format!("the scripts of {server} were not compared: {cause}")
             }
@@ -154,7 +156,7 @@ fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
                 "{server} serves other scripts than version {version}, which no node that responds runs"
             ),
             Difference::Files(paths) => {
-                (verdict, remedy) = (Verdict::Failed, Some(CHANGED));
+                (verdict, remedy) = (Verdict::Failed, Some(CHANGED_ADVICE));
                 let first = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),
@@ -164,14 +166,14 @@ fn judge(found: &[(String, Difference)], is_in_use: bool) -> Check {
             }
         });
     }
-    if found.is_empty() {
+    if differences.is_empty() {
         (verdict, remedy) = (Verdict::Passed, None);
-        says.push(format!("pages and scripts are those of version {version}"));
+        sentences.push(format!("pages and scripts are those of version {version}"));
     }
     Check {
         check: SCRIPTS,
         verdict,
-        says: says.join("; "),
+        says: sentences.join("; "),
         mend: remedy,
     }
 }
@@ -182,7 +184,7 @@ mod tests {
 
     const HTML: &str = "<meta charset=\"utf-8\"><script src=\"/a.js\"></script>";
 
-    fn own() -> BTreeMap<String, Vec<u8>> {
+    fn expected() -> BTreeMap<String, Vec<u8>> {
         let files = [
             ("report.html", HTML),
             ("desk.html", HTML),
@@ -193,17 +195,17 @@ mod tests {
     }
 
     /// The paths that differ on a server with exported pages for `nodes`, or on a node, after one change.
-    fn differing(nodes: &[&str], change: Option<(&str, Served)>) -> Vec<String> {
+    fn differing(nodes: &[&str], change: Option<(&str, FileResponse)>) -> Vec<String> {
         let nodes: Vec<String> = nodes.iter().map(ToString::to_string).collect();
-        let mut served = BTreeMap::new();
-        for (name, mut file) in own() {
+        let mut responses = BTreeMap::new();
+        for (name, mut file) in expected() {
             if !nodes.is_empty() {
                 file = exported(&name, &file, &nodes);
             }
-            served.insert(path_of(&name), Served::File(file));
+            responses.insert(path_of(&name), FileResponse::File(file));
         }
-        served.extend(change.map(|(path, file)| (path.to_owned(), file)));
-        match compare(&own(), Ok(served)) {
+        responses.extend(change.map(|(path, file)| (path.to_owned(), file)));
+        match compare(&expected(), Ok(responses)) {
             Some(Difference::Files(paths)) => paths,
             None => Vec::new(),
             other => panic!("{other:?}"),
@@ -214,9 +216,13 @@ mod tests {
     fn compare_names_changed_files_of_nodes_and_of_exported_pages() {
         for nodes in [&[][..], &["https://n1.example:443", "https://[::1]:7100"]] {
             assert_eq!(differing(nodes, None), [""; 0]);
-            let desk = Some(("/desk", Served::Forbidden));
+            let desk = Some(("/desk", FileResponse::Forbidden));
             assert_eq!(differing(nodes, desk), [""; 0]);
-            for file in [Served::File("b".into()), Served::Missing, Served::Forbidden] {
+            for file in [
+                FileResponse::File("b".into()),
+                FileResponse::Missing,
+                FileResponse::Forbidden,
+            ] {
                 assert_eq!(differing(nodes, Some(("/a.js", file))), ["/a.js"]);
             }
         }
@@ -241,20 +247,20 @@ mod tests {
                 nodes: nodes.into(),
             })
         };
-        let own = client_core::VERSION;
-        assert!(check([own; 3], &[]));
-        assert!(!check([own, own, "9"], &[]));
-        assert!(!check([own, own, "9"], &[own, "9"]));
-        assert!(check([own, own, "9"], &[own]));
+        let expected = client_core::VERSION;
+        assert!(check([expected; 3], &[]));
+        assert!(!check([expected, expected, "9"], &[]));
+        assert!(!check([expected, expected, "9"], &[expected, "9"]));
+        assert!(check([expected, expected, "9"], &[expected]));
     }
 
     #[test]
     fn judge_fails_only_for_the_version_of_the_nodes() {
         let changed = [("a".into(), Difference::Files(vec!["/a.js".into()]))];
         let unknown = [("a".into(), Difference::Unknown("no answer".into()))];
-        assert_eq!(judge(&changed, true).verdict, Verdict::Failed);
-        assert_eq!(judge(&changed, false).verdict, Verdict::Warning);
-        assert_eq!(judge(&unknown, true).verdict, Verdict::Warning);
-        assert_eq!(judge(&[], true).verdict, Verdict::Passed);
+        assert_eq!(to_check(&changed, true).verdict, Verdict::Failed);
+        assert_eq!(to_check(&changed, false).verdict, Verdict::Warning);
+        assert_eq!(to_check(&unknown, true).verdict, Verdict::Warning);
+        assert_eq!(to_check(&[], true).verdict, Verdict::Passed);
     }
 }

@@ -41,14 +41,14 @@ pub(super) struct Cluster {
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let cluster = Cluster::of(View::tested(&connections).await);
-        output.result("tally.status/v1", &cluster.json(), || cluster.words())?;
-        Ok(ended(cluster.problems.is_empty(), &cluster.view))
+        let cluster = Cluster::new(View::tested(&connections).await);
+        output.result("tally.status/v1", &cluster.json(), || cluster.text())?;
+        Ok(exit_for_health(cluster.problems.is_empty(), &cluster.view))
     }
 }
 
 impl Cluster {
-    pub(super) fn of(view: View) -> Self {
+    pub(super) fn new(view: View) -> Self {
         Self {
             problems: problems(&view),
             restartable: checkup::restartable(&view),
@@ -59,12 +59,12 @@ impl Cluster {
     pub(super) fn json(&self) -> Value {
         let nodes = self.view.nodes.iter();
         let nodes = nodes.map(|(address, answer)| match answer {
-            Ok(says) => node(address, says),
-            Err(trouble) => {
-                json!({ "address": address.to_string(), "trouble": trouble.to_string() })
+            Ok(status) => node_json(address, status),
+            Err(error) => {
+                json!({ "address": address.to_string(), "trouble": error.to_string() })
             }
         });
-        let outage = Outage::of(&self.view).map(|it| {
+        let outage = Outage::detect(&self.view).map(|it| {
             json!({ "seconds": it.seconds(), "stop": it.node_to_stop(), "verdict": it.to_string() })
         });
         without_nulls(json!({
@@ -77,7 +77,7 @@ impl Cluster {
         }))
     }
 
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let header = [
             "node",
             "address",
@@ -89,54 +89,54 @@ impl Cluster {
             "checkpoint",
             "root",
         ];
-        let silent = NodeStatus {
+        let placeholder = NodeStatus {
             node: "?".to_owned(),
             role: "no answer".to_owned(),
             ..NodeStatus::default()
         };
         let row = |(address, answer): &(NodeAddress, Result<NodeStatus, Trouble>)| {
-            let says = answer.as_ref().unwrap_or(&silent);
+            let status = answer.as_ref().unwrap_or(&placeholder);
             let name = links::name_at(&self.view, address).filter(|_| answer.is_err());
-            let known = |figure: u64| {
+            let cell = |figure: u64| {
                 answer
                     .as_ref()
                     .map_or_else(|_| String::new(), |_| figure.to_string())
             };
             [
-                name.unwrap_or(&says.node).to_owned(),
+                name.unwrap_or(&status.node).to_owned(),
                 address.to_string(),
-                role(says).to_owned(),
-                known(says.term),
-                known(says.applied_index),
-                known(says.flushed_index),
-                known(says.tree_size),
-                known(says.checkpoint_size),
-                hex(&says.root).chars().take(12).collect(),
+                role(status).to_owned(),
+                cell(status.term),
+                cell(status.applied_index),
+                cell(status.flushed_index),
+                cell(status.tree_size),
+                cell(status.checkpoint_size),
+                hex(&status.root).chars().take(12).collect(),
             ]
         };
         let problems = self.problems.iter().map(|problem| format!("! {problem}"));
-        let not_checked = not_checked_in_words(&health::not_tested(&self.view));
-        let word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
-        let healthy = format!("{word}: every node answers, one leads, all agree and cosign");
+        let not_checked = not_checked_line(&health::not_tested(&self.view));
+        let verdict = not_checked.as_ref().map_or("healthy", |_| "no fault found");
+        let healthy = format!("{verdict}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
         lines.extend(problems.chain(self.problems.is_empty().then_some(healthy)));
         lines.extend(not_checked);
         if !links::faults(&self.view).is_empty() {
             lines.push(links::REMEDY.to_owned());
         }
-        let drained = self.view.seen().filter(|seen| seen.says.draining);
-        lines.extend(drained.map(|seen| {
-            let node = &seen.says.node;
+        let drained = self.view.responding().filter(|it| it.status().draining);
+        lines.extend(drained.map(|it| {
+            let node = &it.status().node;
             format!("{node} is drained; `tally cluster resume {node} --key ADMIN.key` ends that")
         }));
-        lines.push(restartable_in_words(&self.restartable));
+        lines.push(restartable_line(&self.restartable));
         lines.join("\n")
     }
 }
 
 /// The exit of commands that check the cluster.
-pub(crate) fn ended(healthy: bool, view: &View) -> Exit {
-    match (healthy, view.seen().next()) {
+pub(crate) fn exit_for_health(healthy: bool, view: &View) -> Exit {
+    match (healthy, view.responding().next()) {
         (true, _) => Exit::Done,
         (false, None) => Exit::NoAnswer,
         (false, Some(_)) => Exit::Unhealthy,
@@ -144,7 +144,7 @@ pub(crate) fn ended(healthy: bool, view: &View) -> Exit {
 }
 
 /// Lists the nodes that may be restarted now.
-pub(crate) fn restartable_in_words(nodes: &[String]) -> String {
+pub(crate) fn restartable_line(nodes: &[String]) -> String {
     if nodes.is_empty() {
         return "no node that responds may be restarted now".to_owned();
     }
@@ -152,7 +152,7 @@ pub(crate) fn restartable_in_words(nodes: &[String]) -> String {
 }
 
 /// Names the nodes that have not tested the path of a report, if there are any.
-pub(super) fn not_checked_in_words(nodes: &[impl Borrow<str>]) -> Option<String> {
+pub(super) fn not_checked_line(nodes: &[impl Borrow<str>]) -> Option<String> {
     let names = nodes.join(", ");
     (!nodes.is_empty()).then(|| {
         format!("not checked: {names} did not test the path of a report; earlier releases and retired nodes cannot")
@@ -160,47 +160,47 @@ pub(super) fn not_checked_in_words(nodes: &[impl Borrow<str>]) -> Option<String>
 }
 
 /// The node's role. A leader that has lost its majority still reports that it leads.
-fn role(says: &NodeStatus) -> &str {
-    match (says.role.as_str(), says.has_leader) {
+fn role(status: &NodeStatus) -> &str {
+    match (status.role.as_str(), status.has_leader) {
         ("leader", Some(false)) => "was leader",
         (role, _) => role,
     }
 }
 
 /// A node's status as JSON. Earlier versions do not report whether there is a leader.
-fn node(address: &NodeAddress, says: &NodeStatus) -> Value {
-    let checks = faults::of(says).into_iter().map(|it| {
+fn node_json(address: &NodeAddress, status: &NodeStatus) -> Value {
+    let checks = faults::list(status).into_iter().map(|it| {
         let (cause, severity) = (it.cause.as_str(), it.severity.as_str());
         json!({ "name": it.name, "cause": cause, "severity": severity, "node": it.node, "sentence": it.sentence })
     });
     without_nulls(json!({
         "address": address.to_string(),
-        "node": says.node,
-        "ordinal": says.ordinal,
-        "election": says.election,
-        "rehearsal": says.rehearsal,
-        "role": says.role,
-        "leader": says.leader,
-        "has_leader": says.has_leader,
-        "term": says.term,
-        "last_log_index": says.last_log_index,
-        "committed_index": says.committed_index,
-        "applied_index": says.applied_index,
-        "flushed_index": says.flushed_index,
-        "tree_size": says.tree_size,
-        "root": hex(&says.root),
-        "leaf_digest": hex(&says.leaf_digest),
-        "side_digest": hex(&says.side_digest),
-        "checkpoint_size": says.checkpoint_size,
-        "receipts_pending": says.receipts_pending,
-        "cosigning_stopped": says.cosigning_stopped,
-        "version": says.version,
-        "ready": says.ready,
-        "problems": says.problems,
-        "warnings": says.warnings,
+        "node": status.node,
+        "ordinal": status.ordinal,
+        "election": status.election,
+        "rehearsal": status.rehearsal,
+        "role": status.role,
+        "leader": status.leader,
+        "has_leader": status.has_leader,
+        "term": status.term,
+        "last_log_index": status.last_log_index,
+        "committed_index": status.committed_index,
+        "applied_index": status.applied_index,
+        "flushed_index": status.flushed_index,
+        "tree_size": status.tree_size,
+        "root": hex(&status.root),
+        "leaf_digest": hex(&status.leaf_digest),
+        "side_digest": hex(&status.side_digest),
+        "checkpoint_size": status.checkpoint_size,
+        "receipts_pending": status.receipts_pending,
+        "cosigning_stopped": status.cosigning_stopped,
+        "version": status.version,
+        "ready": status.ready,
+        "problems": status.problems,
+        "warnings": status.warnings,
         "checks": checks.collect::<Vec<_>>(),
-        "path_works": says.path_works,
-        "waited_ms": says.waited_ms,
+        "path_works": status.path_works,
+        "waited_ms": status.waited_ms,
     }))
 }
 
@@ -210,7 +210,7 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
     let leaderless = health::leaderless(view);
     for (address, answer) in &view.nodes {
         match answer {
-            Ok(says) => problems.extend(problems_of(says, leaderless.is_some())),
+            Ok(status) => problems.extend(problems_of(status, leaderless.is_some())),
             Err(why) => problems.push(health::not_responding(view, address, why)),
         }
     }
@@ -221,18 +221,18 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
 }
 
 /// The problems that a node reports about itself.
-fn problems_of(says: &NodeStatus, leaderless: bool) -> Vec<String> {
-    let node = &says.node;
-    if matches!(says.role.as_str(), "uninitialized" | "stopped") {
-        return vec![format!("{node} is {}", says.role)];
+fn problems_of(status: &NodeStatus, leaderless: bool) -> Vec<String> {
+    let node = &status.node;
+    if matches!(status.role.as_str(), "uninitialized" | "stopped") {
+        return vec![format!("{node} is {}", status.role)];
     }
-    let causes = health::own_causes(says, leaderless);
+    let causes = health::own_causes(status, leaderless);
     let mut problems: Vec<String> = causes
         .map(|it| format!("{node}: {}", it.sentence))
         .collect();
-    let is_said = faults::find(says, &[Cause::CosigningStopped]).is_some();
-    if !says.cosigning_stopped.is_empty() && !is_said {
-        let why = &says.cosigning_stopped;
+    let is_listed = faults::find(status, &[Cause::CosigningStopped]).is_some();
+    if !status.cosigning_stopped.is_empty() && !is_listed {
+        let why = &status.cosigning_stopped;
         problems.push(format!("{node} does not cosign: {why}"));
     }
     problems
@@ -257,7 +257,7 @@ mod tests {
     fn cluster(statuses: [Result<NodeStatus, Trouble>; 3]) -> Cluster {
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let nodes = statuses.map(|status| (address.clone(), status));
-        Cluster::of(View {
+        Cluster::new(View {
             nodes: nodes.into(),
         })
     }
@@ -326,7 +326,7 @@ mod tests {
         let cluster = cluster([Ok(last), Err(Trouble::TimedOut), Err(Trouble::TimedOut)]);
         assert_eq!(cluster.problems[0], "no majority: nothing can be recorded");
         assert_eq!(cluster.problems.len(), 3, "{:?}", cluster.problems);
-        let words = cluster.words();
-        assert!(words.contains("was leader"), "{words}");
+        let text = cluster.text();
+        assert!(text.contains("was leader"), "{text}");
     }
 }

@@ -7,9 +7,9 @@ use admin::members::View;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::doctor::name_documents;
+use super::doctor::with_document_paths;
 use super::status::Cluster;
-use super::watched::Watched;
+use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output};
 
@@ -30,45 +30,48 @@ pub(crate) struct Top {
     #[arg(long, value_name = "NUMBER")]
     looks: Option<u64>,
     #[command(flatten)]
-    watched: Watched,
+    watch_flags: WatchFlags,
     #[command(flatten)]
     network: Network,
 }
 
 /// With a longer pause the page would have no current data.
-const LONGEST_WITH_PAGE: u64 = 5;
+const MAX_SECONDS_WITH_PAGE: u64 = 5;
 /// Moves the cursor to the top and clears the screen below it, which avoids flicker.
-const ANEW: &str = "\x1b[H\x1b[J";
+const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
 
 impl Top {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         tokio::select! {
-            ended = Box::pin(self.watch(output)) => ended,
+            outcome = Box::pin(self.watch(output)) => outcome,
             _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
         }
     }
 
     async fn watch(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let mut observer = self.watched.observer(output, &self.network).await?;
-        let longest = self.watched.listen.map_or(u64::MAX, |_| LONGEST_WITH_PAGE);
+        let mut observer = self.watch_flags.observer(output, &self.network).await?;
+        let max_seconds = self
+            .watch_flags
+            .listen
+            .map_or(u64::MAX, |_| MAX_SECONDS_WITH_PAGE);
         let program = std::env::current_exe().unwrap_or_default();
-        for look in 0..self.looks.unwrap_or(u64::MAX) {
-            if look > 0 {
-                tokio::time::sleep(Duration::from_secs(self.every.min(longest))).await;
+        for update in 0..self.looks.unwrap_or(u64::MAX) {
+            if update > 0 {
+                tokio::time::sleep(Duration::from_secs(self.every.min(max_seconds))).await;
             }
-            let health = observer.look(None).await;
+            let health = observer.poll(None).await;
             let mut status = Value::Null;
             if output.json {
-                status = Cluster::of(View::tested(&connections).await).json();
+                status = Cluster::new(View::tested(&connections).await).json();
             } else if std::io::stdout().is_terminal() {
-                anstream::print!("{ANEW}");
+                anstream::print!("{CLEAR_SCREEN}");
             }
             if let Some(fields) = status.as_object_mut() {
                 fields.insert("health".to_owned(), json!(*health));
             }
             output.result("tally.status/v1", &status, || {
-                name_documents(&health.to_string(), &program)
+                with_document_paths(&health.to_string(), &program)
             })?;
         }
         Ok(Exit::Done)

@@ -15,7 +15,7 @@ use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
 
 /// How long nodes that have just started may take to become healthy.
-const SETTLING: Duration = Duration::from_secs(30);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// What a command needs to reach the nodes and to verify their answers.
@@ -59,13 +59,13 @@ impl Cluster {
     }
 
     /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
-    pub(super) fn view_when(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
+    pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
         on_network(async {
             let connections = self.network()?.connect()?;
             let started = Instant::now();
             loop {
-                let view = View::of(&connections).await;
-                if is_expected(&view) || started.elapsed() > SETTLING {
+                let view = View::fetch(&connections).await;
+                if is_expected(&view) || started.elapsed() > SETTLE_TIMEOUT {
                     return Ok(view);
                 }
                 tokio::time::sleep(PAUSE).await;
@@ -74,8 +74,8 @@ impl Cluster {
     }
 
     /// Waits for the nodes to become healthy, and returns the problems that remain.
-    pub(super) fn settle(&self) -> Outcome<Vec<String>> {
-        let view = self.view_when(|view| status::problems(view).is_empty())?;
+    pub(super) fn wait_until_healthy(&self) -> Outcome<Vec<String>> {
+        let view = self.wait_for_view(|view| status::problems(view).is_empty())?;
         Ok(status::problems(&view))
     }
 

@@ -13,7 +13,7 @@ use serde::de::DeserializeOwned;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
-const DONE: &str = ".done";
+const DONE_FOLDER: &str = ".done";
 
 /// A folder, and the record of the steps that were finished in it.
 #[derive(Debug, Clone)]
@@ -129,9 +129,12 @@ impl Folder {
         inputs: &str,
         work: impl FnOnce() -> Outcome<()>,
     ) -> Outcome<()> {
-        let record = format!("{DONE}/{step}");
+        let record = format!("{DONE_FOLDER}/{step}");
         let hash = merkle::sha256(inputs.as_bytes()).to_hex();
-        if self.read(&record).is_ok_and(|before| before == hash) {
+        if self
+            .read(&record)
+            .is_ok_and(|saved_hash| saved_hash == hash)
+        {
             return Ok(());
         }
         self.undo(step)?;
@@ -140,12 +143,12 @@ impl Folder {
     }
 
     pub(super) fn is_done(&self, step: &str) -> bool {
-        self.has(&format!("{DONE}/{step}"))
+        self.has(&format!("{DONE_FOLDER}/{step}"))
     }
 
     /// Lets [`Folder::once`] do a step again.
     pub(super) fn undo(&self, step: &str) -> Outcome<()> {
-        self.remove(&format!("{DONE}/{step}"))
+        self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
 }
 

@@ -70,15 +70,15 @@ impl Step {
 
     /// Runs it. The user sees only its questions and warnings.
     pub(super) fn run(self, output: Output) -> Outcome<()> {
-        self.run_aloud(Output {
+        self.run_verbose(Output {
             quiet: true,
             ..output
         })
     }
 
     /// Runs it, and shows its messages too.
-    pub(super) fn run_aloud(self, output: Output) -> Outcome<()> {
-        let failed = self.failed();
+    pub(super) fn run_verbose(self, output: Output) -> Outcome<()> {
+        let failure_text = self.failure_text();
         let exit = dispatch(
             self.parse()?,
             Output {
@@ -89,32 +89,32 @@ impl Step {
         if exit == Exit::Done {
             Ok(())
         } else {
-            Err(Failure::new(exit, failed))
+            Err(Failure::new(exit, failure_text))
         }
     }
 
     /// The command `tally doctor`, for a caller that needs its findings as data.
     pub(super) fn into_doctor(self) -> Outcome<Doctor> {
-        let failed = self.failed();
+        let failure_text = self.failure_text();
         let TallyCommand::Doctor(doctor) = self.parse()? else {
-            return Err(Failure::new(Exit::Usage, failed));
+            return Err(Failure::new(Exit::Usage, failure_text));
         };
         Ok(doctor)
     }
 
-    fn failed(&self) -> String {
+    fn failure_text(&self) -> String {
         format!("`tally {}` has failed", self.command)
     }
 
     fn parse(self) -> Outcome<TallyCommand> {
-        let failed = self.failed();
+        let failure_text = self.failure_text();
         let fixed = std::iter::once("tally").chain(self.command.split(' '));
-        let words = fixed.map(OsString::from).chain(self.options);
-        let words = words.chain(["--".into()]).chain(self.operands);
+        let arguments = fixed.map(OsString::from).chain(self.options);
+        let arguments = arguments.chain(["--".into()]).chain(self.operands);
         let cli = without_variables(Cli::command())
-            .try_get_matches_from(words)
+            .try_get_matches_from(arguments)
             .and_then(|matches| Cli::from_arg_matches(&matches));
-        Ok(cli.or_fail(Exit::Usage, &failed)?.verb)
+        Ok(cli.or_fail(Exit::Usage, &failure_text)?.verb)
     }
 }
 

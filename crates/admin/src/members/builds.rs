@@ -10,12 +10,12 @@ use futures::future::join_all;
 use receipt::{AllowedBuilds, BuildName};
 
 use super::view::View;
-use super::{Controls, Error, look_until};
+use super::{Controls, Error, poll_until};
 use crate::order;
 
 /// The builds that were sent to the nodes, and the nodes' answers.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Told {
+pub struct FreezeResult {
     /// The builds that may take part from now on.
     pub builds: AllowedBuilds,
     /// The nodes that have stored them; they inform the others.
@@ -23,6 +23,10 @@ pub struct Told {
     /// The nodes that refused them, each with its reason.
     pub refused: Vec<(String, Refused)>,
 }
+
+/// The earlier name of [`FreezeResult`].
+#[deprecated = "it is called `FreezeResult`"]
+pub type Told = FreezeResult;
 
 impl Controls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
@@ -32,9 +36,9 @@ impl Controls<'_> {
 
     /// Allows only the build that the nodes run now. Fails if they run several, because then an upgrade
     /// is under way.
-    pub async fn freeze(&self) -> Result<Told, Error> {
+    pub async fn freeze(&self) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
-        let running = running(&view)?;
+        let running = running_builds(&view)?;
         if running.len() > 1 {
             let names: Vec<&str> = running.iter().map(BuildName::as_str).collect();
             return Err(Error::SeveralBuilds(names.join(", ")));
@@ -43,63 +47,72 @@ impl Controls<'_> {
     }
 
     /// Allows nodes of this build too, in addition to those that are allowed now.
-    pub async fn upgrade(&self, build: BuildName) -> Result<Told, Error> {
+    pub async fn upgrade(&self, build: BuildName) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
-        let mut builds = running(&view)?;
-        let allowed = view.seen().flat_map(|seen| &seen.says.allowed_builds);
+        let mut builds = running_builds(&view)?;
+        let allowed = view
+            .responding()
+            .flat_map(|node| &node.status().allowed_builds);
         builds.extend(allowed.filter_map(|name| BuildName::parse(name)));
         builds.insert(build);
         self.allow(&view, AllowedBuilds::Only(builds)).await
     }
 
     /// Allows any build.
-    pub async fn unfreeze(&self) -> Result<Told, Error> {
+    pub async fn unfreeze(&self) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
         self.allow(&view, AllowedBuilds::Any).await
     }
 
     /// Informs every node that answers. One is enough, because the nodes inform each other.
-    async fn allow(&self, view: &View, builds: AllowedBuilds) -> Result<Told, Error> {
-        let tell = async || match self.tell_all(view, &builds).await {
+    async fn allow(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
+        let send = async || match self.send_to_all(view, &builds).await {
             // A freeze must be later than the last one, by whole seconds. Wait and sign again.
             Err(Error::Refused(refused)) if refused.code == "overtaken" => Err(refused),
-            told => Ok(told),
+            result => Ok(result),
         };
-        look_until(&self.clock, Duration::from_secs(2), tell)
+        poll_until(&self.clock, Duration::from_secs(2), send)
             .await
             .unwrap_or_else(|refused| Err(Error::Refused(refused)))
     }
 
-    async fn tell_all(&self, view: &View, builds: &AllowedBuilds) -> Result<Told, Error> {
+    async fn send_to_all(
+        &self,
+        view: &View,
+        builds: &AllowedBuilds,
+    ) -> Result<FreezeResult, Error> {
         let now = self.clock.unix();
         let note = order::sign_freeze(self.election, self.key, now, builds.clone())?;
-        let answers = join_all(view.seen().map(|node| self.give(node, &note))).await;
-        let mut told = Told {
+        let answers = join_all(view.responding().map(|node| self.send_note(node, &note))).await;
+        let mut result = FreezeResult {
             builds: builds.clone(),
             nodes: Vec::new(),
             refused: Vec::new(),
         };
-        for (node, answer) in view.seen().zip(answers) {
-            let name = node.says.node.clone();
+        for (node, answer) in view.responding().zip(answers) {
+            let name = node.status().node.clone();
             match answer {
-                Ok(_) => told.nodes.push(name),
-                Err(Error::Refused(why)) => told.refused.push((name, why)),
+                Ok(_) => result.nodes.push(name),
+                Err(Error::Refused(why)) => result.refused.push((name, why)),
                 Err(_) => {}
             }
         }
-        match told.refused.first() {
-            Some((_, why)) if told.nodes.is_empty() => Err(Error::Refused(why.clone())),
-            None if told.nodes.is_empty() => Err(Error::Empty),
-            Some(_) | None => Ok(told),
+        match result.refused.first() {
+            Some((_, why)) if result.nodes.is_empty() => Err(Error::Refused(why.clone())),
+            None if result.nodes.is_empty() => Err(Error::Empty),
+            Some(_) | None => Ok(result),
         }
     }
 }
 
 /// Every voter that any node names and that does not answer. No single node can leave one out.
 fn silent_voters(view: &View) -> Vec<String> {
-    let answers = |ordinal| view.seen().any(|seen| seen.says.ordinal == ordinal);
-    let members = view.seen().flat_map(|seen| &seen.says.members);
-    let silent = members.filter(|member| member.voter && !answers(member.ordinal));
+    let responds = |ordinal| {
+        view.responding()
+            .any(|node| node.status().ordinal == ordinal)
+    };
+    let members = view.responding().flat_map(|node| &node.status().members);
+    let silent = members.filter(|member| member.voter && !responds(member.ordinal));
     let silent: BTreeMap<u64, &String> = silent
         .map(|member| (member.ordinal, &member.name))
         .collect();
@@ -107,9 +120,9 @@ fn silent_voters(view: &View) -> Vec<String> {
 }
 
 /// The builds that the nodes run.
-fn running(view: &View) -> Result<BTreeSet<BuildName>, Error> {
-    let builds = view.seen().map(|seen| {
-        let version = &seen.says.version;
+fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {
+    let builds = view.responding().map(|node| {
+        let version = &node.status().version;
         BuildName::parse(version).ok_or_else(|| Error::UnnamedBuild(version.clone()))
     });
     builds.collect()

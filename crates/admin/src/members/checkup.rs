@@ -10,16 +10,16 @@ use serde::Serialize;
 
 use super::majority::{Loss, Voters};
 use super::outage::Outage;
-use super::view::{self, Seen, View};
+use super::view::{self, RespondingNode, View};
 use super::{faults, health, links};
 
 /// How many seconds a node's clock may differ from this machine's. A node that is further ahead of the
 /// others signs nothing.
-const CLOCK_SECONDS: u64 = 60;
+const MAX_SKEW_SECONDS: u64 = 60;
 /// A whole night needs less than a tenth of this.
-const ENOUGH_ROOM: u64 = 1 << 30;
+const MIN_FREE_BYTES: u64 = 1 << 30;
 /// Certificates are renewed by people, who need some time for it.
-const ENOUGH_DAYS: u64 = 14;
+const MIN_CERTIFICATE_DAYS: u64 = 14;
 const DAY: u64 = 86_400;
 
 /// One check with its result.
@@ -36,6 +36,21 @@ pub struct Check {
     pub mend: Option<&'static str>,
 }
 
+impl Check {
+    /// The result as a sentence.
+    pub fn message(&self) -> &str {
+        &self.says
+    }
+
+    /// What to do if the check did not pass.
+    pub const fn remedy(&self) -> Option<&'static str> {
+        self.mend
+    }
+}
+
+// The earlier names.
+pub use self::{run as of, run_until as until};
+
 /// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
@@ -50,16 +65,16 @@ pub enum Verdict {
 
 /// Runs every check, in the order in which problems should be fixed. If no node answers, only the first
 /// check is returned.
-pub fn of(view: &View, now: UnixSeconds) -> Vec<Check> {
-    until(view, now, None)
+pub fn run(view: &View, now: UnixSeconds) -> Vec<Check> {
+    run_until(view, now, None)
 }
 
-/// The same as [`of`], for an election that closes at this time: certificates must be valid until then.
-pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
-    if view.seen().next().is_none() {
+/// The same as [`run`], for an election that closes at this time: certificates must be valid until then.
+pub fn run_until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
+    if view.responding().next().is_none() {
         return vec![nodes(view)];
     }
-    let outage = Outage::of(view);
+    let outage = Outage::detect(view);
     let mut checks: Vec<Check> = outage.iter().map(receipts).collect();
     checks.push(nodes(view));
     checks.extend(broken_links(view));
@@ -70,9 +85,9 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
     }
     checks.extend([
         agreement(view),
-        own_word(view),
+        reported_faults(view),
         clocks(view, now),
-        room(view),
+        disk_space(view),
         certificates(view, now, closes),
         versions(view),
         installed(view),
@@ -82,41 +97,44 @@ pub fn until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<
 }
 
 fn receipts(outage: &Outage) -> Check {
-    let wrong = (Verdict::Failed, vec![outage.to_string()]);
+    let problems = (Verdict::Failed, vec![outage.to_string()]);
     let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
-    check("receipts", "", wrong, remedy)
+    check("receipts", "", problems, remedy)
 }
 
 fn drained(view: &View) -> Option<Check> {
-    let drained = view.seen().filter(|it| it.says.draining);
-    let sentences = drained.map(|it| format!("{} is drained, and takes no reports", it.says.node));
-    let wrong = (Verdict::Warning, sentences.collect::<Vec<_>>());
+    let drained = view.responding().filter(|it| it.status().draining);
+    let sentences =
+        drained.map(|it| format!("{} is drained, and takes no reports", it.status().node));
+    let problems = (Verdict::Warning, sentences.collect::<Vec<_>>());
     let remedy = "after the maintenance, run `tally cluster resume ID --key ADMIN.key`";
-    (!wrong.1.is_empty()).then(|| check("drained", "", wrong, remedy))
+    (!problems.1.is_empty()).then(|| check("drained", "", problems, remedy))
 }
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
 fn embargo(view: &View) -> Option<Check> {
-    let newest = view.seen().max_by_key(|node| node.says.tree_size)?;
-    let embargo = newest.says.embargo.as_ref()?;
-    let says = format!(
+    let newest = view
+        .responding()
+        .max_by_key(|node| node.status().tree_size)?;
+    let embargo = newest.status().embargo.as_ref()?;
+    let message = format!(
         "the figures are under embargo; their release is planned for {}",
         embargo.expected
     );
-    let (wrong, remedy) = if embargo.readers == 0 {
-        let wrong = "the election is under embargo and has no reader, so the backup service cannot read the log";
+    let (problems, remedy) = if embargo.readers == 0 {
+        let problems = "the election is under embargo and has no reader, so the backup service cannot read the log";
         (
-            (Verdict::Failed, vec![wrong.to_owned()]),
+            (Verdict::Failed, vec![problems.to_owned()]),
             "two registrars run `tally enrol --role reader`; give that key to `tally node service backup --read-key FILE`",
         )
     } else {
-        let late = (embargo.overdue_seconds > 0).then(|| format!("{says}, which has passed"));
+        let late = (embargo.overdue_seconds > 0).then(|| format!("{message}, which has passed"));
         (
             (Verdict::Warning, late.into_iter().collect()),
             "ask the publishers whether the delay is intended; two of them end the embargo with `tally publish --all`",
         )
     };
-    Some(check("embargo", says, wrong, remedy))
+    Some(check("embargo", message, problems, remedy))
 }
 
 /// The voters that may be stopped now, one at a time, with the leader last. A majority with nearly the
@@ -125,57 +143,61 @@ fn embargo(view: &View) -> Option<Check> {
 /// not start again, and one in a refill would take new reports.
 /// The answer rests on a test only if the view is [tested](View::tested).
 pub fn restartable(view: &View) -> Vec<String> {
-    if let Some(leader) = Outage::of(view).as_ref().and_then(Outage::node_to_stop) {
+    if let Some(leader) = Outage::detect(view).as_ref().and_then(Outage::node_to_stop) {
         return vec![leader.to_owned()];
     }
     let Ok(leader) = view.leader() else {
         let silent = health::silent_leader(view).filter(|_| health::others_can_elect(view));
         return silent.into_iter().map(str::to_owned).collect();
     };
-    let voters = || leader.says.members.iter().filter(|member| member.voter);
-    let is_near = |member: &&_| view::is_near(leader.says, member);
+    let voters = || leader.status().members.iter().filter(|member| member.voter);
+    let is_near = |member: &&_| view::is_near(leader.status(), member);
     let (all, near) = (voters().count(), voters().filter(is_near).count());
-    let stays = |member: &&_| near.saturating_sub(usize::from(is_near(member))) > all / 2;
-    let mut free: Vec<_> = voters().filter(stays).collect();
+    let keeps_majority = |member: &&_| near.saturating_sub(usize::from(is_near(member))) > all / 2;
+    let mut stoppable: Vec<_> = voters().filter(keeps_majority).collect();
     if let Some(working) = Voters::of(view) {
-        free.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
+        stoppable.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
     }
-    let must_run =
-        |it: Seen<'_>| faults::find(it.says, &[Cause::FilesDeleted, Cause::Refilling]).is_some();
-    free.retain(|member| !view.node(&member.name).is_ok_and(must_run));
-    free.sort_by_key(|member| member.ordinal == leader.says.ordinal);
-    free.into_iter().map(|member| member.name.clone()).collect()
+    let must_run = |it: RespondingNode<'_>| {
+        faults::find(it.status(), &[Cause::FilesDeleted, Cause::Refilling]).is_some()
+    };
+    stoppable.retain(|member| !view.node(&member.name).is_ok_and(must_run));
+    stoppable.sort_by_key(|member| member.ordinal == leader.status().ordinal);
+    stoppable
+        .into_iter()
+        .map(|member| member.name.clone())
+        .collect()
 }
 
 /// The nodes that a check covers.
-fn every_node(view: &View) -> &'static str {
-    if view.seen().count() < view.nodes.len() {
+fn scope_text(view: &View) -> &'static str {
+    if view.responding().count() < view.nodes.len() {
         "every node that answers"
     } else {
         "every node"
     }
 }
 
-/// Makes a check, which has passed if nothing is `wrong`.
+/// Makes a check, which has passed if there are no `problems`.
 pub(super) fn check(
     check: &'static str,
-    well: impl Into<String>,
-    (verdict, wrong): (Verdict, Vec<String>),
-    mend: &'static str,
+    passed_text: impl Into<String>,
+    (verdict, problems): (Verdict, Vec<String>),
+    remedy: &'static str,
 ) -> Check {
-    if wrong.is_empty() {
+    if problems.is_empty() {
         return Check {
             check,
             verdict: Verdict::Passed,
-            says: well.into(),
+            says: passed_text.into(),
             mend: None,
         };
     }
     Check {
         check,
         verdict,
-        says: wrong.join("; "),
-        mend: Some(mend),
+        says: problems.join("; "),
+        mend: Some(remedy),
     }
 }
 
@@ -191,21 +213,21 @@ fn nodes(view: &View) -> Check {
 
 /// Listed only if it fails, because nodes of earlier releases do not test their links.
 fn broken_links(view: &View) -> Option<Check> {
-    let wrong = (Verdict::Failed, links::faults(view));
-    Some(check("links", "", wrong, links::REMEDY)).filter(|it| it.verdict != Verdict::Passed)
+    let problems = (Verdict::Failed, links::faults(view));
+    Some(check("links", "", problems, links::REMEDY)).filter(|it| it.verdict != Verdict::Passed)
 }
 
 fn leader(view: &View) -> Check {
-    let led = view.leader().map(|leader| leader.says.node.as_str());
-    let led = led.unwrap_or("a node that was not asked");
-    let other = health::blackout(view).or_else(|| health::leads_silently(view));
-    if let Some(wrong) = other {
+    let leader_id = view.leader().map(|leader| leader.status().node.as_str());
+    let leader_id = leader_id.unwrap_or("a node that was not asked");
+    let fault = health::blackout(view).or_else(|| health::leads_silently(view));
+    if let Some(problems) = fault {
         let remedy = "fix the faults that the other checks name";
-        return check("leader", "", (Verdict::Failed, vec![wrong]), remedy);
+        return check("leader", "", (Verdict::Failed, vec![problems]), remedy);
     }
     check(
         "leader",
-        format!("{led} leads and has a majority"),
+        format!("{leader_id} leads and has a majority"),
         (
             Verdict::Failed,
             health::leaderless(view).into_iter().collect(),
@@ -222,33 +244,36 @@ fn leader(view: &View) -> Check {
 /// Whether one more node may fail.
 fn margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
-        let wrong =
+        let problems =
             vec!["no leader answers, so it is unknown whether one more node may fail".to_owned()];
         return check(
             "margin",
             "",
-            (Verdict::Failed, wrong),
+            (Verdict::Failed, problems),
             "fix the problems above first, and give the addresses of all nodes",
         );
     };
-    let voters = || leader.says.members.iter().filter(|member| member.voter);
-    let answering = voters().filter(|it| view::answers(leader.says, it) && !it.unreached);
+    let voters = || leader.status().members.iter().filter(|member| member.voter);
+    let answering = voters().filter(|it| view::answers(leader.status(), it) && !it.unreached);
     let answering: Vec<&str> = answering.map(|member| member.name.as_str()).collect();
-    let (there, linked) = (answering.len(), links::linked(view, &answering).len());
+    let (responding, linked) = (
+        answering.len(),
+        links::largest_linked(view, &answering).len(),
+    );
     let (all, needed) = (voters().count(), voters().count() / 2 + 1);
-    let effect = if there < needed || health::blackout(view).is_some() {
+    let impact = if responding < needed || health::blackout(view).is_some() {
         "reporting has stopped"
-    } else if linked < there {
+    } else if linked < responding {
         "a link is broken, so one more failure may stop reporting"
     } else {
         "one more failure stops reporting"
     };
-    let wrong = (linked <= needed)
-        .then(|| format!("{there} of {all} voters answer, and {needed} are needed: {effect}"));
+    let problems = (linked <= needed)
+        .then(|| format!("{responding} of {all} voters answer, and {needed} are needed: {impact}"));
     check(
         "margin",
-        format!("{there} of {all} voters answer, and {needed} are needed"),
-        (Verdict::Failed, wrong.into_iter().collect()),
+        format!("{responding} of {all} voters answer, and {needed} are needed"),
+        (Verdict::Failed, problems.into_iter().collect()),
         "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then",
     )
 }
@@ -262,49 +287,55 @@ fn agreement(view: &View) -> Check {
     )
 }
 
-fn own_word(view: &View) -> Check {
+fn reported_faults(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
-    let own = view.seen().flat_map(|seen| {
-        let faults = health::own_causes(seen.says, leaderless);
+    let faults = view.responding().flat_map(|node| {
+        let faults = health::own_causes(node.status(), leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
     check(
         "self",
         "no node reports a fault",
-        (Verdict::Failed, own.collect()),
+        (Verdict::Failed, faults.collect()),
         "ops/runbooks/TallyNodeUnwell.md explains each of them",
     )
 }
 
 fn clocks(view: &View, now: UnixSeconds) -> Check {
-    let wrong = view.seen().filter_map(|seen| {
-        let time = seen.says.time?;
+    let problems = view.responding().filter_map(|node| {
+        let time = node.status().time?;
         let side = if time > now.get() {
             "ahead of"
         } else {
             "behind"
         };
-        let off = time.abs_diff(now.get());
-        (off > CLOCK_SECONDS).then(|| format!("{} is {off} s {side} this machine", seen.says.node))
+        let skew = time.abs_diff(now.get());
+        (skew > MAX_SKEW_SECONDS)
+            .then(|| format!("{} is {skew} s {side} this machine", node.status().node))
     });
     check(
         "clocks",
         "the nodes' clocks agree with this machine's",
-        (Verdict::Failed, wrong.collect()),
+        (Verdict::Failed, problems.collect()),
         "set the clock that is wrong, which may be this machine's: `timedatectl`, `chronyc tracking`",
     )
 }
 
-fn room(view: &View) -> Check {
-    let little = view.seen().filter_map(|seen| {
-        let free = seen.says.free_bytes?;
-        (free < ENOUGH_ROOM)
-            .then(|| format!("{} has {} MiB left on its disk", seen.says.node, free >> 20))
+fn disk_space(view: &View) -> Check {
+    let problems = view.responding().filter_map(|node| {
+        let free = node.status().free_bytes?;
+        (free < MIN_FREE_BYTES).then(|| {
+            format!(
+                "{} has {} MiB left on its disk",
+                node.status().node,
+                free >> 20
+            )
+        })
     });
     check(
         "room",
-        format!("{} has room on its disk", every_node(view)),
-        (Verdict::Failed, little.collect()),
+        format!("{} has room on its disk", scope_text(view)),
+        (Verdict::Failed, problems.collect()),
         "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not",
     )
 }
@@ -312,63 +343,71 @@ fn room(view: &View) -> Check {
 /// Certificates must be valid for two more weeks, and until the election has closed.
 fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
     let closes = closes.map_or(0, UnixSeconds::get);
-    let soon = now.get().saturating_add(ENOUGH_DAYS * DAY);
-    let ending = view.seen().filter_map(|seen| {
-        let ends = seen.says.certificate_expires?;
-        let (node, day) = (&seen.says.node, day(ends));
-        if ends < now.get() {
+    let soon = now.get().saturating_add(MIN_CERTIFICATE_DAYS * DAY);
+    let problems = view.responding().filter_map(|it| {
+        let expiry = it.status().certificate_expires?;
+        let (node, day) = (&it.status().node, format_day(expiry));
+        if expiry < now.get() {
             return Some(format!("a certificate of {node} expired on {day}"));
         }
-        if ends < closes {
+        if expiry < closes {
             return Some(format!(
                 "a certificate of {node} ends on {day}, before the election closes on {}",
-                self::day(closes)
+                format_day(closes)
             ));
         }
-        (ends < soon).then(|| format!("a certificate of {node} ends on {day}"))
+        (expiry < soon).then(|| format!("a certificate of {node} ends on {day}"))
     });
-    let ending = ending.collect();
-    let first = view.seen().filter_map(|seen| seen.says.certificate_expires);
-    let well = match first.min() {
-        Some(ends) => format!("the first certificate ends on {}", day(ends)),
+    let problems = problems.collect();
+    let first = view
+        .responding()
+        .filter_map(|it| it.status().certificate_expires);
+    let passed_text = match first.min() {
+        Some(expiry) => format!("the first certificate ends on {}", format_day(expiry)),
         None => "the nodes do not report when their certificates end".to_owned(),
     };
     check(
         "certificates",
-        well,
-        (Verdict::Warning, ending),
+        passed_text,
+        (Verdict::Warning, problems),
         "make new ones with `tally cert issue` or at your public authority; install them with `tally node renew`",
     )
 }
 
-fn day(seconds: u64) -> String {
+fn format_day(seconds: u64) -> String {
     let time = timestamp(UnixSeconds::new(seconds));
     time.strftime("%Y-%m-%d").to_string()
 }
 
 fn versions(view: &View) -> Check {
-    let versions: BTreeSet<&str> = view.seen().map(|seen| seen.says.version.as_str()).collect();
+    let versions: BTreeSet<&str> = view
+        .responding()
+        .map(|node| node.status().version.as_str())
+        .collect();
     let all = versions.iter().copied().collect::<Vec<_>>().join(", ");
-    let wrong = (versions.len() > 1).then(|| format!("the nodes run different versions: {all}"));
+    let problems = (versions.len() > 1).then(|| format!("the nodes run different versions: {all}"));
     check(
         "versions",
-        format!("{} runs version {all}", every_node(view)),
-        (Verdict::Warning, wrong.into_iter().collect()),
+        format!("{} runs version {all}", scope_text(view)),
+        (Verdict::Warning, problems.into_iter().collect()),
         "finish the upgrade, or undo it, before the night: `tally cluster restart`",
     )
 }
 
 /// Whether an installed build waits for a restart, or for the end of a freeze.
 fn installed(view: &View) -> Check {
-    let waiting = view.seen().filter_map(|seen| {
-        let says = seen.says;
-        let (id, runs, waits) = (&says.node, &says.version, &says.installed_build);
-        if waits.is_empty() {
+    let waiting = view.responding().filter_map(|node| {
+        let status = node.status();
+        let (id, running, installed) = (&status.node, &status.version, &status.installed_build);
+        if installed.is_empty() {
             return None;
         }
-        let frozen = !says.allowed_builds.is_empty() && !says.allowed_builds.contains(waits);
+        let frozen =
+            !status.allowed_builds.is_empty() && !status.allowed_builds.contains(installed);
         let build = if frozen { "the frozen build" } else { "build" };
-        Some(format!("{id} runs {build} {runs}; {waits} is installed"))
+        Some(format!(
+            "{id} runs {build} {running}; {installed} is installed"
+        ))
     });
     check(
         "installed",
@@ -408,7 +447,7 @@ mod tests {
             members: (1..=3).map(member).collect(),
             version: "1.0.0".to_owned(),
             time: Some(NOW.get()),
-            free_bytes: Some(ENOUGH_ROOM),
+            free_bytes: Some(MIN_FREE_BYTES),
             certificate_expires: Some(NOW.get() + 90 * DAY),
             ..NodeStatus::default()
         };
@@ -417,22 +456,24 @@ mod tests {
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();
-        let nodes = nodes.into_iter().map(|says| (address.clone(), Ok(says)));
+        let nodes = nodes
+            .into_iter()
+            .map(|status| (address.clone(), Ok(status)));
         View {
             nodes: nodes.collect(),
         }
     }
 
-    fn wrong(view: &View) -> Vec<(&'static str, Verdict)> {
+    fn problems(view: &View) -> Vec<(&'static str, Verdict)> {
         let checks = of(view, NOW).into_iter();
-        let wrong = checks.filter(|check| check.verdict != Verdict::Passed);
-        wrong.map(|check| (check.check, check.verdict)).collect()
+        let problems = checks.filter(|check| check.verdict != Verdict::Passed);
+        problems.map(|check| (check.check, check.verdict)).collect()
     }
 
     #[test]
     fn a_well_cluster_passes_and_lets_one_node_go_at_a_time() {
         let view = view(three(&[]));
-        assert_eq!(wrong(&view), []);
+        assert_eq!(problems(&view), []);
         assert_eq!(restartable(&view), ["n2", "n3", "n1"]);
     }
 
@@ -441,7 +482,7 @@ mod tests {
         let mut view = view(three(&[3]));
         view.nodes[2].1 = Err(Trouble::TimedOut);
         assert_eq!(
-            wrong(&view),
+            problems(&view),
             [("nodes", Verdict::Failed), ("margin", Verdict::Failed)]
         );
         assert_eq!(restartable(&view), ["n3"]);
@@ -449,7 +490,7 @@ mod tests {
             nodes: vec![(NodeAddress::parse("h:1").unwrap(), Err(Trouble::TimedOut))],
         };
         assert!(restartable(&nobody).is_empty());
-        assert_eq!(wrong(&nobody), [("nodes", Verdict::Failed)]);
+        assert_eq!(problems(&nobody), [("nodes", Verdict::Failed)]);
         assert_eq!(of(&nobody, NOW).len(), 1);
     }
 
@@ -477,7 +518,7 @@ mod tests {
         for (spoil, expected) in faults {
             let mut nodes = three(&[]);
             spoil(&mut nodes[1]);
-            assert_eq!(wrong(&view(nodes)), [expected]);
+            assert_eq!(problems(&view(nodes)), [expected]);
         }
     }
 
@@ -487,9 +528,9 @@ mod tests {
         let view = view(three(&[]));
         let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY));
         let found = |closes| {
-            let checks = until(&view, NOW, closes).into_iter();
-            let mut wrong = checks.filter(|check| check.verdict != Verdict::Passed);
-            wrong.next().map(|check| check.says)
+            let checks = run_until(&view, NOW, closes).into_iter();
+            let mut problems = checks.filter(|check| check.verdict != Verdict::Passed);
+            problems.next().map(|check| check.says)
         };
         assert_eq!(found(closes(89)), None);
         let late = found(closes(91)).unwrap();
@@ -514,6 +555,6 @@ mod tests {
         for node in &mut nodes {
             (node.time, node.free_bytes, node.certificate_expires) = (None, None, None);
         }
-        assert_eq!(wrong(&view(nodes)), []);
+        assert_eq!(problems(&view(nodes)), []);
     }
 }

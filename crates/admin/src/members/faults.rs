@@ -33,7 +33,7 @@ impl<'a> Fault<'a> {
 }
 
 /// The faults of a node of any release. Failed checks come before warnings.
-pub fn of(status: &NodeStatus) -> Vec<Fault<'_>> {
+pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
     if status.checks.is_empty() {
         let problems = status.problems.iter().map(|it| (it, Severity::Failed));
         let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
@@ -60,5 +60,7 @@ pub fn of(status: &NodeStatus) -> Vec<Fault<'_>> {
 
 /// The first fault of a node that has one of these causes.
 pub fn find<'a>(status: &'a NodeStatus, causes: &[Cause]) -> Option<Fault<'a>> {
-    of(status).into_iter().find(|it| causes.contains(&it.cause))
+    list(status)
+        .into_iter()
+        .find(|it| causes.contains(&it.cause))
 }

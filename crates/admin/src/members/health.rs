@@ -11,7 +11,7 @@ use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
 use super::outage::Outage;
-use super::view::{self, Seen, View};
+use super::view::{self, RespondingNode, View};
 pub use super::wait::named_leader;
 use super::{links, sentences};
 
@@ -26,7 +26,7 @@ const WITHOUT_LEADER: [Cause; 5] = [
 
 /// The faults of the whole cluster, which precede those of its nodes. The verdict of an outage comes first.
 pub fn headlines(view: &View) -> Vec<String> {
-    let outage = Outage::of(view);
+    let outage = Outage::detect(view);
     let is_explained = outage.as_ref().and_then(Outage::node_to_stop).is_some();
     let symptom = leaderless(view).or_else(|| blackout(view));
     let verdict = outage.map(|outage| outage.to_string()).into_iter();
@@ -35,7 +35,7 @@ pub fn headlines(view: &View) -> Vec<String> {
 
 /// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
 pub fn not_tested(view: &View) -> Vec<&str> {
-    let statuses = view.seen().map(|seen| seen.says);
+    let statuses = view.statuses();
     let votes = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
     let untested = statuses.filter(|it| it.path_works.is_none() && votes(it));
     untested.map(|it| it.node.as_str()).collect()
@@ -43,14 +43,16 @@ pub fn not_tested(view: &View) -> Vec<&str> {
 
 /// Whether a leader with a majority has answered this node recently. An earlier version reports only
 /// which node it believes to lead.
-pub fn has_leader(says: &NodeStatus) -> bool {
-    says.has_leader
-        .unwrap_or(says.leader != 0 || says.role == "leader")
+pub fn has_leader(status: &NodeStatus) -> bool {
+    status
+        .has_leader
+        .unwrap_or(status.leader != 0 || status.role == "leader")
 }
 
 /// Why nothing can be recorded. `None` if it can, and also if no node answers.
 pub fn leaderless(view: &View) -> Option<String> {
-    if view.seen().next().is_none() || view.seen().any(|seen| has_leader(seen.says)) {
+    if view.responding().next().is_none() || view.responding().any(|node| has_leader(node.status()))
+    {
         return None;
     }
     if awaits_init(view) {
@@ -58,7 +60,7 @@ pub fn leaderless(view: &View) -> Option<String> {
                    `tally recover start`";
         return Some(why.to_owned());
     }
-    let mut statuses = view.seen().map(|seen| seen.says);
+    let mut statuses = view.statuses();
     let no_majority = statuses.find_map(|status| faults::find(status, &[Cause::NoMajority]));
     let why = no_majority.map_or("no node leads: nothing can be recorded", |it| it.reason());
     Some(why.to_owned())
@@ -67,23 +69,32 @@ pub fn leaderless(view: &View) -> Option<String> {
 /// Says that nothing can be recorded although a leader is known, if every node that answers fails a check.
 pub fn blackout(view: &View) -> Option<String> {
     let is_failure = |it: &Fault<'_>| it.severity == Severity::Failed && it.cause != Cause::Drained;
-    let fails = |status: &NodeStatus| faults::of(status).iter().any(is_failure);
-    let is_led = view.seen().any(|seen| has_leader(seen.says));
-    let is_majority = |seen: Seen<'_>| view.seen().count() > view::voters(seen.says).len() / 2;
-    let is_dark = view
-        .seen()
-        .all(|seen| fails(seen.says) && is_majority(seen));
-    (is_led && is_dark).then(|| "no node can record: chairs get no receipts".to_owned())
+    let fails = |status: &NodeStatus| faults::list(status).iter().any(is_failure);
+    let knows_leader = view.responding().any(|node| has_leader(node.status()));
+    let is_majority = |node: RespondingNode<'_>| {
+        view.responding().count() > view::voters(node.status()).len() / 2
+    };
+    let all_fail = view
+        .responding()
+        .all(|node| fails(node.status()) && is_majority(node));
+    (knows_leader && all_fail).then(|| "no node can record: chairs get no receipts".to_owned())
 }
 
 /// The id of a leader that the other nodes follow, and that does not answer at its public address.
 pub fn silent_leader(view: &View) -> Option<&str> {
-    if view.leader().is_ok_and(|leader| has_leader(leader.says)) {
+    if view
+        .leader()
+        .is_ok_and(|leader| has_leader(leader.status()))
+    {
         return None;
     }
-    let is_led = |it: &NodeStatus| it.has_leader == Some(true) && it.path_works != Some(false);
-    let followers = view.seen().filter(|it| is_led(it.says) && it.says.ready);
-    let mut leaders = followers.filter_map(|seen| view::member(seen.says, seen.says.leader));
+    let knows_leader =
+        |it: &NodeStatus| it.has_leader == Some(true) && it.path_works != Some(false);
+    let followers = view
+        .responding()
+        .filter(|it| knows_leader(it.status()) && it.status().ready);
+    let mut leaders =
+        followers.filter_map(|node| view::member(node.status(), node.status().leader));
     let is_silent = |leader: &&Member| {
         let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
         silent.any(|(address, _)| address.as_str() == leader.api_address)
@@ -98,7 +109,7 @@ pub fn leads_silently(view: &View) -> Option<String> {
     } else {
         "open its public port, and do not stop it, because reporting needs it"
     };
-    let name = silent_leader(view).filter(|_| Outage::of(view).is_none())?;
+    let name = silent_leader(view).filter(|_| Outage::detect(view).is_none())?;
     Some(format!(
         "{name} leads, and the other nodes give receipts, but it takes no orders: {advice}"
     ))
@@ -106,36 +117,36 @@ pub fn leads_silently(view: &View) -> Option<String> {
 
 /// Whether a majority of the voters answers without any problem or warning, and they reach each other.
 pub(super) fn others_can_elect(view: &View) -> bool {
-    let healthy = view.seen().map(|seen| seen.says);
+    let healthy = view.statuses();
     let healthy: Vec<_> = healthy
         .filter(|it| it.ready && it.warnings.is_empty())
         .collect();
-    let voters = healthy.first().map(|says| view::voters(says));
+    let voters = healthy.first().map(|status| view::voters(status));
     let names: Vec<&str> = healthy.iter().map(|it| it.node.as_str()).collect();
-    voters.is_some_and(|voters| links::linked(view, &names).len() > voters.len() / 2)
+    voters.is_some_and(|voters| links::largest_linked(view, &names).len() > voters.len() / 2)
 }
 
 /// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
 /// does not count, nor does a member that knows that it has lost its data.
 pub fn awaits_init(view: &View) -> bool {
-    let waits = |says: &NodeStatus| faults::find(says, &[Cause::AwaitsInit]).is_some();
+    let is_waiting = |status: &NodeStatus| faults::find(status, &[Cause::AwaitsInit]).is_some();
     let mut answers = view.nodes.iter();
-    !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(waits))
+    !view.nodes.is_empty() && answers.all(|(_, answer)| answer.as_ref().is_ok_and(is_waiting))
 }
 
 /// The addresses at which no node answers, one sentence each.
 pub fn silent(view: &View) -> impl Iterator<Item = String> {
     view.nodes.iter().filter_map(|(address, answer)| {
-        let trouble = answer.as_ref().err()?;
-        Some(not_responding(view, address, trouble))
+        let error = answer.as_ref().err()?;
+        Some(not_responding(view, address, error))
     })
 }
 
 /// The sentence for an address at which no node answers, with the node's id if the others know it.
-pub fn not_responding(view: &View, address: &NodeAddress, trouble: &Trouble) -> String {
+pub fn not_responding(view: &View, address: &NodeAddress, error: &Trouble) -> String {
     let name = links::name_at(view, address).map(|name| format!("{name} at "));
     format!(
-        "{}{address} does not respond: {trouble}",
+        "{}{address} does not respond: {error}",
         name.unwrap_or_default()
     )
 }
@@ -143,22 +154,22 @@ pub fn not_responding(view: &View, address: &NodeAddress, trouble: &Trouble) -> 
 /// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
 /// links.
 pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
-    let mut own = faults::of(status);
+    let mut faults = faults::list(status);
     let is_cut = |it: &Fault<'_>| it.cause == Cause::LinkBroken && it.severity == Severity::Failed;
-    let is_unlinked = own.iter().any(is_cut);
+    let is_unlinked = faults.iter().any(is_cut);
     if is_unlinked {
-        own.retain(|fault| fault.cause != Cause::SignsLate);
+        faults.retain(|fault| fault.cause != Cause::SignsLate);
     }
     // A node with another tree accepts no checkpoint, although the others give receipts.
-    if own.iter().any(|it| it.cause == Cause::CosigningStopped) {
-        own.retain(|fault| fault.cause != Cause::ReceiptsPending);
+    if faults.iter().any(|it| it.cause == Cause::CosigningStopped) {
+        faults.retain(|fault| fault.cause != Cause::ReceiptsPending);
     }
     if leaderless || is_unlinked {
-        own.retain(|fault| !WITHOUT_LEADER.contains(&fault.cause));
-    } else if own.len() > 1 {
-        own.retain(|fault| fault.cause != Cause::Unconfirmed);
+        faults.retain(|fault| !WITHOUT_LEADER.contains(&fault.cause));
+    } else if faults.len() > 1 {
+        faults.retain(|fault| fault.cause != Cause::Unconfirmed);
     }
-    own
+    faults
 }
 
 /// The [`causes`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
@@ -168,8 +179,8 @@ pub fn own_causes(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item =
 }
 
 /// The sentences of a node's [`causes`].
-pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
-    let causes = causes(says, leaderless).into_iter();
+pub fn of_node(status: &NodeStatus, leaderless: bool) -> Vec<&str> {
+    let causes = causes(status, leaderless).into_iter();
     causes.map(|fault| fault.sentence).collect()
 }
 
@@ -177,8 +188,8 @@ pub fn of_node(says: &NodeStatus, leaderless: bool) -> Vec<&str> {
 pub fn disagreements(view: &View) -> Vec<String> {
     let mut sentences = Vec::new();
     // A node without a majority names itself or the last leader, so it does not count.
-    let led = view.seen().filter(|seen| has_leader(seen.says));
-    let leaders: BTreeSet<u64> = led.map(|seen| seen.says.leader).collect();
+    let with_leader = view.responding().filter(|node| has_leader(node.status()));
+    let leaders: BTreeSet<u64> = with_leader.map(|node| node.status().leader).collect();
     if leaders.len() > 1 {
         sentences.push(format!(
             "the nodes name {} different leaders",
@@ -186,7 +197,10 @@ pub fn disagreements(view: &View) -> Vec<String> {
         ));
     }
     sentences.extend(contradictions(view));
-    let elections: BTreeSet<&str> = view.seen().map(|s| s.says.election.as_str()).collect();
+    let elections: BTreeSet<&str> = view
+        .responding()
+        .map(|it| it.status().election.as_str())
+        .collect();
     if elections.len() > 1 {
         sentences.push("the addresses lead to different elections".to_owned());
     }
@@ -196,9 +210,9 @@ pub fn disagreements(view: &View) -> Vec<String> {
 /// The sizes at which nodes have different trees or states, one sentence each.
 pub fn contradictions(view: &View) -> Vec<String> {
     let mut states: BTreeMap<u64, BTreeSet<_>> = BTreeMap::new();
-    for status in view.seen().map(|seen| seen.says) {
-        let of_size = states.entry(status.tree_size).or_default();
-        of_size.insert((&status.root, &status.leaf_digest));
+    for status in view.statuses() {
+        let at_size = states.entry(status.tree_size).or_default();
+        at_size.insert((&status.root, &status.leaf_digest));
     }
     states.retain(|_, states| states.len() > 1);
     let sentences = states.iter().map(|(size, states)| {
@@ -209,8 +223,8 @@ pub fn contradictions(view: &View) -> Vec<String> {
 }
 
 /// The same as [`of_node`], but a node that an administrator has drained has no fault because of that.
-pub fn faults_of(says: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
-    let causes = causes(says, leaderless).into_iter();
+pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = &str> {
+    let causes = causes(status, leaderless).into_iter();
     causes.filter_map(|fault| (fault.cause != Cause::Drained).then_some(fault.sentence))
 }
 
@@ -232,7 +246,9 @@ mod tests {
 
     fn view(nodes: Vec<NodeStatus>) -> View {
         let address = NodeAddress::parse("h:1").unwrap();
-        let nodes = nodes.into_iter().map(|says| (address.clone(), Ok(says)));
+        let nodes = nodes
+            .into_iter()
+            .map(|status| (address.clone(), Ok(status)));
         View {
             nodes: nodes.collect(),
         }

@@ -21,10 +21,10 @@ pub fn faults(view: &View) -> Vec<String> {
         .iter()
         .map(|name| format!("{name} runs, but is cut off from the other nodes"))
         .collect();
-    for says in view.seen().map(|seen| seen.says) {
-        let own = faults::find(says, &[Cause::LinkBroken]);
-        let own = own.filter(|_| has_running_peer(view, says));
-        faults.extend(own.map(|fault| format!("{}: {}", fault.node, fault.sentence)));
+    for status in view.statuses() {
+        let fault = faults::find(status, &[Cause::LinkBroken]);
+        let fault = fault.filter(|_| has_running_peer(view, status));
+        faults.extend(fault.map(|fault| format!("{}: {}", fault.node, fault.sentence)));
     }
     faults.extend(connection_faults(view));
     faults
@@ -35,10 +35,10 @@ pub fn faults(view: &View) -> Vec<String> {
 pub fn connection_faults(view: &View) -> Vec<String> {
     let is_valid = |status| faults::find(status, &[Cause::CertificateExpired]).is_none();
     let mut faults = Vec::new();
-    for status in view.seen().map(|seen| seen.says) {
+    for status in view.statuses() {
         for member in status.members.iter().filter(|member| !member.unreached) {
             let (from, to, why) = (&status.node, &member.name, &member.connection_error);
-            let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.says));
+            let is_unexplained = view.node(to).is_ok_and(|it| is_valid(it.status()));
             if !why.is_empty() && is_unexplained && is_valid(status) {
                 faults.push(format!("{from} can open no new connection to {to}: {why}"));
             }
@@ -48,15 +48,15 @@ pub fn connection_faults(view: &View) -> Vec<String> {
 }
 
 /// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
-pub(super) fn linked<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
+pub(super) fn largest_linked<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
     let starting_with = |first: &&'n str| {
-        let mut kept = vec![*first];
+        let mut chosen = vec![*first];
         for node in nodes.iter().filter(|node| *node != first) {
-            if !kept.iter().any(|other| is_broken(view, node, other)) {
-                kept.push(node);
+            if !chosen.iter().any(|other| is_broken(view, node, other)) {
+                chosen.push(node);
             }
         }
-        kept
+        chosen
     };
     let sets = nodes.iter().rev().map(starting_with);
     sets.max_by_key(Vec::len).unwrap_or_default()
@@ -78,8 +78,11 @@ fn cut_off(view: &View) -> BTreeSet<&str> {
 /// Whether probes or new connections between two nodes fail, in either direction.
 fn is_broken(view: &View, one: &str, other: &str) -> bool {
     let fails = |from, to: &str| {
-        let mut known = view.node(from).into_iter().flat_map(|it| &it.says.members);
-        known.any(|member| {
+        let mut members = view
+            .node(from)
+            .into_iter()
+            .flat_map(|it| &it.status().members);
+        members.any(|member| {
             member.name == to && (member.unreached || !member.connection_error.is_empty())
         })
     };
@@ -87,17 +90,17 @@ fn is_broken(view: &View, one: &str, other: &str) -> bool {
 }
 
 /// Whether the node's complaint can be about a link. If every node that it misses is down, it is not.
-fn has_running_peer(view: &View, says: &NodeStatus) -> bool {
+fn has_running_peer(view: &View, status: &NodeStatus) -> bool {
     let is_down = |member: &Member| {
         let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
         silent.any(|(address, _)| member.api_address == address.as_str())
     };
-    let mut unreached = says.members.iter().filter(|it| it.unreached).peekable();
-    says.has_leader == Some(true) || unreached.peek().is_none() || !unreached.all(is_down)
+    let mut unreached = status.members.iter().filter(|it| it.unreached).peekable();
+    status.has_leader == Some(true) || unreached.peek().is_none() || !unreached.all(is_down)
 }
 
 fn members(view: &View) -> impl Iterator<Item = &Member> {
-    view.seen().flat_map(|seen| &seen.says.members)
+    view.responding().flat_map(|node| &node.status().members)
 }
 
 #[cfg(test)]

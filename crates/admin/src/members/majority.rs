@@ -4,13 +4,13 @@ use proto::health::Cause;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 
-use super::view::{self, View};
+use super::view::{self, RespondingNode, View};
 use super::wait::Wait;
 use super::{faults, links};
 
-const SILENT: &str = "is not responding";
+const NOT_RESPONDING: &str = "is not responding";
 const CUT_OFF: &str = "is cut off from the other nodes";
-const UNHEARD: &str = "does not answer the leader";
+const NO_ANSWER_TO_LEADER: &str = "does not answer the leader";
 
 /// The voters, as the leader and the nodes themselves report them.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,30 +35,30 @@ pub enum Loss {
 impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
-        let wait = Wait::of(view).filter(|wait| wait.leader.is_some());
+        let wait = Wait::detect(view).filter(|wait| wait.leader.is_some());
         let others = wait.map(|wait| Self::without_leader(view, &wait));
         if others.as_ref().is_some_and(Self::are_majority) {
             return others;
         }
-        let leader = view.leader().ok()?.says;
-        Some(Self::judge(view, leader, |it| problem(view, leader, it)))
+        let leader = view.leader().ok()?.status();
+        Some(Self::classify(view, leader, |it| problem(view, leader, it)))
     }
 
     /// The voters that could give receipts if the leader stopped.
     pub(super) fn without_leader(view: &View, wait: &Wait<'_>) -> Self {
-        Self::judge(view, wait.status, |member| {
+        Self::classify(view, wait.status, |member| {
             let Ok(node) = view.node(&member.name) else {
-                return Some(SILENT);
+                return Some(NOT_RESPONDING);
             };
             let is_leader = wait.leader == Some(member.name.as_str());
             let cut_off = member.cut_off.then_some(CUT_OFF);
-            let own = cut_off.or_else(|| own_problem(node.says));
-            own.or_else(|| is_leader.then_some("leads without a receipt"))
+            let problem = cut_off.or_else(|| own_problem(node.status()));
+            problem.or_else(|| is_leader.then_some("leads without a receipt"))
         })
     }
 
     /// Of the two ends of a broken link, only one counts as healthy. The node of `status` is preferred.
-    fn judge(
+    fn classify(
         view: &View,
         status: &NodeStatus,
         problem: impl Fn(&Member) -> Option<&'static str>,
@@ -67,7 +67,7 @@ impl Voters {
         let working = voters().filter(|member| problem(member).is_none());
         let mut working: Vec<&str> = working.map(|member| member.name.as_str()).collect();
         working.sort_by_key(|id| *id != status.node);
-        let linked = links::linked(view, &working);
+        let linked = links::largest_linked(view, &working);
         let (mut healthy, mut others) = (Vec::new(), Vec::new());
         for member in voters() {
             let unlinked = (!linked.contains(&member.name.as_str())).then_some("has a broken link");
@@ -88,31 +88,35 @@ impl Voters {
     /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
     /// majority would depend on the new node alone.
     pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
-        let (left, all) = (self.healthy.len().saturating_sub(1), self.count());
+        let (remaining, all) = (self.healthy.len().saturating_sub(1), self.count());
         let mut others = self.others.iter();
-        if others.any(|(other, problem)| other == id && ![SILENT, UNHEARD].contains(problem)) {
+        if others.any(|(other, problem)| {
+            other == id && ![NOT_RESPONDING, NO_ANSWER_TO_LEADER].contains(problem)
+        }) {
             return loss == Loss::Stop && self.healthy.len() <= all / 2;
         }
         self.healthy.iter().any(|healthy| healthy == id)
             && match loss {
-                Loss::Stop | Loss::Replacement => left <= all / 2,
-                Loss::Removal => left <= all.saturating_sub(1) / 2,
+                Loss::Stop | Loss::Replacement => remaining <= all / 2,
+                Loss::Removal => remaining <= all.saturating_sub(1) / 2,
             }
     }
 
     /// The problems of the voters that do not work.
     pub fn problems(&self) -> Vec<String> {
         let others = self.others.iter();
-        others.map(|(id, is)| format!("{id} {is}")).collect()
+        others
+            .map(|(id, problem)| format!("{id} {problem}"))
+            .collect()
     }
 
     /// One line: who works, who does not, and how many more may fail.
     pub fn words(&self) -> String {
-        self.words_about("voters")
+        self.describe_as("voters")
     }
 
     /// The same with another word for the voters. On a caucus night, voters are people.
-    pub fn words_about(&self, voters: &str) -> String {
+    pub fn describe_as(&self, voters: &str) -> String {
         let spare = self.healthy.len().checked_sub(self.count() / 2 + 1);
         let margin = match spare {
             None => "they are no majority".to_owned(),
@@ -130,19 +134,23 @@ impl Voters {
 }
 
 fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static str> {
-    let own = view.node(&member.name).ok().map(|node| node.says);
+    let status = view.node(&member.name).ok().map(RespondingNode::status);
     // The leader notices a dead node only after a second.
-    let is_silent = own.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
-    let has = |problem: fn(&NodeStatus) -> bool| own.is_some_and(problem);
+    let is_silent = status.is_none() && view.nodes.iter().any(|(_, answer)| answer.is_err());
+    let has = |problem: fn(&NodeStatus) -> bool| status.is_some_and(problem);
     if is_silent || !view::answers(leader, member) {
-        Some(if own.is_some() { UNHEARD } else { SILENT })
+        Some(if status.is_some() {
+            NO_ANSWER_TO_LEADER
+        } else {
+            NOT_RESPONDING
+        })
     } else if member.cut_off {
         Some(CUT_OFF)
     } else if !view::is_near(leader, member) {
         Some("has not caught up")
     } else if has(|node| node.draining) {
         Some("is drained")
-    } else if let Some(problem) = own.and_then(own_problem) {
+    } else if let Some(problem) = status.and_then(own_problem) {
         Some(problem)
     } else if has(super::signing::refuses) {
         Some("does not cosign")

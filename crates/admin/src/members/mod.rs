@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! view       the status of every node, and which of them leads
-//! named      finds a node by its id in the manifest
+//! lookup     finds a node by its id in the manifest
 //! faults     the checks that a node has not passed, as data
 //! sentences  the same for nodes of earlier releases, which send only sentences
 //! health     which of these faults are causes, and what they mean for the cluster
@@ -26,8 +26,8 @@ pub mod checkup;
 pub mod faults;
 pub mod health;
 pub mod links;
+mod lookup;
 pub mod majority;
-mod named;
 pub mod orders;
 pub mod outage;
 pub mod phones;
@@ -48,20 +48,23 @@ use note::NoteError;
 pub use orders::Controls;
 pub use view::View;
 
-/// The pause between two looks at the cluster.
-const LOOK: Duration = Duration::from_millis(100);
+// The earlier name.
+pub use self::poll_until as look_until;
 
-/// Calls `look` until it succeeds, for at most `patience`. After that, returns its last error.
-pub async fn look_until<T, E>(
+/// The pause between two looks at the cluster.
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+
+/// Calls `attempt` until it succeeds, for at most `timeout`. After that, returns its last error.
+pub async fn poll_until<T, E>(
     clock: &impl Clock,
-    patience: Duration,
-    look: impl AsyncFn() -> Result<T, E>,
+    timeout: Duration,
+    attempt: impl AsyncFn() -> Result<T, E>,
 ) -> Result<T, E> {
-    let deadline = clock.monotonic().saturating_add(patience);
+    let deadline = clock.monotonic().saturating_add(timeout);
     loop {
-        match look().await {
-            Err(_) if clock.monotonic() < deadline => clock.sleep(LOOK).await,
-            settled => return settled,
+        match attempt().await {
+            Err(_) if clock.monotonic() < deadline => clock.sleep(POLL_INTERVAL).await,
+            result => return result,
         }
     }
 }
@@ -70,7 +73,7 @@ pub async fn look_until<T, E>(
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// No node claims to lead.
-    #[error("{}", no_leader(.0))]
+    #[error("{}", no_leader_message(.0))]
     NoLeader(Vec<(NodeAddress, Trouble)>),
     /// The node gave no answer.
     #[error("the node at {address} gave no answer: {trouble}")]
@@ -154,9 +157,9 @@ pub enum Error {
     },
 }
 
-fn no_leader(troubles: &[(NodeAddress, Trouble)]) -> String {
-    if troubles.is_empty() {
+fn no_leader_message(errors: &[(NodeAddress, Trouble)]) -> String {
+    if errors.is_empty() {
         return "no node leads: an election may be under way".to_owned();
     }
-    format!("no leader answers: {}", connection::each_trouble(troubles))
+    format!("no leader answers: {}", connection::each_trouble(errors))
 }

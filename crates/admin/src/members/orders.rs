@@ -13,14 +13,14 @@ use proto::v1::cluster_client::ClusterClient;
 use receipt::{Bundle, Election, OrderVerb};
 use tonic::transport::Channel;
 
-use super::view::{self, Seen, View};
-use super::{Error, look_until};
+use super::view::{self, RespondingNode, View};
+use super::{Error, poll_until};
 use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
-const OBEY: Duration = Duration::from_secs(12);
+const ORDER_TIMEOUT: Duration = Duration::from_secs(12);
 /// How long an election may take.
-const LEADER: Duration = Duration::from_secs(10);
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The controls of an administrator: the nodes, the election, and the key that signs.
 #[derive(Debug, Clone)]
@@ -39,109 +39,113 @@ impl Controls<'_> {
     /// Signs an order and sends it to one node.
     pub async fn order(
         &self,
-        node: Seen<'_>,
+        node: RespondingNode<'_>,
         expects: u64,
         verb: OrderVerb,
     ) -> Result<v1::Obeyed, Error> {
         let note = order::sign(self.election, self.key, self.clock.unix(), expects, verb)?;
-        self.give(node, &note).await
+        self.send_note(node, &note).await
     }
 
     /// Sends one node a signed note: an order, or a freeze of the build.
-    pub(super) async fn give(
+    pub(super) async fn send_note(
         &self,
-        node: Seen<'_>,
+        node: RespondingNode<'_>,
         note: &SignedNote,
     ) -> Result<v1::Obeyed, Error> {
         let order = note.bytes().to_vec();
-        let ask = |channel: Channel| {
+        let call = |channel: Channel| {
             let order = order.clone().into();
             async move {
                 let request = v1::OrderRequest { order };
                 ClusterClient::new(channel).obey(request).await
             }
         };
-        match self.ask(node, ask).await?.result {
+        match self.call(node, call).await?.result {
             Some(v1::order_response::Result::Obeyed(obeyed)) => Ok(obeyed),
             Some(v1::order_response::Result::Refused(refusal)) => Err(refusal.into()),
             None => Err(Error::Empty),
         }
     }
 
-    async fn ask<T, F>(&self, node: Seen<'_>, ask: impl Fn(Channel) -> F) -> Result<T, Error>
+    async fn call<T, F>(
+        &self,
+        node: RespondingNode<'_>,
+        call: impl Fn(Channel) -> F,
+    ) -> Result<T, Error>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
-        let answer = self.connections.one(node.index, OBEY, ask).await;
+        let answer = self.connections.one(node.index, ORDER_TIMEOUT, call).await;
         answer.map_err(|trouble| Error::NoAnswer {
             address: node.address.clone(),
             trouble,
         })
     }
 
-    /// Sends the leader the order that `due` returns, if there is one. If another node leads by then, or
+    /// Sends the leader the order that `next_order` returns, if there is one. If another node leads by then, or
     /// the members have changed, it looks at the cluster and decides again.
-    async fn lead(
+    async fn order_leader(
         &self,
-        due: impl Fn(&View) -> Result<Option<OrderVerb>, Error>,
+        next_order: impl Fn(&View) -> Result<Option<OrderVerb>, Error>,
     ) -> Result<Option<v1::Obeyed>, Error> {
         let order = async || {
             let view = self.led().await?;
             let leader = view.leader()?;
-            let Some(verb) = due(&view)? else {
+            let Some(verb) = next_order(&view)? else {
                 return Ok(Ok(None));
             };
             let expects = if matches!(verb, OrderVerb::Transfer(_)) {
-                leader.says.term
+                leader.status().term
             } else {
-                leader.says.membership_index
+                leader.status().membership_index
             };
             match self.order(leader, expects, verb).await {
                 Err(error) if error.is_overtaken() => Err(error),
-                settled => Ok(settled.map(Some)),
+                result => Ok(result.map(Some)),
             }
         };
-        look_until(&self.clock, LEADER, order).await?
+        poll_until(&self.clock, ELECTION_TIMEOUT, order).await?
     }
 
     /// Admits a node with an empty directory, without a vote. It sends an order to the leader, and then
     /// the countersigned order to the node. Returns the countersigned order, which is the node's one-use
     /// token, or `None` if the node takes part already.
     pub async fn add(&self, id: &str) -> Result<Option<Vec<u8>>, Error> {
-        let view = View::of(self.connections).await;
+        let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
-        let says = node.says;
-        let obeyed = self.lead(|view| {
-            let is_member = view::member(view.leader()?.says, says.ordinal).is_some();
-            let takes_part = says.admitted && !says.members.is_empty() && says.term > 0;
+        let status = node.status();
+        let answer = self.order_leader(|view| {
+            let is_member = view::member(view.leader()?.status(), status.ordinal).is_some();
+            let has_joined = status.admitted && !status.members.is_empty() && status.term > 0;
             let add = || OrderVerb::Add {
-                ordinal: says.ordinal,
-                incarnation: says.incarnation.clone(),
-                peer_address: says.peer_address.clone(),
-                api_address: says.api_address.clone(),
+                ordinal: status.ordinal,
+                incarnation: status.incarnation.clone(),
+                peer_address: status.peer_address.clone(),
+                api_address: status.api_address.clone(),
             };
-            Ok((!is_member || !takes_part).then(add))
+            Ok((!is_member || !has_joined).then(add))
         });
-        let Some(obeyed) = obeyed.await? else {
+        let Some(answer) = answer.await? else {
             return Ok(None);
         };
-        self.join(node, &obeyed.join).await?;
-        Ok(Some(obeyed.join.to_vec()))
+        self.join(node, &answer.join).await?;
+        Ok(Some(answer.join.to_vec()))
     }
 
     /// Sends an empty node the countersigned order that admits it.
-    pub async fn join(&self, node: Seen<'_>, order: &[u8]) -> Result<(), Error> {
-        let (bundle, _) = self.newest().await?;
+    pub async fn join(&self, node: RespondingNode<'_>, order: &[u8]) -> Result<(), Error> {
+        let (bundle, _) = self.fetch_bundle().await?;
         let request = v1::JoinRequest {
             order: order.to_vec().into(),
             bundle: Some(bundle::to_wire(&bundle)),
         };
-        let ask = |channel: Channel| {
+        let call = |channel: Channel| {
             let request = request.clone();
             let mut client = ClusterClient::new(channel).max_encoding_message_size(64 << 20);
             async move { client.join(request).await }
         };
-        match self.ask(node, ask).await?.result {
+        match self.call(node, call).await?.result {
             Some(v1::join_response::Result::Joined(_)) => Ok(()),
             Some(v1::join_response::Result::Refused(refusal)) => Err(refusal.into()),
             None => Err(Error::Empty),
@@ -149,7 +153,7 @@ impl Controls<'_> {
     }
 
     /// The versions and files that are in the log now.
-    pub(super) async fn newest(&self) -> Result<(Bundle, Election), Error> {
+    pub(super) async fn fetch_bundle(&self) -> Result<(Bundle, Election), Error> {
         let pin = receipt::Fingerprint::of(*self.election.genesis());
         let fetched = bundle::fetch(self.connections, pin).await;
         fetched.map_err(|error| match error {
@@ -160,8 +164,8 @@ impl Controls<'_> {
 
     /// Waits until a member answers the leader and has nearly all of its log.
     pub async fn caught_up(&self, id: &str, patience: Duration) -> Result<(), Error> {
-        self.until(&format!("`{id}` to catch up"), patience, |view| {
-            let leader = view.leader().ok()?.says;
+        self.wait_for_view(&format!("`{id}` to catch up"), patience, |view| {
+            let leader = view.leader().ok()?.status();
             let member = view::member_named(leader, id)?;
             view::is_near(leader, member).then_some(())
         })
@@ -174,21 +178,21 @@ impl Controls<'_> {
         for id in ids {
             promoted.push(self.ordinal(id).await?);
         }
-        let obeyed = self.lead(|view| {
-            let leader = view.leader()?.says;
+        let answer = self.order_leader(|view| {
+            let leader = view.leader()?.status();
             let mut voters = view::voters(leader);
             let votes = promoted.iter().filter(|ordinal| !voters.insert(**ordinal));
             let is_due = votes.count() < promoted.len() || leader.joint;
             Ok(is_due.then_some(OrderVerb::Voters(voters)))
         });
-        obeyed.await.map(drop)
+        answer.await.map(drop)
     }
 
     /// Removes a node, and its vote if it has one. Does nothing if the node has left already.
     pub async fn remove(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
-        let obeyed = self.lead(|view| {
-            let leader = view.leader()?.says;
+        let answer = self.order_leader(|view| {
+            let leader = view.leader()?.status();
             let mut voters = view::voters(leader);
             Ok(if voters.remove(&ordinal) {
                 Some(OrderVerb::Voters(voters))
@@ -196,10 +200,10 @@ impl Controls<'_> {
                 view::member(leader, ordinal).map(|_| OrderVerb::Leave(ordinal))
             })
         });
-        obeyed.await?;
+        answer.await?;
         // A leader that was removed continues until its successor is elected.
-        self.until("another node to lead", LEADER, |view| {
-            (view.leader().ok()?.says.ordinal != ordinal).then_some(())
+        self.wait_for_view("another node to lead", ELECTION_TIMEOUT, |view| {
+            (view.leader().ok()?.status().ordinal != ordinal).then_some(())
         })
         .await
     }
@@ -207,10 +211,10 @@ impl Controls<'_> {
     /// Transfers leadership to a node, and waits until it leads.
     pub async fn transfer(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
-        let leads = |view: &View| Ok::<_, Error>(view.leader()?.says.ordinal == ordinal);
-        self.lead(|view| Ok((!leads(view)?).then_some(OrderVerb::Transfer(ordinal))))
+        let leads = |view: &View| Ok::<_, Error>(view.leader()?.status().ordinal == ordinal);
+        self.order_leader(|view| Ok((!leads(view)?).then_some(OrderVerb::Transfer(ordinal))))
             .await?;
-        self.until(&format!("`{id}` to lead"), LEADER, |view| {
+        self.wait_for_view(&format!("`{id}` to lead"), ELECTION_TIMEOUT, |view| {
             leads(view).ok()?.then_some(())
         })
         .await
@@ -220,18 +224,18 @@ impl Controls<'_> {
     /// whether the node is cut off, and therefore cannot know which keys were revoked.
     pub async fn drain(&self, id: &str) -> Result<v1::Obeyed, Error> {
         self.led().await?;
-        self.tell(id, OrderVerb::Drain).await
+        self.order_node(id, OrderVerb::Drain).await
     }
 
     /// Ends a drain.
     pub async fn resume(&self, id: &str) -> Result<v1::Obeyed, Error> {
-        self.tell(id, OrderVerb::Resume).await
+        self.order_node(id, OrderVerb::Resume).await
     }
 
     /// Lets a node cosign again after it stopped because its state differed. The node compares the states
     /// first.
     pub async fn resume_cosigning(&self, id: &str) -> Result<v1::Obeyed, Error> {
-        self.tell(id, OrderVerb::ResumeCosigning).await
+        self.order_node(id, OrderVerb::ResumeCosigning).await
     }
 
     /// The earlier name of [`Controls::drain`].
@@ -247,39 +251,39 @@ impl Controls<'_> {
     }
 
     /// Sends a node an order about itself, valid for this run of its process.
-    async fn tell(&self, id: &str, verb: fn(u64) -> OrderVerb) -> Result<v1::Obeyed, Error> {
-        let view = View::of(self.connections).await;
+    async fn order_node(&self, id: &str, verb: fn(u64) -> OrderVerb) -> Result<v1::Obeyed, Error> {
+        let view = View::fetch(self.connections).await;
         let node = self.node(&view, id).await?;
-        self.order(node, node.says.run, verb(node.says.ordinal))
+        self.order(node, node.status().run, verb(node.status().ordinal))
             .await
     }
 
     /// Waits until a node leads.
     pub async fn led(&self) -> Result<View, Error> {
-        View::led(self.connections, LEADER, &self.clock).await
+        View::led(self.connections, ELECTION_TIMEOUT, &self.clock).await
     }
 
-    /// Looks at the cluster until `ask` returns a value.
-    pub(super) async fn until<T>(
+    /// Looks at the cluster until `predicate` returns a value.
+    pub(super) async fn wait_for_view<T>(
         &self,
         what: &str,
         patience: Duration,
-        ask: impl Fn(&View) -> Option<T>,
+        predicate: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
-        let look = async || ask(&View::of(self.connections).await);
-        self.wait_for(what, patience, look).await
+        let poll = async || predicate(&View::fetch(self.connections).await);
+        self.wait_for(what, patience, poll).await
     }
 
-    /// Calls `look` until it returns a value.
+    /// Calls `poll` until it returns a value.
     pub(super) async fn wait_for<T>(
         &self,
         what: &str,
         patience: Duration,
-        look: impl AsyncFn() -> Option<T>,
+        poll: impl AsyncFn() -> Option<T>,
     ) -> Result<T, Error> {
-        let look = async || look().await.ok_or(());
-        let found = look_until(&self.clock, patience, look).await;
-        found.map_err(|()| Error::NotInTime {
+        let poll = async || poll().await.ok_or(());
+        let result = poll_until(&self.clock, patience, poll).await;
+        result.map_err(|()| Error::NotInTime {
             what: what.to_owned(),
             patience,
         })

@@ -20,8 +20,8 @@ pub struct Outage {
 
 impl Outage {
     /// `None` if no reports wait, and if only a minority says that they do.
-    pub fn of(view: &View) -> Option<Self> {
-        Wait::of(view).map(|wait| Self {
+    pub fn detect(view: &View) -> Option<Self> {
+        Wait::detect(view).map(|wait| Self {
             seconds: wait.seconds,
             leader: wait.leader.map(str::to_owned),
             voters: Voters::without_leader(view, &wait),
@@ -100,7 +100,7 @@ mod tests {
     }
 
     fn verdict(view: &View) -> Option<String> {
-        Outage::of(view).map(|outage| outage.to_string())
+        Outage::detect(view).map(|outage| outage.to_string())
     }
 
     fn at(nodes: &mut [Option<NodeStatus>; 3], ordinal: usize) -> &mut NodeStatus {
@@ -118,7 +118,7 @@ mod tests {
             assert_eq!(health::headlines(&view), [STOP]);
             assert_eq!(health::leads_silently(&view), None);
             assert_eq!(checkup::restartable(&view), ["n2"]);
-            assert_eq!(checkup::of(&view, UnixSeconds::new(0))[0].says, STOP);
+            assert_eq!(checkup::run(&view, UnixSeconds::new(0))[0].says, STOP);
         }
     }
 

@@ -20,31 +20,34 @@ use tokio_rustls::TlsConnector;
 use super::checkup::{Check, Verdict};
 
 /// How long a server may take to show its certificate.
-const HANDSHAKE: Duration = Duration::from_secs(3);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
-/// which no phone opens, and servers that do not answer. If the servers were `named` as those of the
-/// pages, it leaves out none.
-pub async fn phones(servers: &[NodeAddress], named: bool) -> Option<Check> {
-    let servers: Vec<_> = servers.iter().filter(|it| named || is_public(it)).collect();
+/// which no phone opens, and servers that do not answer. With `is_explicit` they were given as those of the
+/// pages, and it leaves out none.
+pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check> {
+    let servers: Vec<_> = servers
+        .iter()
+        .filter(|it| is_explicit || is_public(it))
+        .collect();
     if servers.is_empty() {
         return None;
     }
     let refused = match as_browsers() {
         Ok(trust) => {
             let trust = Arc::new(trust);
-            let looks = servers.iter().map(|server| check_machines(server, &trust));
-            let looked = join_all(looks).await;
-            let shared = shared_machines(&looked).filter(|_| named);
-            let machines = servers.iter().zip(&looked).flat_map(|(server, machines)| {
-                machines.iter().map(move |(address, look)| match address {
+            let checks = servers.iter().map(|server| check_machines(server, &trust));
+            let results = join_all(checks).await;
+            let shared = shared_machines(&results).filter(|_| is_explicit);
+            let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
+                machines.iter().map(move |(address, result)| match address {
                     Some(it) if machines.len() > 1 => {
-                        (format!("https://{server} on {}", it.ip()), look)
+                        (format!("https://{server} on {}", it.ip()), result)
                     }
-                    Some(_) | None => (format!("https://{server}"), look),
+                    Some(_) | None => (format!("https://{server}"), result),
                 })
             });
-            refusals(machines, named)
+            refusals(machines, is_explicit)
                 .into_iter()
                 .chain(shared)
                 .collect()
@@ -77,7 +80,7 @@ impl CertificateReader {
     pub async fn ends(&self, host: &str, machine: SocketAddr) -> Option<UnixSeconds> {
         let host = host.trim_start_matches('[').trim_end_matches(']');
         match check_certificate(host, machine, self.0.clone()?).await {
-            PhoneCheck::Accepted(ends) => ends,
+            PhoneCheck::Accepted(expiry) => expiry,
             PhoneCheck::Refused(_) | PhoneCheck::NoAnswer => None,
         }
     }
@@ -85,35 +88,36 @@ impl CertificateReader {
 
 /// One sentence for each reason, with the servers that it applies to.
 fn refusals<'s>(
-    looked: impl Iterator<Item = (String, &'s PhoneCheck)>,
-    named: bool,
+    results: impl Iterator<Item = (String, &'s PhoneCheck)>,
+    is_explicit: bool,
 ) -> Vec<String> {
     let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for (server, look) in looked {
-        let why = match look {
+    for (server, result) in results {
+        let why = match result {
             PhoneCheck::Refused(why) => why.to_string(),
-            PhoneCheck::NoAnswer if named => "it does not answer".to_owned(),
+            PhoneCheck::NoAnswer if is_explicit => "it does not answer".to_owned(),
             PhoneCheck::Accepted(_) | PhoneCheck::NoAnswer => continue,
         };
         let servers = by_reason.entry(why).or_default();
         servers.push(server);
     }
-    let told = by_reason.into_iter();
-    told.map(|(why, servers)| format!("phones do not open {}: {why}", servers.join(", ")))
+    let groups = by_reason.into_iter();
+    groups
+        .map(|(why, servers)| format!("phones do not open {}: {why}", servers.join(", ")))
         .collect()
 }
 
 /// The check of each machine behind a name. A name without a machine has one entry without an address.
-type Machines = Vec<(Option<SocketAddr>, PhoneCheck)>;
+type MachineChecks = Vec<(Option<SocketAddr>, PhoneCheck)>;
 
 /// A sentence for each machine that is behind all of several names.
-fn shared_machines(names: &[Machines]) -> impl Iterator<Item = String> {
+fn shared_machines(names: &[MachineChecks]) -> impl Iterator<Item = String> {
     let first = names
         .first()
         .filter(|_| names.len() > 1)
         .into_iter()
         .flatten();
-    let has = |name: &Machines, address| name.iter().any(|(it, _)| *it == Some(address));
+    let has = |name: &MachineChecks, address| name.iter().any(|(it, _)| *it == Some(address));
     first
         .filter_map(|(address, _)| *address)
         .filter(move |address| names.iter().all(|name| has(name, *address)))
@@ -143,7 +147,7 @@ fn is_public(server: &NodeAddress) -> bool {
 }
 
 /// A browser may try only one of the machines behind a name, so each must answer.
-async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> Machines {
+async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> MachineChecks {
     let host = host_of(server);
     let checks = machines_behind(server.as_str())
         .await
@@ -163,18 +167,21 @@ async fn check_machines(server: &NodeAddress, trust: &Arc<ClientConfig>) -> Mach
 
 /// The machines to which the DNS leads `host:port`. IPv6 addresses are left out if this machine has no route to them.
 pub async fn machines_behind(server: &str) -> Vec<SocketAddr> {
-    let found = timeout(HANDSHAKE, lookup_host(server)).await;
-    let found = found.ok().and_then(Result::ok).into_iter().flatten();
+    let addresses = timeout(HANDSHAKE_TIMEOUT, lookup_host(server)).await;
+    let addresses = addresses.ok().and_then(Result::ok).into_iter().flatten();
     // Connecting a UDP socket chooses a route and sends nothing.
     let has_route = |machine: &SocketAddr| {
         let socket = UdpSocket::bind((Ipv6Addr::UNSPECIFIED, 0));
         machine.is_ipv4() || socket.and_then(|it| it.connect(machine)).is_ok()
     };
-    let machines: BTreeSet<SocketAddr> = found.filter(has_route).collect();
+    let machines: BTreeSet<SocketAddr> = addresses.filter(has_route).collect();
     // `localhost` also names ::1, where a server on 127.0.0.1 does not listen.
     let has_ipv4 = machines.iter().any(SocketAddr::is_ipv4);
-    let is_twin = |it: &SocketAddr| has_ipv4 && it.ip() == Ipv6Addr::LOCALHOST;
-    machines.into_iter().filter(|it| !is_twin(it)).collect()
+    let is_duplicate = |it: &SocketAddr| has_ipv4 && it.ip() == Ipv6Addr::LOCALHOST;
+    machines
+        .into_iter()
+        .filter(|it| !is_duplicate(it))
+        .collect()
 }
 
 async fn check_certificate(
@@ -185,16 +192,16 @@ async fn check_certificate(
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
         return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));
     };
-    let shaking = async {
+    let handshake = async {
         let stream = TcpStream::connect(machine).await?;
         TlsConnector::from(trust).connect(name, stream).await
     };
-    match timeout(HANDSHAKE, shaking).await {
+    match timeout(HANDSHAKE_TIMEOUT, handshake).await {
         Ok(Ok(stream)) => {
             let chain = stream.get_ref().1.peer_certificates();
             PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_ends(chain).ok()))
         }
-        Ok(Err(error)) => refusal(&error).map_or(PhoneCheck::NoAnswer, |error| {
+        Ok(Err(error)) => certificate_error(&error).map_or(PhoneCheck::NoAnswer, |error| {
             PhoneCheck::Refused(Unfit::of(error, host))
         }),
         Err(_) => PhoneCheck::NoAnswer,
@@ -202,7 +209,7 @@ async fn check_certificate(
 }
 
 /// The fault of the certificate, if it ended the handshake.
-fn refusal(error: &io::Error) -> Option<rustls::Error> {
+fn certificate_error(error: &io::Error) -> Option<rustls::Error> {
     let inner = error.get_ref()?;
     let tls = inner.downcast_ref::<rustls::Error>();
     let tls = tls.or_else(|| inner.source()?.downcast_ref::<rustls::Error>())?;

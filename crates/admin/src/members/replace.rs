@@ -30,17 +30,17 @@ use receipt::leaf::{Activate, StatedReason};
 use receipt::{Leaf, Manifest, NodeLine, OrderVerb};
 
 use super::orders::Controls;
-use super::{Error, look_until, view};
+use super::{Error, poll_until, view};
 
 /// How long a spare may take to replay a night.
-const REPLAY: Duration = Duration::from_mins(10);
+const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long the spare may take to become ready after it has a vote.
-const READY: Duration = Duration::from_secs(30);
+const READY_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long one leaf may take to be recorded.
-const LEAF: Duration = Duration::from_secs(12);
+const LEAF_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// The name of a signed version's file in its folder.
-const NOTE: &str = "manifest.note";
+const NOTE_FILE: &str = "manifest.note";
 
 /// Which node is replaced by which spare, and what this needs.
 #[derive(Debug, Clone)]
@@ -91,9 +91,9 @@ impl Successor {
     pub fn read_all(folder: &Path) -> io::Result<Vec<Successor>> {
         let mut all = Vec::new();
         for entry in std::fs::read_dir(folder)? {
-            let place = entry?.path();
-            if place.join(NOTE).exists() {
-                all.push(Self::read(&place)?);
+            let path = entry?.path();
+            if path.join(NOTE_FILE).exists() {
+                all.push(Self::read(&path)?);
             }
         }
         Ok(all)
@@ -101,7 +101,7 @@ impl Successor {
 
     /// Reads one version: `manifest.note`, and the other files in its folder.
     pub fn read(folder: &Path) -> io::Result<Successor> {
-        let bytes = std::fs::read(folder.join(NOTE))?;
+        let bytes = std::fs::read(folder.join(NOTE_FILE))?;
         let note = SignedNote::parse_within(&bytes, note::Limits::MANIFEST).ok();
         let manifest = note.as_ref().and_then(|note| Leaf::parse(note).ok());
         let manifest = manifest.and_then(|leaf| leaf.manifest().cloned());
@@ -129,84 +129,85 @@ impl Controls<'_> {
         &self,
         replacement: &Replacement,
         signers: &[SignerKey],
-        mut told: impl FnMut(ReplaceStep),
+        mut on_step: impl FnMut(ReplaceStep),
     ) -> Result<(), Error> {
         let by = &replacement.by;
-        told(ReplaceStep::Joining);
+        on_step(ReplaceStep::Joining);
         self.add(by).await?;
-        self.caught_up(by, REPLAY).await?;
-        told(ReplaceStep::CaughtUp);
-        let manifest = self.bring_in(replacement, signers).await?;
-        told(ReplaceStep::InForce(manifest.version));
-        self.voters_follow(&manifest, replacement).await?;
-        told(ReplaceStep::Voting);
-        self.until(&format!("`{by}` to be ready"), READY, |view| {
-            view.node(by).ok()?.says.ready.then_some(())
+        self.caught_up(by, REPLAY_TIMEOUT).await?;
+        on_step(ReplaceStep::CaughtUp);
+        let manifest = self.put_in_force(replacement, signers).await?;
+        on_step(ReplaceStep::InForce(manifest.version));
+        self.wait_for_vote(&manifest, replacement).await?;
+        on_step(ReplaceStep::Voting);
+        self.wait_for_view(&format!("`{by}` to be ready"), READY_TIMEOUT, |view| {
+            view.node(by).ok()?.status().ready.then_some(())
         })
         .await?;
-        self.shown(manifest.version).await?;
-        told(ReplaceStep::Ready);
+        self.wait_until_provable(manifest.version).await?;
+        on_step(ReplaceStep::Ready);
         Ok(())
     }
 
     /// Waits until the spare votes and the old node does not. The leader arranges this. If the leader's
     /// release cannot, this function sends the orders.
-    async fn voters_follow(
+    async fn wait_for_vote(
         &self,
         manifest: &Manifest,
         replacement: &Replacement,
     ) -> Result<(), Error> {
         let Replacement { out, by, .. } = replacement;
         let nodes: BTreeSet<u64> = manifest.nodes.iter().map(|line| line.ordinal).collect();
-        let look = async || {
+        let poll = async || {
             let view = self.led().await?;
             let leader = view.leader()?;
-            let votes = |id| view::member_named(leader.says, id).is_some_and(|it| it.voter);
-            if votes(by) && !votes(out) && !leader.says.joint {
+            let votes = |id| view::member_named(leader.status(), id).is_some_and(|it| it.voter);
+            if votes(by) && !votes(out) && !leader.status().joint {
                 return Ok(());
             }
-            let next = next_voters(leader.says, &nodes).filter(|_| !leader.says.moves_voters);
+            let next =
+                next_voters(leader.status(), &nodes).filter(|_| !leader.status().moves_voters);
             if let Some(next) = next {
-                let (expects, next) = (leader.says.membership_index, OrderVerb::Voters(next));
+                let (expects, next) = (leader.status().membership_index, OrderVerb::Voters(next));
                 self.order(leader, expects, next).await?;
             }
             Err(Error::NotInTime {
                 what: format!("`{by}` to vote instead of `{out}`"),
-                patience: READY,
+                patience: READY_TIMEOUT,
             })
         };
-        look_until(&self.clock, READY, look).await
+        poll_until(&self.clock, READY_TIMEOUT, poll).await
     }
 
     /// Waits until the nodes can show others that the version is in force. This needs signatures of nodes
     /// of the previous version, so none of those may be removed earlier.
-    async fn shown(&self, version: u64) -> Result<(), Error> {
-        let look = async || {
-            let newest = self.newest().await;
+    async fn wait_until_provable(&self, version: u64) -> Result<(), Error> {
+        let poll = async || {
+            let newest = self.fetch_bundle().await;
             let newest = newest.map(|(_, election)| election.latest().manifest().version);
-            let is_shown = newest.is_ok_and(|newest| newest >= version);
-            is_shown.then_some(()).ok_or_else(|| Error::NotInTime {
+            let is_provable = newest.is_ok_and(|newest| newest >= version);
+            is_provable.then_some(()).ok_or_else(|| Error::NotInTime {
                 what: format!("the nodes to show that version {version} is in force"),
-                patience: READY,
+                patience: READY_TIMEOUT,
             })
         };
-        look_until(&self.clock, READY, look).await
+        poll_until(&self.clock, READY_TIMEOUT, poll).await
     }
 
     /// Records the version that counts the spare and not the old node, unless such a version is in force
     /// already. Returns the version in force.
-    async fn bring_in(
+    async fn put_in_force(
         &self,
         replacement: &Replacement,
         signers: &[SignerKey],
     ) -> Result<Manifest, Error> {
         let Replacement { out, by, .. } = replacement;
         let counts = |manifest: &Manifest, id: &str| {
-            let is_meant = |line: &NodeLine| line.id.as_str() == id;
-            manifest.nodes.iter().any(is_meant)
+            let has_id = |line: &NodeLine| line.id.as_str() == id;
+            manifest.nodes.iter().any(has_id)
         };
         let swaps = |manifest: &Manifest| counts(manifest, by) && !counts(manifest, out);
-        let (_, election) = self.newest().await?;
+        let (_, election) = self.fetch_bundle().await?;
         let in_force = election.latest();
         if swaps(in_force.manifest()) {
             return Ok(in_force.manifest().clone());
@@ -225,7 +226,7 @@ impl Controls<'_> {
                 self.activate(replacement, successor, signers).await?;
                 succeed(self.connections, successor, &self.clock).await?;
             }
-            settled => settled?,
+            result => result?,
         }
         Ok(successor.manifest.clone())
     }
@@ -249,12 +250,12 @@ impl Controls<'_> {
             Delivery::Refused { refusal, .. } => Err(Error::Refused(refusal)),
             // Without a receipt, the activation may still be recorded. If it is, the version can be
             // recorded too.
-            Delivery::NotYet(known) if known.recorded.is_some() => Ok(()),
-            Delivery::NotYet(known) => {
-                let troubles = known.troubles.values().map(ToString::to_string);
+            Delivery::NotYet(pending) if pending.recorded.is_some() => Ok(()),
+            Delivery::NotYet(pending) => {
+                let errors = pending.troubles.values().map(ToString::to_string);
                 Err(Error::NotActivated {
                     version: successor.manifest.version,
-                    why: troubles.collect::<Vec<_>>().join("; "),
+                    why: errors.collect::<Vec<_>>().join("; "),
                 })
             }
         }
@@ -273,10 +274,10 @@ pub async fn succeed(
         files: successor.files.iter().cloned().map(Into::into).collect(),
     };
     let send = async || {
-        let ask = |channel| async { ClusterClient::new(channel).succeed(request.clone()).await };
-        connections.any(ask).await
+        let call = |channel| async { ClusterClient::new(channel).succeed(request.clone()).await };
+        connections.any(call).await
     };
-    match look_until(clock, LEAF, send).await?.result {
+    match poll_until(clock, LEAF_TIMEOUT, send).await?.result {
         Some(v1::succeed_response::Result::LeafIndex(_)) => Ok(()),
         Some(v1::succeed_response::Result::Refused(refusal)) => Err(refusal.into()),
         None => Err(Error::Empty),

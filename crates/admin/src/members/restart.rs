@@ -14,7 +14,7 @@ use tokio::process::Command;
 use super::Error;
 use super::checkup;
 use super::orders::Controls;
-use super::view::{self, Seen, View};
+use super::view::{self, RespondingNode, View};
 
 /// What to restart, and how.
 #[derive(Debug, Clone)]
@@ -72,9 +72,10 @@ impl Controls<'_> {
     pub async fn restart(
         &self,
         restart: &Restart,
-        told: impl FnMut(&RestartStep),
+        on_step: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
-        self.restart_with(restart, OtherNodes::Healthy, told).await
+        self.restart_with(restart, OtherNodes::Healthy, on_step)
+            .await
     }
 
     /// Like [`Self::restart`], with a choice of what the other nodes must be.
@@ -82,39 +83,39 @@ impl Controls<'_> {
         &self,
         restart: &Restart,
         others: OtherNodes,
-        mut told: impl FnMut(&RestartStep),
+        mut on_step: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
         if others == OtherNodes::Healthy {
-            let look = async || {
+            let poll = async || {
                 let view = &View::tested(self.connections).await;
                 (restart.cures(view) || all_healthy(view)).then_some(())
             };
-            self.wait_for(what, restart.patience, look).await?;
+            self.wait_for(what, restart.patience, poll).await?;
         }
         let view = self.led().await?;
-        let members = view.leader()?.says.members.iter();
-        let mut left: BTreeSet<String> = if restart.only.is_empty() {
+        let members = view.leader()?.status().members.iter();
+        let mut remaining: BTreeSet<String> = if restart.only.is_empty() {
             let voters = members.filter(|member| member.voter && view.node(&member.name).is_ok());
             voters.map(|member| member.name.clone()).collect()
         } else {
             restart.only.iter().cloned().collect()
         };
         // Find a node with a false name before any other is touched.
-        for id in &left {
-            self.only_node(&view, id).await?;
+        for id in &remaining {
+            self.unique_node(&view, id).await?;
         }
-        while !left.is_empty() {
+        while !remaining.is_empty() {
             let view = self.led().await?;
-            let leader = view.leader()?.says.node.clone();
-            let next = left
+            let leader = view.leader()?.status().node.clone();
+            let next = remaining
                 .iter()
                 .find(|id| **id != leader)
-                .or_else(|| left.first());
+                .or_else(|| remaining.first());
             let Some(next) = next.cloned() else { break };
-            self.restart_one(&view, &next, restart, others, &mut told)
+            self.restart_one(&view, &next, restart, others, &mut on_step)
                 .await?;
-            left.remove(&next);
+            remaining.remove(&next);
         }
         Ok(())
     }
@@ -125,58 +126,58 @@ impl Controls<'_> {
         id: &str,
         restart: &Restart,
         others: OtherNodes,
-        told: &mut impl FnMut(&RestartStep),
+        on_step: &mut impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
-        let node = self.only_node(view, id).await?;
-        let run = node.says.run;
+        let node = self.unique_node(view, id).await?;
+        let run = node.status().run;
         let command = command_for(&restart.command, node);
-        let begun = self.clock.monotonic();
+        let started_at = self.clock.monotonic();
         self.drain(id).await?;
-        told(&RestartStep::Drained(id.to_owned()));
-        if let Err(error) = carry_out(id, &command).await {
+        on_step(&RestartStep::Drained(id.to_owned()));
+        if let Err(error) = run_command(id, &command).await {
             // The node may still run as before. If so, it is needed.
             let _ = self.resume(id).await;
             return Err(error);
         }
-        told(&RestartStep::Restarted(id.to_owned()));
+        on_step(&RestartStep::Restarted(id.to_owned()));
         let what = format!("`{id}` to restart and every node to be healthy");
         let version = self
             .wait_for(&what, restart.patience, async || {
                 // A test waits for a node that is down, so it runs only once this one is back.
-                let view = View::of(self.connections).await;
+                let view = View::fetch(self.connections).await;
                 view.node(id)
                     .ok()
-                    .filter(|it| it.says.run != run && it.says.ready)?;
+                    .filter(|it| it.status().run != run && it.status().ready)?;
                 let view = &View::tested(self.connections).await;
-                let node = view.node(id).ok()?.says;
-                let is_well = match others {
+                let node = view.node(id).ok()?.status();
+                let is_healthy = match others {
                     OtherNodes::Healthy => all_healthy(view),
                     OtherNodes::Ignored => node.ready,
                 };
-                is_well.then(|| node.version.clone())
+                is_healthy.then(|| node.version.clone())
             })
             .await;
         if version.is_err() {
             // The command may have succeeded without restarting the node.
-            let view = View::of(self.connections).await;
-            if view.node(id).is_ok_and(|node| node.says.draining) {
+            let view = View::fetch(self.connections).await;
+            if view.node(id).is_ok_and(|node| node.status().draining) {
                 let _ = self.resume(id).await;
             }
         }
         let version = version?;
-        told(&RestartStep::Well {
+        on_step(&RestartStep::Well {
             node: id.to_owned(),
-            after: self.clock.monotonic().saturating_sub(begun),
+            after: self.clock.monotonic().saturating_sub(started_at),
             version,
         });
         Ok(())
     }
 
     /// The node with this id, if no other address answers with the same id.
-    async fn only_node<'v>(&self, view: &'v View, id: &str) -> Result<Seen<'v>, Error> {
+    async fn unique_node<'v>(&self, view: &'v View, id: &str) -> Result<RespondingNode<'v>, Error> {
         let node = self.node(view, id).await?;
-        let mut others = view.seen().filter(|seen| seen.index != node.index);
-        let Some(other) = others.find(|seen| seen.says.node == id) else {
+        let mut others = view.responding().filter(|it| it.index != node.index);
+        let Some(other) = others.find(|it| it.status().node == id) else {
             return Ok(node);
         };
         let (one, two) = (node.address, other.address);
@@ -187,12 +188,12 @@ impl Controls<'_> {
 }
 
 /// The operator's command for a node. The id and the ordinal are those of the manifest.
-fn command_for(command: &str, node: Seen<'_>) -> String {
+fn command_for(command: &str, node: RespondingNode<'_>) -> String {
     let (host, _) = node.address.as_str().rsplit_once(':').unwrap_or_default();
     command
         .replace("{host}", &shell::word(host.trim_matches(['[', ']'])))
-        .replace("{id}", &shell::word(&node.says.node))
-        .replace("{ordinal}", &node.says.ordinal.to_string())
+        .replace("{id}", &shell::word(&node.status().node))
+        .replace("{ordinal}", &node.status().ordinal.to_string())
         .replace("{address}", &shell::word(node.address.as_str()))
 }
 
@@ -202,23 +203,23 @@ fn all_healthy(view: &View) -> bool {
     let Ok(leader) = view.leader() else {
         return false;
     };
-    let leader = leader.says;
+    let leader = leader.status();
     let mut voters = leader.members.iter().filter(|member| member.voter);
     !leader.joint
         && voters.all(|member| {
             let ready = view.node(&member.name).is_ok_and(|node| {
-                let mut peers = node.says.members.iter().filter(|peer| peer.voter);
-                node.says.ready
-                    && node.says.path_works != Some(false)
+                let mut peers = node.status().members.iter().filter(|peer| peer.voter);
+                node.status().ready
+                    && node.status().path_works != Some(false)
                     && peers.all(|peer| peer.connection_error.is_empty())
-                    && node.says.leader == leader.ordinal
-                    && view::voters(node.says) == view::voters(leader)
+                    && node.status().leader == leader.ordinal
+                    && view::voters(node.status()) == view::voters(leader)
             });
             ready && view::is_near(leader, member)
         })
 }
 
-async fn carry_out(node: &str, command: &str) -> Result<(), Error> {
+async fn run_command(node: &str, command: &str) -> Result<(), Error> {
     let failed = |how: String| Error::Command {
         node: node.to_owned(),
         command: command.to_owned(),
@@ -300,8 +301,8 @@ mod tests {
 
     #[tokio::test]
     async fn a_command_that_fails_is_named() {
-        carry_out("n1", "true").await.unwrap();
-        let error = carry_out("n1", "exit 3").await.unwrap_err();
+        run_command("n1", "true").await.unwrap();
+        let error = run_command("n1", "exit 3").await.unwrap_err();
         assert!(error.to_string().contains("n1"), "{error}");
         assert!(error.to_string().contains("exit 3"), "{error}");
     }

@@ -13,8 +13,8 @@ const COSIGNING: &str = "cosigning";
 /// their effects.
 const REASONS: [(Cause, &str); 13] = [
     (Cause::LogReplaced, "stop this node for good"),
-    (Cause::AwaitsInit, START),
-    (Cause::DirectoryLost, START),
+    (Cause::AwaitsInit, START_ADVICE),
+    (Cause::DirectoryLost, START_ADVICE),
     (
         Cause::DiskFailed,
         "check the disk, then start the node again",
@@ -31,12 +31,12 @@ const REASONS: [(Cause, &str); 13] = [
         Cause::StateDisputed,
         "follow ops/runbooks/TallyStateMismatch.md",
     ),
-    (Cause::CosigningStopped, PENDING),
-    (Cause::OtherRoot, PENDING),
-    (Cause::SignsLate, PENDING),
+    (Cause::CosigningStopped, PENDING_ADVICE),
+    (Cause::OtherRoot, PENDING_ADVICE),
+    (Cause::SignsLate, PENDING_ADVICE),
 ];
-const START: &str = "start the cluster, or add the node to it";
-const PENDING: &str = "follow ops/runbooks/TallyReceiptsPending.md";
+const START_ADVICE: &str = "start the cluster, or add the node to it";
+const PENDING_ADVICE: &str = "follow ops/runbooks/TallyReceiptsPending.md";
 const SET_CLOCK: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
 const CHECK_NETWORK: &str = "start all nodes, and check the network between their peer addresses";
 
@@ -52,16 +52,16 @@ pub struct NotSigning<'a> {
 }
 
 /// Why a node does not sign; `None` if it does.
-pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
-    if !says.cosigning_stopped.is_empty() {
+pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
+    if !status.cosigning_stopped.is_empty() {
         return Some(NotSigning {
-            reason: says.cosigning_stopped.trim_end(),
-            advice: &says.cosigning_advice,
+            reason: status.cosigning_stopped.trim_end(),
+            advice: &status.cosigning_advice,
             has_stopped: true,
         });
     }
     REASONS.iter().find_map(|&(cause, advice)| {
-        let fault = faults::find(says, &[cause])?;
+        let fault = faults::find(status, &[cause])?;
         let is_own_check = fault.name == COSIGNING;
         Some(NotSigning {
             reason: if is_own_check {
@@ -76,9 +76,9 @@ pub fn not_signing(says: &NodeStatus) -> Option<NotSigning<'_>> {
 }
 
 /// Whether a node refuses every request to sign. A node that is only slow does not.
-pub fn refuses(says: &NodeStatus) -> bool {
+pub fn refuses(status: &NodeStatus) -> bool {
     let is_refusal = |it: &Fault<'_>| it.name == COSIGNING && it.severity == Severity::Failed;
-    faults::of(says).iter().any(is_refusal)
+    faults::list(status).iter().any(is_refusal)
 }
 
 #[cfg(test)]
@@ -109,8 +109,8 @@ mod tests {
             "leader: no majority: nothing can be recorded; 1 of 3 nodes respond",
             "caught_up: 1001 entries behind the leader",
         ] {
-            for says in [node(&[sentence], &[]), node(&[], &[sentence])] {
-                let found = not_signing(&says).expect(sentence);
+            for status in [node(&[sentence], &[]), node(&[], &[sentence])] {
+                let found = not_signing(&status).expect(sentence);
                 assert!(sentence.ends_with(found.reason) && !found.has_stopped);
             }
         }
@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn not_signing_ignores_faults_of_a_node_that_signs() {
-        let says = node(
+        let status = node(
             &["taking_submissions: drained by an administrator; it may be stopped"],
             &[
                 "clock: 3600 s behind the other nodes' clocks",
@@ -127,7 +127,7 @@ mod tests {
                 "receipts: 2 recorded reports have waited 11 s for a majority of cosignatures",
             ],
         );
-        assert_eq!(not_signing(&says), None);
+        assert_eq!(not_signing(&status), None);
     }
 
     #[test]

@@ -10,15 +10,15 @@ use proto::health::TEST_AGE;
 use proto::v1::{self, NodeStatus};
 use tonic::transport::Channel;
 
-use super::{Error, look_until};
+use super::{Error, poll_until};
 
 pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, voters};
 
 /// How long a request for the status may take.
-pub(crate) const STATUS: Duration = Duration::from_secs(3);
+pub(crate) const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.
-const TESTED_STATUS: Duration = Duration::from_secs(5);
+const TEST_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// One look at all nodes.
 #[derive(Debug)]
@@ -29,18 +29,29 @@ pub struct View {
 
 /// A node that answered.
 #[derive(Debug, Clone, Copy)]
-pub struct Seen<'v> {
+pub struct RespondingNode<'v> {
     /// Its number among the connections.
     pub index: usize,
     /// Its address.
     pub address: &'v NodeAddress,
-    /// Its status.
+    /// The released name of [`Self::status`].
     pub says: &'v NodeStatus,
+}
+
+/// The earlier name of [`RespondingNode`].
+#[deprecated = "it is called `RespondingNode`"]
+pub type Seen<'v> = RespondingNode<'v>;
+
+impl<'v> RespondingNode<'v> {
+    /// The status that it reported.
+    pub const fn status(self) -> &'v NodeStatus {
+        self.says
+    }
 }
 
 impl View {
     /// Asks every node.
-    pub async fn of(connections: &Connections) -> View {
+    pub async fn fetch(connections: &Connections) -> View {
         View {
             nodes: statuses(connections).await,
         }
@@ -54,7 +65,7 @@ impl View {
 
     /// Like [`Self::tested`], for a caller that asks again and again and accepts a test that is so many seconds old.
     pub async fn tested_within(connections: &Connections, seconds: u64) -> View {
-        let mut nodes = ask_all(connections, Some(seconds)).await;
+        let mut nodes = fetch_statuses(connections, Some(seconds)).await;
         if nodes.iter().any(|(_, answer)| answer.is_err()) {
             // A test may have passed just before that node failed.
             let tests = nodes
@@ -62,8 +73,9 @@ impl View {
                 .enumerate()
                 .map(async |(index, (_, answer))| {
                     if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
-                        let again = connections.one(index, TESTED_STATUS, |it| ask(it, Some(0)));
-                        *answer = again.await.map(connection::read_status);
+                        let retest =
+                            connections.one(index, TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
+                        *answer = retest.await.map(connection::read_status);
                     }
                 });
             join_all(tests).await;
@@ -72,33 +84,53 @@ impl View {
     }
 
     /// The nodes that answered.
-    pub fn seen(&self) -> impl Iterator<Item = Seen<'_>> {
+    pub fn responding(&self) -> impl Iterator<Item = RespondingNode<'_>> {
         let nodes = self.nodes.iter().enumerate();
         nodes.filter_map(|(index, (address, answer))| {
-            answer.as_ref().ok().map(|says| Seen {
+            answer.as_ref().ok().map(|status| RespondingNode {
                 index,
                 address,
-                says,
+                says: status,
             })
         })
     }
 
+    /// The status of each node that answered.
+    pub fn statuses(&self) -> impl Iterator<Item = &NodeStatus> {
+        self.responding().map(RespondingNode::status)
+    }
+
+    /// The earlier name of [`Self::fetch`].
+    pub async fn of(connections: &Connections) -> View {
+        Self::fetch(connections).await
+    }
+
+    /// The earlier name of [`Self::responding`].
+    pub fn seen(&self) -> impl Iterator<Item = RespondingNode<'_>> {
+        self.responding()
+    }
+
     /// The node with this id.
-    pub fn node(&self, id: &str) -> Result<Seen<'_>, Error> {
-        let mut seen = self.seen();
-        seen.find(|seen| seen.says.node == id)
+    pub fn node(&self, id: &str) -> Result<RespondingNode<'_>, Error> {
+        let mut nodes = self.responding();
+        nodes
+            .find(|node| node.status().node == id)
             .ok_or_else(|| Error::NoSuchNode(id.to_owned()))
     }
 
     /// The node that claims to lead. If two do, it is the one that more nodes name as the leader, and
     /// then the one with the later term, because the other has not heard of it yet.
-    pub fn leader(&self) -> Result<Seen<'_>, Error> {
-        let leads = self.seen().filter(|seen| seen.says.role == "leader");
-        let followers = |leader: &Seen<'_>| {
-            let named = self.seen().map(|seen| seen.says.leader);
-            named.filter(|named| *named == leader.says.ordinal).count()
+    pub fn leader(&self) -> Result<RespondingNode<'_>, Error> {
+        let leaders = self
+            .responding()
+            .filter(|node| node.status().role == "leader");
+        let followers = |leader: &RespondingNode<'_>| {
+            let ordinals = self.statuses().map(|status| status.leader);
+            ordinals
+                .filter(|ordinal| *ordinal == leader.status().ordinal)
+                .count()
         };
-        let first = leads.max_by_key(|seen| (followers(seen), seen.says.term));
+        let first = leaders.max_by_key(|node| (followers(node), node.status().term));
         first.ok_or_else(|| {
             let silent = self.nodes.iter().filter_map(|(address, answer)| {
                 let trouble = answer.as_ref().err()?;
@@ -111,14 +143,14 @@ impl View {
     /// Waits until a node leads.
     pub async fn led(
         connections: &Connections,
-        patience: Duration,
+        timeout: Duration,
         clock: &impl Clock,
     ) -> Result<View, Error> {
-        let look = async || {
-            let view = View::of(connections).await;
+        let poll = async || {
+            let view = View::fetch(connections).await;
             view.leader().map(drop).map(|()| view)
         };
-        look_until(clock, patience, look).await
+        poll_until(clock, timeout, poll).await
     }
 }
 
@@ -126,22 +158,22 @@ impl View {
 pub async fn statuses(
     connections: &Connections,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
-    ask_all(connections, None).await
+    fetch_statuses(connections, None).await
 }
 
-async fn ask_all(
+async fn fetch_statuses(
     connections: &Connections,
     test_age_seconds: Option<u64>,
 ) -> Vec<(NodeAddress, Result<NodeStatus, Trouble>)> {
-    let patience = test_age_seconds.map_or(STATUS, |_| TESTED_STATUS);
-    let answers = connections.all(patience, |channel| ask(channel, test_age_seconds));
+    let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| TEST_TIMEOUT);
+    let answers = connections.all(timeout, |channel| fetch_status(channel, test_age_seconds));
     let answers = answers.await.into_iter();
     answers
         .map(|(address, answer)| (address, answer.map(connection::read_status)))
         .collect()
 }
 
-async fn ask(
+async fn fetch_status(
     channel: Channel,
     test_age_seconds: Option<u64>,
 ) -> Result<tonic::Response<NodeStatus>, tonic::Status> {
@@ -177,7 +209,7 @@ mod tests {
                 node(3, "follower", 4),
             ],
         };
-        assert_eq!(view.leader().unwrap().says.ordinal, 2);
+        assert_eq!(view.leader().unwrap().status().ordinal, 2);
         assert_eq!(view.node("n3").unwrap().index, 2);
         assert!(view.node("n4").is_err());
         let nobody = View {

@@ -6,7 +6,7 @@ use super::sentences;
 use super::view::{self, View};
 
 /// The nodes replace a leader after four seconds, so a longer wait needs a person.
-const LONG_SECONDS: u64 = 5;
+const LONG_WAIT_SECONDS: u64 = 5;
 
 /// A long wait of a majority.
 pub(super) struct Wait<'v> {
@@ -18,9 +18,9 @@ pub(super) struct Wait<'v> {
 
 impl<'v> Wait<'v> {
     /// `None` if no reports wait, and if only a minority says that they do.
-    pub(super) fn of(view: &'v View) -> Option<Self> {
-        let statuses = || view.seen().map(|seen| seen.says);
-        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_SECONDS;
+    pub(super) fn detect(view: &'v View) -> Option<Self> {
+        let statuses = || view.statuses();
+        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_WAIT_SECONDS;
         if statuses().any(|it| it.path_works == Some(true) && !waits(&it)) {
             return None;
         }
@@ -40,17 +40,18 @@ impl<'v> Wait<'v> {
 
 /// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
 pub fn named_leader(view: &View) -> Option<&str> {
-    let statuses = || view.seen().map(|seen| seen.says);
+    let statuses = || view.statuses();
     let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
     // A node still names a dead leader until another one is elected.
     let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
-    let support = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
-    let (_, leader) = named.max_by_key(|(it, _)| (support(it.leader), it.term))?;
+    let followers = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
+    let (_, leader) = named.max_by_key(|(it, _)| (followers(it.leader), it.term))?;
     Some(&leader.name)
 }
 
 fn waited_seconds(status: &NodeStatus) -> u64 {
-    let own = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
-    own.or_else(|| sentences::waited_seconds(status))
+    let reported = status.waited_ms.map(|milliseconds| milliseconds / 1_000);
+    reported
+        .or_else(|| sentences::waited_seconds(status))
         .unwrap_or(0)
 }

@@ -6,48 +6,46 @@ use std::borrow::Cow;
 use note::crockford;
 use receipt::ShortCode;
 
-use super::CUT;
+use super::PLACEHOLDER;
 
 /// The lengths of the words of a code that is written with spaces.
-const SPACED: [usize; 5] = [4, 4, 4, 4, 2];
+const SPACED_LENGTHS: [usize; 5] = [4, 4, 4, 4, 2];
 
 /// The line without codes.
-pub(super) fn cut(line: &str) -> Cow<'_, str> {
-    let words: Vec<&str> = line
-        .split_inclusive(|sign: char| !is_of_word(sign))
-        .collect();
+pub(super) fn redact(line: &str) -> Cow<'_, str> {
+    let words: Vec<&str> = line.split_inclusive(|c: char| !is_word_char(c)).collect();
     let mut secret = vec![false; words.len()];
-    for (place, marks) in (0..words.len()).map(|place| (place, words.get(place..))) {
-        let rest = marks.unwrap_or_default();
-        let length = match rest.first().map(|word| bare(word)) {
+    for (index, tail) in (0..words.len()).map(|index| (index, words.get(index..))) {
+        let rest = tail.unwrap_or_default();
+        let length = match rest.first().map(|word| trim_word(word)) {
             Some(word) if is_code(word) || is_group(word) => 1,
-            Some(_) if is_spaced(rest) => SPACED.len(),
+            Some(_) if is_spaced(rest) => SPACED_LENGTHS.len(),
             Some(_) | None => 0,
         };
         secret
             .iter_mut()
-            .skip(place)
+            .skip(index)
             .take(length)
             .for_each(|mark| *mark = true);
     }
     if !secret.contains(&true) {
         return Cow::Borrowed(line);
     }
-    let mut shown = String::with_capacity(line.len());
+    let mut output = String::with_capacity(line.len());
     for (word, secret) in words.into_iter().zip(secret) {
-        let text = bare(word);
-        shown.push_str(if secret { CUT } else { text });
-        shown.push_str(word.get(text.len()..).unwrap_or_default());
+        let text = trim_word(word);
+        output.push_str(if secret { PLACEHOLDER } else { text });
+        output.push_str(word.get(text.len()..).unwrap_or_default());
     }
-    Cow::Owned(shown)
+    Cow::Owned(output)
 }
 
-fn is_of_word(sign: char) -> bool {
-    sign.is_ascii_alphanumeric() || sign == '-'
+fn is_word_char(c: char) -> bool {
+    c.is_ascii_alphanumeric() || c == '-'
 }
 
-fn bare(word: &str) -> &str {
-    word.trim_end_matches(|sign| !is_of_word(sign))
+fn trim_word(word: &str) -> &str {
+    word.trim_end_matches(|c| !is_word_char(c))
 }
 
 fn is_code(word: &str) -> bool {
@@ -55,17 +53,17 @@ fn is_code(word: &str) -> bool {
 }
 
 fn is_spaced(words: &[&str]) -> bool {
-    let Some(words) = words.get(..SPACED.len()) else {
+    let Some(words) = words.get(..SPACED_LENGTHS.len()) else {
         return false;
     };
     let fits = words
         .iter()
-        .zip(SPACED)
-        .all(|(word, length)| bare(word).len() == length);
+        .zip(SPACED_LENGTHS)
+        .all(|(word, length)| trim_word(word).len() == length);
     fits && is_code(
         &words
             .iter()
-            .map(|word| bare(word))
+            .map(|word| trim_word(word))
             .collect::<Vec<_>>()
             .join("-"),
     )
@@ -73,7 +71,7 @@ fn is_spaced(words: &[&str]) -> bool {
 
 /// A group of a typed key: four symbols and their check symbol, as they are printed.
 fn is_group(word: &str) -> bool {
-    let is_symbol = |sign: char| !sign.is_ascii_lowercase() && crockford::value(sign).is_some();
+    let is_symbol = |c: char| !c.is_ascii_lowercase() && crockford::value(c).is_some();
     word.split_once('-').is_some_and(|(four, check)| {
         four.len() == 4 && check.len() == 1 && four.chars().chain(check.chars()).all(is_symbol)
     })

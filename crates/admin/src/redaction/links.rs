@@ -3,37 +3,37 @@
 
 use std::borrow::Cow;
 
-use super::CUT;
+use super::PLACEHOLDER;
 
 /// The scheme that our certificates use to name a node. Such a name is not a link.
-const NODE: &str = "tally";
+const NODE_SCHEME: &str = "tally";
 
 /// The line with only the schemes, hosts and ports of its links.
-pub(super) fn cut(line: &str) -> Cow<'_, str> {
+pub(super) fn redact(line: &str) -> Cow<'_, str> {
     let Some((before, link)) = line.split_once("://") else {
         return Cow::Borrowed(line);
     };
-    let end = link.find(|sign: char| sign.is_whitespace() || "\"'`<>\\,;)}".contains(sign));
+    let end = link.find(|c: char| c.is_whitespace() || "\"'`<>\\,;)}".contains(c));
     let (link, after) = link
         .split_at_checked(end.unwrap_or(link.len()))
         .unwrap_or_default();
-    let after = cut(after);
-    if before.ends_with(NODE) {
+    let after = redact(after);
+    if before.ends_with(NODE_SCHEME) {
         return Cow::Owned([before, "://", link, &after].concat());
     }
-    let host_ends = link.find(['/', '?', '#']).unwrap_or(link.len());
-    let (authority, rest) = link.split_at_checked(host_ends).unwrap_or_default();
+    let host_end = link.find(['/', '?', '#']).unwrap_or(link.len());
+    let (authority, rest) = link.split_at_checked(host_end).unwrap_or_default();
     let host = authority
         .rsplit_once('@')
         .map_or(authority, |(_, host)| host);
     let user = if host.len() < authority.len() {
-        [CUT, "@"].concat()
+        [PLACEHOLDER, "@"].concat()
     } else {
         String::new()
     };
     let rest = match rest {
         "" | "/" => rest.to_owned(),
-        _ => ["/", CUT].concat(),
+        _ => ["/", PLACEHOLDER].concat(),
     };
     Cow::Owned([before, "://", &user, host, &rest, &after].concat())
 }

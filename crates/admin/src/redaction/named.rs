@@ -3,10 +3,10 @@
 
 use std::borrow::Cow;
 
-use super::CUT;
+use super::PLACEHOLDER;
 
 /// Parts of names that mark a secret.
-const SECRET: [&str; 18] = [
+const SECRET_WORDS: [&str; 18] = [
     "password",
     "passwords",
     "passwd",
@@ -28,10 +28,10 @@ const SECRET: [&str; 18] = [
 ];
 
 /// Parts that mark a secret within a longer word too.
-const WITHIN: [&str; 4] = ["password", "passphrase", "secret", "credential"];
+const SECRET_SUBSTRINGS: [&str; 4] = ["password", "passphrase", "secret", "credential"];
 
 /// Words that mark a secret of another service if `key` follows.
-const KEYS: [&str; 6] = ["api", "routing", "service", "access", "integration", "auth"];
+const KEY_KINDS: [&str; 6] = ["api", "routing", "service", "access", "integration", "auth"];
 
 /// The words that come before a secret in HTTP headers.
 const SCHEMES: [&str; 2] = ["Bearer", "Basic"];
@@ -42,86 +42,85 @@ pub(super) struct Block(Option<usize>);
 
 impl Block {
     /// Whether this line is one of them.
-    pub(super) fn goes_on(&mut self, line: &str) -> bool {
-        let stays = self
+    pub(super) fn continues(&mut self, line: &str) -> bool {
+        let is_inside = self
             .0
             .is_some_and(|name| line.trim().is_empty() || indentation(line) > name);
-        if !stays {
+        if !is_inside {
             self.0 = None;
         }
-        stays
+        is_inside
     }
 }
 
 /// Whether a setting or a file with this name is a secret, and not the place of one.
 pub fn is_secret(name: &str) -> bool {
     let mut words = String::with_capacity(name.len());
-    let mut before = ' ';
-    for sign in name.chars() {
-        if sign.is_uppercase() && before.is_lowercase() {
+    let mut previous = ' ';
+    for c in name.chars() {
+        if c.is_uppercase() && previous.is_lowercase() {
             words.push(' ');
         }
-        words.push(if sign.is_alphanumeric() {
-            sign.to_ascii_lowercase()
+        words.push(if c.is_alphanumeric() {
+            c.to_ascii_lowercase()
         } else {
             ' '
         });
-        before = sign;
+        previous = c;
     }
     let parts: Vec<&str> = words.split_whitespace().collect();
-    let is_key = |pair: &[&str]| matches!(pair, [of, "key"] if KEYS.contains(of));
-    let tells_place = matches!(parts.last(), Some(&("file" | "path" | "dir" | "name")));
-    !tells_place
-        && (parts
-            .iter()
-            .any(|part| SECRET.contains(part) || WITHIN.iter().any(|word| part.contains(word)))
-            || parts.windows(2).any(is_key))
+    let is_key = |pair: &[&str]| matches!(pair, [kind, "key"] if KEY_KINDS.contains(kind));
+    let names_location = matches!(parts.last(), Some(&("file" | "path" | "dir" | "name")));
+    !names_location
+        && (parts.iter().any(|part| {
+            SECRET_WORDS.contains(part) || SECRET_SUBSTRINGS.iter().any(|word| part.contains(word))
+        }) || parts.windows(2).any(is_key))
 }
 
 /// The line without such values. A value that continues on the next lines begins the block.
-pub(super) fn cut<'l>(line: &'l str, block: &mut Block) -> Cow<'l, str> {
-    let mut shown = String::new();
+pub(super) fn redact<'l>(line: &'l str, block: &mut Block) -> Cow<'l, str> {
+    let mut output = String::new();
     let mut rest = line;
     while let Some((before, name, after)) = next_name(rest) {
-        let quote = opening(before);
+        let quote = opening_quote(before);
         let Some((between, value)) = value_of(name, quote, after) else {
-            shown.extend([before, name]);
+            output.extend([before, name]);
             rest = after;
             continue;
         };
         let value_length = value.length(quote);
-        let (secret, left) = value
+        let (secret, remainder) = value
             .text
             .split_at_checked(value_length)
             .unwrap_or_default();
         if secret.is_empty() || secret.starts_with(['|', '>', '[', '{']) {
             block.0 = Some(indentation(line));
         }
-        shown.extend([before, name, between]);
+        output.extend([before, name, between]);
         if !secret.is_empty() {
-            shown.push_str(CUT);
+            output.push_str(PLACEHOLDER);
         }
-        rest = left;
+        rest = remainder;
     }
-    if shown.is_empty() {
+    if output.is_empty() {
         return Cow::Borrowed(line);
     }
-    shown.push_str(rest);
-    Cow::Owned(shown)
+    output.push_str(rest);
+    Cow::Owned(output)
 }
 
 /// The next word that could be a name, with the text before and after it.
 fn next_name(text: &str) -> Option<(&str, &str, &str)> {
-    let is_of_name = |sign: char| sign.is_alphanumeric() || "_.-".contains(sign);
-    let begins = text.find(is_of_name)?;
-    let (before, name) = text.split_at_checked(begins)?;
-    let ends = name.find(|sign| !is_of_name(sign)).unwrap_or(name.len());
-    let (name, after) = name.split_at_checked(ends)?;
+    let is_name_char = |c: char| c.is_alphanumeric() || "_.-".contains(c);
+    let start = text.find(is_name_char)?;
+    let (before, name) = text.split_at_checked(start)?;
+    let end = name.find(|c| !is_name_char(c)).unwrap_or(name.len());
+    let (name, after) = name.split_at_checked(end)?;
     Some((before, name, after))
 }
 
 /// The quotation mark at the end of a text, with the backslashes of JSON within JSON.
-fn opening(text: &str) -> &str {
+fn opening_quote(text: &str) -> &str {
     let bare = text.strip_suffix(['"', '\'']).unwrap_or(text);
     if bare.len() == text.len() {
         return "";
@@ -133,11 +132,11 @@ fn opening(text: &str) -> &str {
 /// The text from the beginning of a secret, and where the secret ends.
 struct Value<'t> {
     text: &'t str,
-    ends: Ends,
+    terminator: Terminator,
 }
 
 #[derive(Clone, Copy)]
-enum Ends {
+enum Terminator {
     /// With its quotation mark, after as many backslashes as there were before the first.
     Quote(char, usize),
     /// With the word.
@@ -151,47 +150,50 @@ enum Ends {
 /// The text between a name and its secret, and the secret; `None` if the name has no value, or no secret
 /// one.
 fn value_of<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Value<'t>)> {
-    let split = |value: &'t str, ends| {
+    let split = |value: &'t str, terminator| {
         let between = after.get(..after.len().saturating_sub(value.len()))?;
-        Some((between, Value { text: value, ends }))
+        Some((
+            between,
+            Value {
+                text: value,
+                terminator,
+            },
+        ))
     };
     let spaced = after.trim_start_matches([' ', '\t']);
     if SCHEMES.contains(&name) && spaced.len() < after.len() {
-        return split(spaced, Ends::Word);
+        return split(spaced, Terminator::Word);
     }
     if !is_secret(name) {
         return None;
     }
     let closed = after.strip_prefix(quote).filter(|_| !quote.is_empty());
-    let sign = closed.unwrap_or(after).trim_start_matches([' ', '\t']);
-    let value = sign
+    let separator = closed.unwrap_or(after).trim_start_matches([' ', '\t']);
+    let value = separator
         .strip_prefix(['=', ':'])
         .filter(|value| !value.starts_with([':', '=']));
     let Some(value) = value else {
         // `--password hunter2`, `PIN 4711`
         let digits = spaced.bytes().take_while(u8::is_ascii_digit).count();
-        let is_given = spaced.len() < after.len() && (name.starts_with("--") || digits >= 4);
-        return is_given.then(|| split(spaced, Ends::Word)).flatten();
+        let has_value = spaced.len() < after.len() && (name.starts_with("--") || digits >= 4);
+        return has_value.then(|| split(spaced, Terminator::Word)).flatten();
     };
     let value = value.trim_start_matches([' ', '\t']);
     let opened = value.trim_start_matches('\\');
-    let mark = opened
-        .chars()
-        .next()
-        .filter(|sign| matches!(sign, '"' | '\''));
+    let mark = opened.chars().next().filter(|c| matches!(c, '"' | '\''));
     if let Some(mark) = mark {
         let text = opened.strip_prefix(mark).unwrap_or_default();
         return split(
             text,
-            Ends::Quote(mark, value.len().saturating_sub(opened.len())),
+            Terminator::Quote(mark, value.len().saturating_sub(opened.len())),
         );
     }
     split(
         value,
         if closed.is_some() {
-            Ends::Element
+            Terminator::Element
         } else {
-            Ends::Line
+            Terminator::Line
         },
     )
 }
@@ -200,12 +202,12 @@ impl Value<'_> {
     /// The length of the secret, without its quotation marks and the end of the line.
     fn length(&self, quote: &str) -> usize {
         let line = self.text.trim_end_matches(['\r', '\n']);
-        let end = match self.ends {
-            Ends::Quote(mark, escapes) => end_of_quoted(line, mark, escapes),
-            Ends::Word => line.find(|sign: char| sign.is_whitespace() || "\"'`,;)".contains(sign)),
-            Ends::Element => line.find([',', '}', ']']),
-            Ends::Line if quote.is_empty() => None,
-            Ends::Line => line.find(quote),
+        let end = match self.terminator {
+            Terminator::Quote(mark, escapes) => end_of_quoted(line, mark, escapes),
+            Terminator::Word => line.find(|c: char| c.is_whitespace() || "\"'`,;)".contains(c)),
+            Terminator::Element => line.find([',', '}', ']']),
+            Terminator::Line if quote.is_empty() => None,
+            Terminator::Line => line.find(quote),
         };
         end.unwrap_or(line.len())
     }

@@ -1,62 +1,69 @@
 //! Judges the two addresses on the cards.
 
-use super::{Effect, Findings};
+use super::{ChairImpact, Findings};
 use crate::health::{Badge, Row, State};
-use crate::look::{AddressLook, Look, MachineLook, Outside};
-use crate::words::span;
+use crate::snapshot::{AddressProbe, ExternalChecks, MachineProbe, Snapshot};
+use crate::wording::duration_text;
 
 const RUNBOOK: &str = "TallyAddressUnreachable";
 
 /// The limit of `TallyAddressCertificateExpiring`.
-const CERTIFICATE_SECONDS: u64 = 7 * 86_400;
+const MIN_CERTIFICATE_SECONDS: u64 = 7 * 86_400;
 
-pub(super) fn judge(outside: &Outside, findings: &mut Findings) -> Vec<Row> {
-    let rows = ["first", "second"].into_iter().zip(&outside.addresses);
-    let rows = rows.map(|(which, address)| {
-        let name = format!("Cards' {which} address");
+pub(super) fn judge(external: &ExternalChecks, findings: &mut Findings) -> Vec<Row> {
+    let rows = ["first", "second"].into_iter().zip(&external.addresses);
+    let rows = rows.map(|(ordinal, address)| {
+        let name = format!("Cards' {ordinal} address");
         match address {
-            Some(address) => row(name, which, address, findings),
+            Some(address) => row(name, ordinal, address, findings),
             None => Badge::NOT_CHECKED.row(name, "none was given"),
         }
     });
     let rows = rows.collect();
-    let given = || outside.addresses.iter().flatten();
-    if given().count() > 0 && !given().any(AddressLook::opens) {
-        findings.worsen(Effect::NoPage);
+    let configured = || external.addresses.iter().flatten();
+    if configured().count() > 0 && !configured().any(AddressProbe::opens) {
+        findings.worsen(ChairImpact::NoPage);
     }
-    if let [Some(first), Some(second)] = &outside.addresses {
+    if let [Some(first), Some(second)] = &external.addresses {
         let is_shared =
-            |it: &&MachineLook| machines(second).any(|other| other.address == it.address);
+            |it: &&MachineProbe| machines(second).any(|other| other.address == it.address);
         for shared in machines(first).filter(is_shared) {
-            let says = format!(
+            let message = format!(
                 "both addresses of the cards lead to {}, so its failure would block both",
-                named(shared)
+                machine_name(shared)
             );
-            findings.add(RUNBOOK, &says);
+            findings.add(RUNBOOK, &message);
         }
     }
     rows
 }
 
-pub(super) fn certificates(look: &Look, findings: &mut Findings) {
-    for address in look.outside.with_certificates() {
+pub(super) fn certificates(snapshot: &Snapshot, findings: &mut Findings) {
+    for address in snapshot.external.with_certificates() {
         for machine in machines(address) {
-            let left = machine
-                .certificate_ends
-                .map(|it| it.saturating_sub(look.now));
-            if let Some(left) = left.filter(|left| *left < CERTIFICATE_SECONDS) {
-                let (site, machine, left) = (&address.site, named(machine), span(left));
-                let says = format!("the certificate of {site} on {machine} expires in {left}");
-                findings.add("TallyAddressCertificateExpiring", &says);
+            let remaining = machine
+                .certificate_expiry
+                .map(|it| it.saturating_sub(snapshot.now));
+            if let Some(remaining) =
+                remaining.filter(|remaining| *remaining < MIN_CERTIFICATE_SECONDS)
+            {
+                let (site, machine, remaining) = (
+                    &address.site,
+                    machine_name(machine),
+                    duration_text(remaining),
+                );
+                let message =
+                    format!("the certificate of {site} on {machine} expires in {remaining}");
+                findings.add("TallyAddressCertificateExpiring", &message);
             }
         }
     }
 }
 
-fn row(name: String, which: &str, address: &AddressLook, findings: &mut Findings) -> Row {
-    let subject = format!("the cards' {which} address, {},", address.site);
+fn row(name: String, ordinal: &str, address: &AddressProbe, findings: &mut Findings) -> Row {
+    let subject = format!("the cards' {ordinal} address, {},", address.site);
     if let Err(cause) = &address.machines {
-        findings.worsen(Effect::SomeCannotOpen);
+        findings.worsen(ChairImpact::SomeCannotOpen);
         findings.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
         return State::Failed
             .badge("Fix the DNS")
@@ -68,10 +75,13 @@ fn row(name: String, which: &str, address: &AddressLook, findings: &mut Findings
             good += 1;
             continue;
         };
-        findings.worsen(Effect::SomeCannotOpen);
+        findings.worsen(ChairImpact::SomeCannotOpen);
         findings.add(
             RUNBOOK,
-            &format!("{subject} does not open on {}: {fault}", named(machine)),
+            &format!(
+                "{subject} does not open on {}: {fault}",
+                machine_name(machine)
+            ),
         );
     }
     match good {
@@ -86,11 +96,11 @@ fn row(name: String, which: &str, address: &AddressLook, findings: &mut Findings
     }
 }
 
-fn machines(address: &AddressLook) -> impl Iterator<Item = &MachineLook> {
+fn machines(address: &AddressProbe) -> impl Iterator<Item = &MachineProbe> {
     address.machines.iter().flatten()
 }
 
-fn named(machine: &MachineLook) -> String {
+fn machine_name(machine: &MachineProbe) -> String {
     let address = machine.address.ip();
     let node = machine.node.as_ref();
     node.map_or_else(|| address.to_string(), |node| format!("{node} ({address})"))

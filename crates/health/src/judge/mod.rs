@@ -10,21 +10,21 @@ mod tests;
 
 use admin::members::health::awaits_init;
 
-use crate::health::{Health, Hour, Problem, Progress, State};
+use crate::health::{ChartData, Health, Problem, Progress, State};
 use crate::history::{History, MINUTES};
-use crate::look::Look;
-use crate::words;
+use crate::snapshot::Snapshot;
+use crate::wording;
 
 /// The problems so far, and the worst effect on chairs.
 #[derive(Debug, Default)]
 struct Findings {
     problems: Vec<Problem>,
-    effect: Effect,
+    impact: ChairImpact,
 }
 
 /// What chairs meet, from the best to the worst.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum Effect {
+enum ChairImpact {
     #[default]
     Receipts,
     Stalled,
@@ -41,95 +41,98 @@ enum Effect {
 }
 
 impl Findings {
-    fn add(&mut self, runbook: &'static str, says: &str) {
-        self.add_about(None, runbook, says);
+    fn add(&mut self, runbook: &'static str, message: &str) {
+        self.add_for_node(None, runbook, message);
     }
 
-    fn add_about(&mut self, node: Option<&str>, runbook: &'static str, says: &str) {
+    fn add_for_node(&mut self, node: Option<&str>, runbook: &'static str, message: &str) {
         self.problems.push(Problem {
-            says: words::sentence(says),
+            says: wording::sentence(message),
             runbook,
             node: node.map(str::to_owned),
         });
     }
 
-    fn worsen(&mut self, effect: Effect) {
-        self.effect = self.effect.max(effect);
+    fn worsen(&mut self, impact: ChairImpact) {
+        self.impact = self.impact.max(impact);
     }
 
-    fn headline(&self, look: &Look) -> (State, &'static str) {
+    fn headline(&self, snapshot: &Snapshot) -> (State, &'static str) {
         let (warning, failed) = (State::Warning, State::Failed);
-        match self.effect {
-            Effect::Receipts if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
-            Effect::Receipts => (
+        match self.impact {
+            ChairImpact::Receipts if self.problems.is_empty() => {
+                (State::Good, "Chairs get receipts")
+            }
+            ChairImpact::Receipts => (
                 warning,
                 "Chairs get receipts, but something needs attention",
             ),
-            Effect::Stalled => (warning, "Chairs can get receipts, but reports have stopped"),
-            Effect::SomeCannotOpen => (
+            ChairImpact::Stalled => (warning, "Chairs can get receipts, but reports have stopped"),
+            ChairImpact::SomeCannotOpen => (
                 warning,
                 "Chairs get receipts, but some need their card's other address",
             ),
-            Effect::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
-            Effect::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
-            Effect::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
-            Effect::Refused => (failed, "Most reports are refused and get no receipt"),
-            Effect::NoPage => (
+            ChairImpact::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
+            ChairImpact::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
+            ChairImpact::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
+            ChairImpact::Refused => (failed, "Most reports are refused and get no receipt"),
+            ChairImpact::NoPage => (
                 failed,
                 "Chairs get no receipts unless they have opened the page before",
             ),
-            Effect::NoReceipts if awaits_init(&look.view) => (
+            ChairImpact::NoReceipts if awaits_init(&snapshot.view) => (
                 failed,
                 "Chairs get no receipts: the cluster has not been started",
             ),
-            Effect::NoReceipts => (failed, "Chairs get no receipts"),
-            Effect::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
-            Effect::ChangedScripts => (
+            ChairImpact::NoReceipts => (failed, "Chairs get no receipts"),
+            ChairImpact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
+            ChairImpact::ChangedScripts => (
                 failed,
                 "Phones get a changed page, which could steal their keys",
             ),
-            Effect::LogLost => (failed, "The log has lost entries that had receipts"),
+            ChairImpact::LogLost => (failed, "The log has lost entries that had receipts"),
         }
     }
 }
 
-pub(crate) fn health(look: &Look, history: &History) -> Health {
+pub(crate) fn health(snapshot: &Snapshot, history: &History) -> Health {
     let findings = &mut Findings::default();
-    let [log, scripts] = services::comparisons(&look.comparisons, findings);
-    let nodes = nodes::judge(look, history, findings);
-    let mut around = addresses::judge(&look.outside, findings);
-    addresses::certificates(look, findings);
+    let [log, scripts] = services::comparisons(&snapshot.comparisons, findings);
+    let nodes = nodes::judge(snapshot, history, findings);
+    let mut around = addresses::judge(&snapshot.external, findings);
+    addresses::certificates(snapshot, findings);
     around.extend([
         scripts,
         log,
-        nodes::path(&look.view),
-        night::refusals(look, findings),
-        services::test_report(look, findings),
-        services::readers(&look.outside, findings),
-        services::backup(&look.outside, findings),
+        nodes::path(&snapshot.view),
+        night::refusals(snapshot, findings),
+        services::test_report(snapshot, findings),
+        services::readers(&snapshot.external, findings),
+        services::backup(&snapshot.external, findings),
     ]);
-    around.extend(services::witnesses(look, findings));
-    night::stall(look, findings);
-    let headquarters = night::headquarters(look, findings);
-    let (state, headline) = findings.headline(look);
+    around.extend(services::witnesses(snapshot, findings));
+    night::stall(snapshot, findings);
+    let headquarters = night::headquarters(snapshot, findings);
+    let (state, headline) = findings.headline(snapshot);
     let zone = history.zone();
-    let ago = |minutes: u64| words::time(look.now.saturating_sub(minutes * 60), &zone, "%-I:%M");
+    let ago =
+        |minutes: u64| wording::time(snapshot.now.saturating_sub(minutes * 60), &zone, "%-I:%M");
     Health {
         state,
         headline: headline.to_owned(),
         problems: std::mem::take(&mut findings.problems),
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
-        time: words::time(look.now, &zone, "%-I:%M:%S %p %Z"),
-        leader: nodes::leader(&look.view),
+        time: wording::time(snapshot.now, &zone, "%-I:%M:%S %p %Z"),
+        leader: nodes::leader(&snapshot.view),
         nodes,
-        progress: look.newest_activity().map(|it| Progress {
+        progress: snapshot.newest_activity().map(|it| Progress {
             reported: it.reported,
             precincts: it.precincts,
         }),
         around,
         headquarters,
-        hour: Hour {
+        charts: ChartData {
             minutes: history.minutes.iter().cloned().collect(),
             labels: [MINUTES, MINUTES / 2].map(ago),
         },

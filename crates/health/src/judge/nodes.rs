@@ -11,17 +11,17 @@ use note::UnixSeconds;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 
-use super::{Effect, Findings};
+use super::{ChairImpact, Findings};
 use crate::health::{Badge, NodeCard, Row, State};
 use crate::history::History;
-use crate::look::{Look, NodeLook};
-use crate::words::{counted, plain_cause, span, time};
+use crate::snapshot::{NodeSnapshot, Snapshot};
+use crate::wording::{counted, duration_text, plain_cause, time};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
 const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
 
 /// Faults that several nodes may have together. Each is then listed once, and blames no node.
-const SHARED: [Cause; 4] = [
+const SHARED_CAUSES: [Cause; 4] = [
     Cause::Uncommitted,
     Cause::AwaitsInit,
     Cause::LogTimeAhead,
@@ -41,42 +41,50 @@ const RUNBOOKS: [(Cause, &str); 9] = [
     (Cause::CertificateExpired, "TallyCertificateExpiring"),
 ];
 
-pub(super) fn judge(look: &Look, history: &History, findings: &mut Findings) -> Vec<NodeCard> {
-    let (view, outage) = (&look.view, Outage::of(&look.view));
+pub(super) fn judge(
+    snapshot: &Snapshot,
+    history: &History,
+    findings: &mut Findings,
+) -> Vec<NodeCard> {
+    let (view, outage) = (&snapshot.view, Outage::detect(&snapshot.view));
     let culprit = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
-        findings.worsen(Effect::NoReceipts);
-        findings.add_about(culprit, outage::RUNBOOK, &outage.to_string());
+        findings.worsen(ChairImpact::NoReceipts);
+        findings.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
     }
     for contradiction in health::contradictions(view) {
         findings.add("TallyRootMismatch", &contradiction);
     }
     if let Some(culprit) = culprit {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
-        return look.nodes.iter().map(|it| in_outage(it, culprit)).collect();
+        return snapshot
+            .nodes
+            .iter()
+            .map(|it| outage_card(it, culprit))
+            .collect();
     }
-    let mut hidden = 0;
+    let mut peer_only = 0;
     let mut cards = Vec::new();
-    for (node, (_, status)) in look.nodes.iter().zip(&view.nodes) {
+    for (node, (_, status)) in snapshot.nodes.iter().zip(&view.nodes) {
         cards.push(match status {
-            Ok(status) => answering(node, status, look, history),
-            Err(_) if works_for_peers(node, look, history) => {
-                hidden += 1;
-                without_public_port(node, findings)
+            Ok(status) => responding_card(node, status, snapshot, history),
+            Err(_) if works_for_peers(node, snapshot, history) => {
+                peer_only += 1;
+                closed_port_card(node, findings)
             }
-            Err(trouble) => silent(node, trouble, look, history, findings),
+            Err(failure) => unreachable_card(node, failure, snapshot, history, findings),
         });
     }
-    own_faults(view, findings);
+    add_node_faults(view, findings);
     for fault in links::faults(view) {
         findings.add("TallyLinkBroken", &fault);
     }
-    reserves(look, findings);
-    majority(view, hidden, findings);
+    add_early_warnings(snapshot, findings);
+    judge_majority(view, peer_only, findings);
     cards
 }
 
-fn in_outage(node: &NodeLook, culprit: &str) -> NodeCard {
+fn outage_card(node: &NodeSnapshot, culprit: &str) -> NodeCard {
     let (badge, line) = if node.name == culprit {
         (
             State::Failed.badge("Stop this node"),
@@ -97,9 +105,9 @@ fn in_outage(node: &NodeLook, culprit: &str) -> NodeCard {
 
 /// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
 pub(super) fn leader(view: &View) -> String {
-    let is_blamed = Outage::of(view).is_some_and(|it| it.node_to_stop().is_some());
+    let is_blamed = Outage::detect(view).is_some_and(|it| it.node_to_stop().is_some());
     match health::named_leader(view) {
-        _ if view.seen().next().is_none() => "It is not known which node leads.".to_owned(),
+        _ if view.responding().next().is_none() => "It is not known which node leads.".to_owned(),
         Some(node) if is_blamed || health::leaderless(view).is_none() => format!("{node} leads."),
         Some(_) | None => "No node leads.".to_owned(),
     }
@@ -108,14 +116,18 @@ pub(super) fn leader(view: &View) -> String {
 /// The result of the nodes' own test. A node that fails it is among the problems already.
 pub(super) fn path(view: &View) -> Row {
     const NAME: &str = "Path of a report";
-    let with = |result: bool| {
+    let nodes_with = |result: bool| {
         // A test may be some seconds old, so it is no proof for a node that has failed since.
-        let nodes = view.seen().filter(|it| it.says.ready || !result);
-        let nodes = nodes.filter(|it| it.says.path_works == Some(result));
-        let names: Vec<&str> = nodes.map(|it| it.says.node.as_str()).collect();
+        let nodes = view.responding().filter(|it| it.status().ready || !result);
+        let nodes = nodes.filter(|it| it.status().path_works == Some(result));
+        let names: Vec<&str> = nodes.map(|it| it.status().node.as_str()).collect();
         names.join(", ")
     };
-    let (failed, untested, passed) = (with(false), health::not_tested(view).join(", "), with(true));
+    let (failed, untested, passed) = (
+        nodes_with(false),
+        health::not_tested(view).join(", "),
+        nodes_with(true),
+    );
     if !failed.is_empty() {
         State::Failed
             .badge("Fails")
@@ -129,8 +141,13 @@ pub(super) fn path(view: &View) -> Row {
     }
 }
 
-fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &History) -> NodeCard {
-    let is_leaderless = health::leaderless(&look.view).is_some();
+fn responding_card(
+    node: &NodeSnapshot,
+    status: &NodeStatus,
+    snapshot: &Snapshot,
+    history: &History,
+) -> NodeCard {
+    let is_leaderless = health::leaderless(&snapshot.view).is_some();
     let has_fault = health::faults_of(status, is_leaderless).next().is_some();
     let badge = match (status.ready, status.role.as_str()) {
         _ if status.draining => State::Warning.badge("Drained"),
@@ -141,7 +158,7 @@ fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &Histor
         (true, _) => State::Good.badge("Follows"),
     };
     let flush = history
-        .heard
+        .last_answers
         .get(&node.name)
         .and_then(|it| it.flush_microseconds);
     let flush = flush.map(|microseconds| microseconds.div_ceil(1_000));
@@ -155,8 +172,8 @@ fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &Histor
     let software = [
         status
             .certificate_expires
-            .map(|ends| match ends.checked_sub(look.now) {
-                Some(left) => format!("Certificate for {}", span(left)),
+            .map(|expiry| match expiry.checked_sub(snapshot.now) {
+                Some(remaining) => format!("Certificate for {}", duration_text(remaining)),
                 None => "Certificate has expired".to_owned(),
             }),
         Some(format!("version {}", status.version)),
@@ -171,28 +188,34 @@ fn answering(node: &NodeLook, status: &NodeStatus, look: &Look, history: &Histor
 }
 
 /// The other nodes answer seconds before a look gives up on a silent one, so they may not have noticed its failure.
-fn has_just_stopped(node: &NodeLook, history: &History) -> bool {
-    let heard = history.heard.get(&node.name);
-    heard.is_some_and(|it| it.silent_looks < 2)
+fn has_just_stopped(node: &NodeSnapshot, history: &History) -> bool {
+    let last_answer = history.last_answers.get(&node.name);
+    last_answer.is_some_and(|it| it.missed_polls < 2)
 }
 
 /// Whether a node that does not answer here still works with the other nodes.
-fn works_for_peers(node: &NodeLook, look: &Look, history: &History) -> bool {
+fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) -> bool {
     if has_just_stopped(node, history) {
         return false;
     }
-    look.view.seen().filter(|it| it.says.ready).any(|seen| {
-        let (says, member) = (seen.says, view::member_named(seen.says, &node.name));
-        let is_heard = |it| says.role == "leader" && view::answers(says, it);
-        member.is_some_and(|it| !it.unreached && (it.ordinal == says.leader || is_heard(it)))
-    })
+    snapshot
+        .view
+        .responding()
+        .filter(|it| it.status().ready)
+        .any(|peer| {
+            let (status, member) = (peer.status(), view::member_named(peer.status(), &node.name));
+            let answers_leader = |it| status.role == "leader" && view::answers(status, it);
+            member.is_some_and(|it| {
+                !it.unreached && (it.ordinal == status.leader || answers_leader(it))
+            })
+        })
 }
 
-fn without_public_port(node: &NodeLook, findings: &mut Findings) -> NodeCard {
+fn closed_port_card(node: &NodeSnapshot, findings: &mut Findings) -> NodeCard {
     let name = node.name.clone();
-    let says =
+    let message =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
-    findings.add_about(Some(&name), "TallyAddressUnreachable", &says);
+    findings.add_for_node(Some(&name), "TallyAddressUnreachable", &message);
     NodeCard {
         name,
         badge: State::Failed.badge("Port unreachable"),
@@ -200,24 +223,24 @@ fn without_public_port(node: &NodeLook, findings: &mut Findings) -> NodeCard {
     }
 }
 
-fn silent(
-    node: &NodeLook,
-    trouble: &Trouble,
-    look: &Look,
+fn unreachable_card(
+    node: &NodeSnapshot,
+    failure: &Trouble,
+    snapshot: &Snapshot,
     history: &History,
     findings: &mut Findings,
 ) -> NodeCard {
-    let (name, heard) = (node.name.clone(), history.heard.get(&node.name));
-    let since = heard.map_or_else(
+    let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
+    let since = last_answer.map_or_else(
         || "does not answer".to_owned(),
         |it| {
             format!(
                 "has not answered for {}",
-                span(look.now.saturating_sub(it.unix_seconds))
+                duration_text(snapshot.now.saturating_sub(it.unix_seconds))
             )
         },
     );
-    let error = trouble.to_string();
+    let error = failure.to_string();
     let cause = match error.to_lowercase() {
         it if it.contains("refused") => {
             "its machine runs, but the node's program has stopped".to_owned()
@@ -226,21 +249,21 @@ fn silent(
         _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
-    findings.add_about(
+    findings.add_for_node(
         Some(&name),
         "TallyNodeDown",
         &format!("{name} {since}: {cause}"),
     );
-    let last = heard.map(|it| {
+    let last = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
         format!(
             "Last heard at {}{role}",
             time(it.unix_seconds, &history.zone(), "%-I:%M %p")
         )
     });
-    let leader = look.view.leader().ok().filter(|it| it.says.ready);
-    let successor = leader.filter(|_| heard.is_some_and(|it| it.was_leader));
-    let successor = successor.map(|it| format!("{} leads now", it.says.node));
+    let leader = snapshot.view.leader().ok().filter(|it| it.status().ready);
+    let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
+    let successor = successor.map(|it| format!("{} leads now", it.status().node));
     let last = last.unwrap_or_else(|| "Not heard since the checks began".to_owned());
     NodeCard {
         name,
@@ -250,31 +273,31 @@ fn silent(
 }
 
 /// The nodes' one list of checks.
-fn own_faults(view: &View, findings: &mut Findings) {
+fn add_node_faults(view: &View, findings: &mut Findings) {
     let is_shared = |cause| {
-        let has = |it: &view::Seen<'_>| faults::find(it.says, &[cause]).is_some();
-        SHARED.contains(&cause) && view.seen().filter(has).count() > 1
+        let has = |it: &view::RespondingNode<'_>| faults::find(it.status(), &[cause]).is_some();
+        SHARED_CAUSES.contains(&cause) && view.responding().filter(has).count() > 1
     };
     let is_leaderless = health::leaderless(view).is_some();
     let mut listed = BTreeSet::new();
-    for says in view.seen().map(|seen| seen.says) {
-        let node = &says.node;
-        if says.draining {
+    for status in view.statuses() {
+        let node = &status.node;
+        if status.draining {
             let drained =
                 format!("{node} takes no reports, because an administrator has drained it");
-            findings.add_about(Some(node), "TallyNodeUnwell", &drained);
+            findings.add_for_node(Some(node), "TallyNodeUnwell", &drained);
         }
-        for fault in health::own_causes(says, is_leaderless) {
+        for fault in health::own_causes(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
             let runbook = RUNBOOKS.iter().find(|(cause, _)| *cause == fault.cause);
             let runbook = runbook.map_or("TallyNodeUnwell", |(_, runbook)| runbook);
             if LEADER_LOST.contains(&fault.cause) {
-                let says =
+                let message =
                     format!("{node} has lost contact with the leader or with the other nodes");
-                findings.add_about(Some(node), "TallyLinkBroken", &says);
+                findings.add_for_node(Some(node), "TallyLinkBroken", &message);
             } else if !is_shared(fault.cause) {
                 let sentence = format!("{node} fails its check \"{check}\": {why}");
-                findings.add_about(Some(node), runbook, &sentence);
+                findings.add_for_node(Some(node), runbook, &sentence);
             } else if listed.insert(fault.cause) {
                 findings.add(runbook, &format!("the check \"{check}\" fails: {why}"));
             }
@@ -283,13 +306,14 @@ fn own_faults(view: &View, findings: &mut Findings) {
 }
 
 /// The checks of `tally doctor` that warn before a node fails.
-fn reserves(look: &Look, findings: &mut Findings) {
+fn add_early_warnings(snapshot: &Snapshot, findings: &mut Findings) {
     let is_listed = |cause| {
-        look.view
-            .seen()
-            .any(|it| faults::find(it.says, &[cause]).is_some())
+        snapshot
+            .view
+            .responding()
+            .any(|it| faults::find(it.status(), &[cause]).is_some())
     };
-    for check in checkup::of(&look.view, UnixSeconds::new(look.now)) {
+    for check in checkup::run(&snapshot.view, UnixSeconds::new(snapshot.now)) {
         let runbook = match (check.check, check.verdict) {
             (_, Verdict::Passed) => continue,
             ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",
@@ -300,41 +324,41 @@ fn reserves(look: &Look, findings: &mut Findings) {
             ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
             _ => continue,
         };
-        findings.add(runbook, &check.says);
+        findings.add(runbook, &check.message());
     }
 }
 
-/// `hidden` nodes do not answer here, but vote and sign.
-fn majority(view: &View, hidden: usize, findings: &mut Findings) {
-    let statuses = || view.seen().map(|seen| seen.says);
+/// `peer_only` nodes do not answer here, but vote and sign.
+fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
+    let statuses = || view.statuses();
     let (all, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
-    let answering = statuses().count();
-    let signing = statuses().filter(|it| !signing::refuses(it)).count() + hidden;
+    let responding = statuses().count();
+    let signing = statuses().filter(|it| !signing::refuses(it)).count() + peer_only;
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
-    if answering == 0 {
-        findings.worsen(Effect::NoAnswer);
+    if responding == 0 {
+        findings.worsen(ChairImpact::NoAnswer);
         findings.add(
             "TallyNoLeader",
             "if the nodes run, the machine that checks them has lost its network",
         );
     } else if !statuses().any(|it| it.ready) {
-        findings.worsen(Effect::NoReceipts);
-        let (runbook, says) = match health::leaderless(view) {
-            Some(_) if answering < needed => (
+        findings.worsen(ChairImpact::NoReceipts);
+        let (runbook, message) = match health::leaderless(view) {
+            Some(_) if responding < needed => (
                 "TallyNoLeader",
                 format!(
                     "a receipt needs {needed} of the {all} nodes, and this page reaches {}",
-                    nodes(answering)
+                    nodes(responding)
                 ),
             ),
             Some(why) => ("TallyNoLeader", why),
             None => ("TallyNoNodeReady", "no node can record reports".to_owned()),
         };
-        findings.add(runbook, &says);
+        findings.add(runbook, &message);
     } else if signing < needed || statuses().any(is_waiting) {
-        findings.worsen(Effect::NoReceipts);
+        findings.worsen(ChairImpact::NoReceipts);
         findings.add(
             "TallyReceiptsPending",
             "reports are recorded, but too few nodes sign their receipts",
@@ -342,9 +366,9 @@ fn majority(view: &View, hidden: usize, findings: &mut Findings) {
     } else {
         let ready = || statuses().filter(|it| it.ready).count();
         let healthy =
-            Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + hidden;
+            Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + peer_only;
         if healthy <= needed && healthy < all {
-            findings.worsen(Effect::NoMargin);
+            findings.worsen(ChairImpact::NoMargin);
             if findings.problems.is_empty() {
                 findings.add("TallyQuorumAtRisk", "a node lags behind the leader");
             }

@@ -1,35 +1,40 @@
 //! Judges the programs around the nodes: the canary, the readers' cache, the backups and the witnesses.
 
-use super::{Effect, Findings};
+use super::{ChairImpact, Findings};
+use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
-use crate::look::{Backup, Comparison, Comparisons, Look, Outside};
-use crate::web::STALE_SECONDS;
-use crate::words::{counted, span};
+use crate::snapshot::{Backup, Comparison, Comparisons, ExternalChecks, Snapshot};
+use crate::wording::{counted, duration_text};
 
 /// A canary is overdue after this many seconds more than its usual pause.
 const CANARY_LATE_SECONDS: u64 = 120;
 /// The limits of `TallyCanaryFailing`, `TallyBackupStale` and `TallyWitnessLagging`.
-const FAILED_TESTS: u64 = 2;
+const MAX_FAILED_TESTS: u64 = 2;
 const BACKUP_SECONDS: u64 = 3_600;
 const WITNESS_SECONDS: u64 = 120;
 
 /// The rows for the log and for the scripts.
 pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2] {
-    let log = ("The log's entries", "TallyLogLost", Effect::LogLost, "Lost");
+    let log = (
+        "The log's entries",
+        "TallyLogLost",
+        ChairImpact::LogLost,
+        "Lost",
+    );
     let scripts = (
         "Pages' scripts",
         "TallyScriptsChanged",
-        Effect::ChangedScripts,
+        ChairImpact::ChangedScripts,
         "Changed",
     );
     let both = [(&all.log, log), (&all.scripts, scripts)];
     both.map(
-        |(comparison, (name, runbook, effect, label))| match comparison {
+        |(comparison, (name, runbook, impact, label))| match comparison {
             None => Badge::NOT_CHECKED.row(name, "no canary checks this"),
             Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
             Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
             Some(Comparison::Differs(sentence)) => {
-                findings.worsen(effect);
+                findings.worsen(impact);
                 findings.add(runbook, sentence);
                 State::Failed.badge(label).row(name, "see above")
             }
@@ -38,24 +43,28 @@ pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2
 }
 
 /// Without a canary in this process, the nodes tell when the log got the last test report.
-pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
+pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     const NAME: &str = "Test report";
     const RUNBOOK: &str = "TallyCanaryFailing";
-    let (age, every, failed) = match look.canary {
-        Some(own) => (
-            own.last_receipt.map(|it| look.now.saturating_sub(it)),
-            own.every_seconds,
-            own.failed,
+    let (age, interval, failed) = match snapshot.canary {
+        Some(canary) => (
+            canary
+                .last_receipt
+                .map(|it| snapshot.now.saturating_sub(it)),
+            canary.every_seconds,
+            canary.failed,
         ),
         None => (
-            look.newest_activity().and_then(|it| it.test_report_seconds),
+            snapshot
+                .newest_activity()
+                .and_then(|it| it.test_report_seconds),
             60,
             0,
         ),
     };
     if failed > 0 {
-        if failed >= FAILED_TESTS {
-            findings.worsen(Effect::TestsFail);
+        if failed >= MAX_FAILED_TESTS {
+            findings.worsen(ChairImpact::TestsFail);
         }
         let failures = counted(failed, "test report");
         findings.add(
@@ -70,43 +79,46 @@ pub(super) fn test_report(look: &Look, findings: &mut Findings) -> Row {
             .row(NAME, format!("{failures} failed"));
     }
     let Some(age) = age else {
-        let says = match (look.canary, look.newest_activity()) {
+        let message = match (snapshot.canary, snapshot.newest_activity()) {
             (Some(_), _) => "the first one is on its way",
             (None, Some(_)) => "no canary has reported",
             (None, None) => "no node has sent its state",
         };
-        return Badge::NOT_CHECKED.row(NAME, says);
+        return Badge::NOT_CHECKED.row(NAME, message);
     };
-    let says = format!("receipt {} ago", span(age));
-    if age > every.saturating_add(CANARY_LATE_SECONDS) {
-        findings.add(RUNBOOK, &format!("the canary got its last {says}"));
-        return State::Warning.badge("Overdue").row(NAME, says);
+    let message = format!("receipt {} ago", duration_text(age));
+    if age > interval.saturating_add(CANARY_LATE_SECONDS) {
+        findings.add(RUNBOOK, &format!("the canary got its last {message}"));
+        return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
-    let has_failed = findings.effect >= Effect::NoReceipts;
+    let has_failed = findings.impact >= ChairImpact::NoReceipts;
     if has_failed {
-        return Badge::NOT_CHECKED.row(NAME, format!("last {says}"));
+        return Badge::NOT_CHECKED.row(NAME, format!("last {message}"));
     }
-    Badge::GOOD.row(NAME, says)
+    Badge::GOOD.row(NAME, message)
 }
 
-pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
+pub(super) fn readers(external: &ExternalChecks, findings: &mut Findings) -> Row {
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
-    let site = &outside.readers;
-    match &outside.results {
+    let site = &external.readers;
+    match &external.results {
         None => Badge::NOT_CHECKED.row(NAME, "no address was given"),
         Some(Ok(age)) if *age <= STALE_SECONDS => {
-            Badge::GOOD.row(NAME, format!("{} old", span(*age)))
+            Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Ok(age)) => {
             findings.add(
                 RUNBOOK,
-                &format!("readers at {site} see results that are {} old", span(*age)),
+                &format!(
+                    "readers at {site} see results that are {} old",
+                    duration_text(*age)
+                ),
             );
             State::Warning
                 .badge("Stale")
-                .row(NAME, format!("{} old", span(*age)))
+                .row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Err(cause)) => {
             findings.add(
@@ -118,19 +130,19 @@ pub(super) fn readers(outside: &Outside, findings: &mut Findings) -> Row {
     }
 }
 
-pub(super) fn backup(outside: &Outside, findings: &mut Findings) -> Row {
+pub(super) fn backup(external: &ExternalChecks, findings: &mut Findings) -> Row {
     const NAME: &str = "Backup";
-    let (says, problem) = match outside.backup {
+    let (message, problem) = match external.backup {
         None => return Badge::NOT_CHECKED.row(NAME, "no folder was given"),
         Some(Backup::Unreadable) => {
             return Badge::NOT_CHECKED.row(NAME, "its folder cannot be read here");
         }
         Some(Backup::AgeSeconds(age)) if age <= BACKUP_SECONDS => {
-            return Badge::GOOD.row(NAME, format!("{} old", span(age)));
+            return Badge::GOOD.row(NAME, format!("{} old", duration_text(age)));
         }
         Some(Backup::AgeSeconds(age)) => (
-            format!("{} old", span(age)),
-            format!("the newest backup is {} old", span(age)),
+            format!("{} old", duration_text(age)),
+            format!("the newest backup is {} old", duration_text(age)),
         ),
         Some(Backup::Missing) => (
             "none".to_owned(),
@@ -138,11 +150,11 @@ pub(super) fn backup(outside: &Outside, findings: &mut Findings) -> Row {
         ),
     };
     findings.add("TallyBackupStale", &problem);
-    State::Warning.badge("Overdue").row(NAME, says)
+    State::Warning.badge("Overdue").row(NAME, message)
 }
 
-pub(super) fn witnesses(look: &Look, findings: &mut Findings) -> Vec<Row> {
-    let leader = look
+pub(super) fn witnesses(snapshot: &Snapshot, findings: &mut Findings) -> Vec<Row> {
+    let leader = snapshot
         .activities()
         .find(|(it, _)| it.ready && it.role == "leader");
     let witnesses = match leader.map(|(_, activity)| activity.witnesses.as_slice()) {
@@ -153,7 +165,7 @@ pub(super) fn witnesses(look: &Look, findings: &mut Findings) -> Vec<Row> {
     let rows = witnesses.iter().map(|witness| {
         let (name, waited) = (
             format!("Witness {}", witness.name),
-            span(witness.waiting_seconds),
+            duration_text(witness.waiting_seconds),
         );
         if witness.conflict {
             findings.add(

@@ -7,8 +7,9 @@ use proto::v1::node_status::Member;
 use proto::v1::{NodeActivity, NodeStatus};
 
 use super::*;
-use crate::look::{
-    AddressLook, Backup, Comparison, Comparisons, MachineLook, NodeLook, Outside, TestReports,
+use crate::snapshot::{
+    AddressProbe, Backup, Comparison, Comparisons, ExternalChecks, MachineProbe, NodeSnapshot,
+    TestReports,
 };
 
 const NOW: u64 = 1_800_000_000;
@@ -36,38 +37,38 @@ fn status(own: u64) -> NodeStatus {
     }
 }
 
-fn address(name: &str, machines: &[u8]) -> AddressLook {
-    let machine = |number: &u8| MachineLook {
+fn address(name: &str, machines: &[u8]) -> AddressProbe {
+    let machine = |number: &u8| MachineProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
-        certificate_ends: Some(NOW + 8 * 86_400),
+        certificate_expiry: Some(NOW + 8 * 86_400),
     };
-    AddressLook {
+    AddressProbe {
         site: name.parse().unwrap(),
         machines: Ok(machines.iter().map(machine).collect()),
     }
 }
 
-fn healthy() -> Look {
+fn healthy() -> Snapshot {
     let activity = NodeActivity {
         precincts: 100,
         last_minute: Some(LastMinute::default()),
         desks: Some(Desks::default()),
         ..NodeActivity::default()
     };
-    let node = |own| NodeLook {
+    let node = |own| NodeSnapshot {
         name: format!("n{own}"),
         activity: Some(activity.clone()),
     };
     let answer = |own| (format!("h:{own}").parse().unwrap(), Ok(status(own)));
-    Look {
+    Snapshot {
         now: NOW,
         view: View {
             nodes: (1..=3).map(answer).collect(),
         },
         nodes: (1..=3).map(node).collect(),
-        outside: Outside {
+        external: ExternalChecks {
             addresses: [
                 Some(address("a.example", &[1, 2])),
                 Some(address("b.example", &[3])),
@@ -82,7 +83,7 @@ fn healthy() -> Look {
     }
 }
 
-impl Look {
+impl Snapshot {
     fn statuses(&mut self) -> impl Iterator<Item = &mut NodeStatus> {
         self.view
             .nodes
@@ -120,7 +121,7 @@ impl Look {
     }
 
     fn hang(&mut self, address: usize) {
-        let address = self.outside.addresses[address].as_mut().unwrap();
+        let address = self.external.addresses[address].as_mut().unwrap();
         for machine in address.machines.iter_mut().flatten() {
             machine.fault = Some("it does not answer in time".to_owned());
         }
@@ -130,19 +131,19 @@ impl Look {
 /// Judges a look with this fault two minutes after a healthy one. `expected` is a part of the headline, the runbook of
 /// the first problem, and a part of its sentence.
 #[track_caller]
-fn check(fault: impl FnOnce(&mut Look), expected: [&str; 3]) -> Health {
-    let (mut history, mut look) = (History::default(), healthy());
-    history.add(&look);
-    look.now += 120;
-    fault(&mut look);
-    history.add(&look);
-    let first = health(&look, &history).to_string();
+fn check(fault: impl FnOnce(&mut Snapshot), expected: [&str; 3]) -> Health {
+    let (mut history, mut snapshot) = (History::default(), healthy());
+    history.add(&snapshot);
+    snapshot.now += 120;
+    fault(&mut snapshot);
+    history.add(&snapshot);
+    let first = health(&snapshot, &history).to_string();
     assert!(
         !first.contains("runs and works"),
         "the others may not know yet: {first}"
     );
-    history.add(&look);
-    let health = health(&look, &history);
+    history.add(&snapshot);
+    let health = health(&snapshot, &history);
     let first = health.problems.first();
     let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.says));
     let [headline, own_runbook, part] = expected;
@@ -161,8 +162,8 @@ const ATTENTION: &str = "something needs attention";
 fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
     let stopped = "n3 has not answered for 2 minutes: its machine runs";
     check(|it| it.kill(2), [NO_MARGIN, "TallyNodeDown", stopped]);
-    let time_out = |it: &mut Look| it.view.nodes[2].1 = Err(Trouble::TimedOut);
-    let freeze = |it: &mut Look| {
+    let time_out = |it: &mut Snapshot| it.view.nodes[2].1 = Err(Trouble::TimedOut);
+    let freeze = |it: &mut Snapshot| {
         it.kill(2);
         time_out(it);
     };
@@ -171,7 +172,7 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
         time_out,
         [ATTENTION, "TallyAddressUnreachable", "n3 runs and works"],
     );
-    let hide_leader = |it: &mut Look| it.view.nodes[0].1 = Err(Trouble::TimedOut);
+    let hide_leader = |it: &mut Snapshot| it.view.nodes[0].1 = Err(Trouble::TimedOut);
     check(
         hide_leader,
         [ATTENTION, "TallyAddressUnreachable", "n1 runs and works"],
@@ -180,32 +181,32 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
 
 #[test]
 fn health_says_no_receipts_without_a_majority_that_records_and_signs() {
-    let alone = |it: &mut Look| {
+    let alone = |it: &mut Snapshot| {
         it.kill(1);
         it.kill(2);
         it.fail(&[0], "leader: no majority: nothing can be recorded");
     };
     check(alone, [NONE, "TallyNodeDown", "n2"]);
-    let unsigned = |it: &mut Look| it.fail(&[1, 2], "cosigning: its root differs");
+    let unsigned = |it: &mut Snapshot| it.fail(&[1, 2], "cosigning: its root differs");
     check(
         unsigned,
         [NONE, "TallyNodeUnwell", "n2 fails its check \"cosigning\""],
     );
-    let stuck = |it: &mut Look| it.fail(&[0, 1, 2], "commits: 2 entries wait");
+    let stuck = |it: &mut Snapshot| it.fail(&[0, 1, 2], "commits: 2 entries wait");
     let health = check(stuck, [NONE, "TallyNodeUnwell", "commits"]);
     assert_eq!(health.problems.len(), 2, "{health}");
 }
 
 #[test]
 fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
-    let wait = |it: &mut Look| {
+    let wait = |it: &mut Snapshot| {
         it.fail(&[1, 2], "cosigning: its root differs");
         it.statuses().for_each(|it| it.waited_ms = Some(41_000));
     };
     let verdict = "No receipt for 41 s. n1 leads and gets no work done. Stop n1.";
     let health = check(wait, [NONE, "TallyReceiptsPending", verdict]);
     assert_eq!((health.problems.len(), &*health.leader), (1, "n1 leads."));
-    let minute = health.hour.minutes.last().unwrap();
+    let minute = health.charts.minutes.last().unwrap();
     assert_eq!(minute.longest_wait_ms, Some(41_000));
     let page = crate::page::health(Some((&health, std::time::Duration::ZERO)));
     assert!(
@@ -216,7 +217,7 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
 
 #[test]
 fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
-    let cut_off = |it: &mut Look| it.fail(&[2], "leader: no majority: nothing can be recorded");
+    let cut_off = |it: &mut Snapshot| it.fail(&[2], "leader: no majority: nothing can be recorded");
     check(
         cut_off,
         [NO_MARGIN, "TallyLinkBroken", "n3 has lost contact"],
@@ -225,9 +226,9 @@ fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
 
 #[test]
 fn health_has_nothing_green_from_nodes_that_do_not_answer() {
-    let dark = |it: &mut Look| {
+    let dark = |it: &mut Snapshot| {
         (0..3).for_each(|place| it.kill(place));
-        it.outside = Outside::default();
+        it.external = ExternalChecks::default();
     };
     let health = check(dark, ["no node answers", "TallyNodeDown", "n1"]);
     assert!(!health.to_string().contains('✓'), "{health}");
@@ -246,7 +247,7 @@ fn health_names_the_machine_that_phones_cannot_reach() {
         |it| (0..2).for_each(|address| it.hang(address)),
         ["opened the page before", unreachable, "first"],
     );
-    let share = |it: &mut Look| it.outside.addresses[1] = Some(address("b.example", &[2]));
+    let share = |it: &mut Snapshot| it.external.addresses[1] = Some(address("b.example", &[2]));
     check(
         share,
         [
@@ -263,7 +264,7 @@ fn health_is_quiet_below_the_limits_of_the_alerts() {
     check(|it| it.refuse(9, 0), QUIET);
     check(|it| it.refuse(40, 40), QUIET);
     check(|it| it.activity().stalled_seconds = 900, QUIET);
-    check(|it| it.outside.results = Some(Ok(30)), QUIET);
+    check(|it| it.external.results = Some(Ok(30)), QUIET);
 }
 
 #[test]
@@ -277,18 +278,18 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
         ["have stopped", "TallyReportsStopped", "100 precincts"],
     );
     check(
-        |it| it.outside.results = Some(Ok(31)),
+        |it| it.external.results = Some(Ok(31)),
         [ATTENTION, "TallyResultsStale", "31 seconds"],
     );
     check(
-        |it| it.outside.backup = Some(Backup::AgeSeconds(7_200)),
+        |it| it.external.backup = Some(Backup::AgeSeconds(7_200)),
         [ATTENTION, "TallyBackupStale", "2 hours"],
     );
     let photographs = Some(Queue {
         waiting: 37,
         oldest_seconds: 1_440,
     });
-    let wait = |it: &mut Look| {
+    let wait = |it: &mut Snapshot| {
         it.activity().desks = Some(Desks {
             photographs,
             ..Desks::default()
@@ -307,12 +308,12 @@ fn health_warns_beyond_the_limits_of_the_alerts() {
 
 #[test]
 fn health_names_a_lost_log_before_all_else() {
-    let mut look = healthy();
-    look.kill(1);
-    look.kill(2);
-    look.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
-    look.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
-    let health = health(&look, &History::default());
+    let mut snapshot = healthy();
+    snapshot.kill(1);
+    snapshot.kill(2);
+    snapshot.comparisons.scripts = Some(Comparison::Differs("a script differs".to_owned()));
+    snapshot.comparisons.log = Some(Comparison::Differs("it is shorter".to_owned()));
+    let health = health(&snapshot, &History::default());
     assert_eq!(
         health.headline,
         "The log has lost entries that had receipts"
@@ -323,14 +324,14 @@ fn health_names_a_lost_log_before_all_else() {
 
 #[test]
 fn health_names_a_certificate_in_its_last_week() {
-    let mut look = healthy();
-    assert!(health(&look, &History::default()).problems.is_empty());
-    let second = look.outside.addresses[1].as_mut().unwrap();
-    second.machines.as_mut().unwrap()[0].certificate_ends = Some(NOW + 3 * 86_400);
-    let problems = health(&look, &History::default()).problems;
+    let mut snapshot = healthy();
+    assert!(health(&snapshot, &History::default()).problems.is_empty());
+    let second = snapshot.external.addresses[1].as_mut().unwrap();
+    second.machines.as_mut().unwrap()[0].certificate_expiry = Some(NOW + 3 * 86_400);
+    let problems = health(&snapshot, &History::default()).problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
     assert_eq!(problems[0].says, expected);
-    look.outside.readers_certificates = look.outside.addresses[1].take();
-    let problems = health(&look, &History::default()).problems;
+    snapshot.external.readers_certificates = snapshot.external.addresses[1].take();
+    let problems = health(&snapshot, &History::default()).problems;
     assert_eq!(problems[0].says, expected);
 }

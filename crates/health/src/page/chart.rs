@@ -4,7 +4,7 @@
 use caucus::with_commas;
 use maud::{Markup, html};
 
-use crate::health::{Hour, Minute};
+use crate::health::{ChartData, Minute};
 use crate::history::MINUTES;
 use crate::text::UNKNOWN;
 
@@ -15,25 +15,25 @@ const BOTTOM: u64 = 116;
 /// A minute's place from the left, and its figure.
 type Point = (u64, u64);
 
-pub(super) fn bars(title: &str, hour: &Hour, figure: fn(&Minute) -> Option<u64>) -> Markup {
-    chart(title, hour, figure, |points, most| {
+pub(super) fn bars(title: &str, charts: &ChartData, figure: fn(&Minute) -> Option<u64>) -> Markup {
+    chart(title, charts, figure, |points, scale_max| {
         html! {
-            @for (place, value) in points {
-                @let y = height(*value, most);
-                rect x=(x(*place, 1)) y=(y) width="1.3%" height=(BOTTOM - y) {}
+            @for (column, value) in points {
+                @let y = height(*value, scale_max);
+                rect x=(x(*column, 1)) y=(y) width="1.3%" height=(BOTTOM - y) {}
             }
         }
     })
 }
 
 /// Minutes without a figure leave a gap.
-pub(super) fn line(title: &str, hour: &Hour, figure: fn(&Minute) -> Option<u64>) -> Markup {
-    chart(title, hour, figure, |points, most| {
+pub(super) fn line(title: &str, charts: &ChartData, figure: fn(&Minute) -> Option<u64>) -> Markup {
+    chart(title, charts, figure, |points, scale_max| {
         html! {
-            @for (place, value) in points { circle cx=(x(*place, 5)) cy=(height(*value, most)) r="2" {} }
+            @for (column, value) in points { circle cx=(x(*column, 5)) cy=(height(*value, scale_max)) r="2" {} }
             @for [(from, before), (to, after)] in points.array_windows() {
                 @if from + 1 == *to {
-                    line.value x1=(x(*from, 5)) y1=(height(*before, most)) x2=(x(*to, 5)) y2=(height(*after, most)) {}
+                    line.value x1=(x(*from, 5)) y1=(height(*before, scale_max)) x2=(x(*to, 5)) y2=(height(*after, scale_max)) {}
                 }
             }
         }
@@ -42,38 +42,38 @@ pub(super) fn line(title: &str, hour: &Hour, figure: fn(&Minute) -> Option<u64>)
 
 fn chart(
     title: &str,
-    hour: &Hour,
+    charts: &ChartData,
     figure: fn(&Minute) -> Option<u64>,
     draw: impl Fn(&[Point], u64) -> Markup,
 ) -> Markup {
-    let now = hour.minutes.last();
-    let place = |minute: &Minute| {
-        let ago = now.map_or(0, |now| now.begins.saturating_sub(minute.begins)) / 60;
+    let now = charts.minutes.last();
+    let column = |minute: &Minute| {
+        let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;
         (MINUTES - 1).saturating_sub(ago)
     };
-    let points = hour
+    let points = charts
         .minutes
         .iter()
-        .filter_map(|it| Some((place(it), figure(it)?)));
+        .filter_map(|it| Some((column(it), figure(it)?)));
     let points: Vec<Point> = points.collect();
     let highest = points.iter().map(|(_, value)| *value).max().unwrap_or(0);
-    let most = round_up(highest);
-    let stops = hour.minutes.iter().filter(|it| !it.stopped.is_empty());
-    let [first, middle] = &hour.labels;
+    let scale_max = round_up(highest);
+    let stops = charts.minutes.iter().filter(|it| !it.stopped.is_empty());
+    let [first, middle] = &charts.labels;
     html! {
         div.title { h2 { (title) } b { (now.and_then(figure).map_or_else(|| UNKNOWN.to_owned(), |it| with_commas(&it))) } }
         svg role="img" aria-label={ (title) ": at most " (highest) " in the last hour" } {
-            @for value in [0, most / 2, most] {
-                @let y = height(value, most);
+            @for value in [0, scale_max / 2, scale_max] {
+                @let y = height(value, scale_max);
                 line x1="0" x2="100%" y1=(y) y2=(y) {}
                 text x="-6" y=(y + 4) text-anchor="end" { (with_commas(&value)) }
             }
-            (draw(&points, most))
-            @for stop in stops.clone() { line.stop x1=(x(place(stop), 5)) x2=(x(place(stop), 5)) y1="4" y2=(BOTTOM) {} }
+            (draw(&points, scale_max))
+            @for stop in stops.clone() { line.stop x1=(x(column(stop), 5)) x2=(x(column(stop), 5)) y1="4" y2=(BOTTOM) {} }
             // Several labels would cover each other.
             @if let Some(stop) = stops.clone().next_back() {
-                @let (anchor, gap) = if place(stop) < MINUTES / 2 { ("start", 4) } else { ("end", -4) };
-                text.stop x=(x(place(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (names(stop)) " stopped answering" }
+                @let (anchor, gap) = if column(stop) < MINUTES / 2 { ("start", 4) } else { ("end", -4) };
+                text.stop x=(x(column(stop), 5)) dx=(gap) y="13" text-anchor=(anchor) { (names(stop)) " stopped answering" }
             }
             @for (x, anchor, label) in [("0", "start", first.as_str()), ("50%", "middle", middle), ("100%", "end", "now")] {
                 text x=(x) y=(BOTTOM + 18) text-anchor=(anchor) { (label) }
@@ -90,13 +90,13 @@ fn names(minute: &Minute) -> String {
 }
 
 /// A place within a minute's column, in tenths of its width.
-fn x(place: u64, tenths: u64) -> String {
-    let hundredths = (place * 10 + tenths) * 1_000 / MINUTES;
+fn x(column: u64, tenths: u64) -> String {
+    let hundredths = (column * 10 + tenths) * 1_000 / MINUTES;
     format!("{}.{:02}%", hundredths / 100, hundredths % 100)
 }
 
-fn height(value: u64, most: u64) -> u64 {
-    BOTTOM.saturating_sub(value.saturating_mul(BOTTOM - TOP).div_ceil(most))
+fn height(value: u64, scale_max: u64) -> u64 {
+    BOTTOM.saturating_sub(value.saturating_mul(BOTTOM - TOP).div_ceil(scale_max))
 }
 
 /// The top of the scale: 10, 20, 50, 100 and so on.

@@ -9,10 +9,10 @@ use caucus::with_commas;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::health::{Badge, Health, NodeCard, Problem, Progress, Row, State};
-use crate::text::{AROUND, HEADQUARTERS, PROGRESS, RECEIPTS, UNKNOWN, WAIT};
+use crate::text::{HEADQUARTERS, PROGRESS, RECEIPTS, SERVICES, UNKNOWN, WAIT};
 
 /// An older look is not shown. A look takes up to ten seconds if names and machines do not answer.
-pub(crate) const CURRENT: Duration = Duration::from_secs(15);
+pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
 
 pub(crate) const STYLE: &str = concat!(
     include_str!("../../../../client/web/src/shared/tokens.css"),
@@ -21,22 +21,22 @@ pub(crate) const STYLE: &str = concat!(
 pub(crate) const SCRIPT: &str = include_str!("health.js");
 
 /// The page for a look of this age, or the page that says that there is no current one.
-pub(crate) fn health(shown: Option<(&Health, Duration)>) -> Markup {
-    let left = shown.map_or(Duration::ZERO, |(_, age)| CURRENT.saturating_sub(age));
+pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
+    let remaining = current.map_or(Duration::ZERO, |(_, age)| MAX_AGE.saturating_sub(age));
     let head = html! {
         script type="module" src="health.js" {}
         noscript { meta http-equiv="refresh" content="10"; }
     };
     let body = html! {
-        div #view data-valid-ms=(left.as_millis()) {
-            @match shown {
-                Some((health, _)) => (known(health)),
+        div #view data-valid-ms=(remaining.as_millis()) {
+            @match current {
+                Some((health, _)) => (health_view(health)),
                 None => (unknown()),
             }
         }
         template #unknown { (unknown()) }
     };
-    let headline = shown.map_or(NOT_KNOWN, |(health, _)| &health.headline);
+    let headline = current.map_or(NOT_KNOWN, |(health, _)| &health.headline);
     document(headline, "", &head, &body)
 }
 
@@ -60,9 +60,9 @@ fn document(title: &str, root: &str, head: &Markup, body: &Markup) -> Markup {
 }
 
 /// The script replaces each element with `data-part` by the one with the same id.
-fn frame(state: State, headline: &str, [place, problems, details]: [Markup; 3]) -> Markup {
+fn frame(state: State, headline: &str, [heading, problems, details]: [Markup; 3]) -> Markup {
     html! {
-        header #place data-part { b { "Tally health" } (place) }
+        header #place data-part { b { "Tally health" } (heading) }
         main {
             section #banner class=(class(state)) {
                 h1 #headline data-part aria-live="polite" { (headline) }
@@ -88,8 +88,8 @@ fn unknown() -> Markup {
     )
 }
 
-fn known(health: &Health) -> Markup {
-    let place = html! {
+fn health_view(health: &Health) -> Markup {
+    let heading = html! {
         span { (health.title) @if health.is_rehearsal { " " mark { "Rehearsal" } } }
         span.time { "Checked at " (health.time) }
     };
@@ -99,11 +99,11 @@ fn known(health: &Health) -> Markup {
         div.columns {
             div {
                 (progress(health.progress))
-                (chart::bars(RECEIPTS, &health.hour, |it| it.receipts))
-                (chart::line(WAIT, &health.hour, |it| it.longest_wait_ms))
+                (chart::bars(RECEIPTS, &health.charts, |it| it.receipts))
+                (chart::line(WAIT, &health.charts, |it| it.longest_wait_ms))
             }
             div {
-                (rows(AROUND, &health.around))
+                (rows(SERVICES, &health.around))
                 (rows(HEADQUARTERS, &health.headquarters))
                 p { a #runbooks href="runbooks/README.md" { "All runbooks" } }
             }
@@ -112,7 +112,7 @@ fn known(health: &Health) -> Markup {
     frame(
         health.state,
         &health.headline,
-        [place, problems(&health.problems), details],
+        [heading, problems(&health.problems), details],
     )
 }
 
@@ -122,10 +122,10 @@ fn problems(problems: &[Problem]) -> Markup {
             p { "No check has found a problem." }
         } @else {
             ul {
-                @for (place, problem) in problems.iter().enumerate() {
+                @for (index, problem) in problems.iter().enumerate() {
                     li {
-                        span #{ "says-" (place) } { (problem.says) }
-                        a #{ "do-" (place) } aria-describedby={ "says-" (place) }
+                        span #{ "says-" (index) } { (problem.says) }
+                        a #{ "do-" (index) } aria-describedby={ "says-" (index) }
                             href=(runbooks::address(problem.runbook, problem.node.as_deref())) { "What to do" }
                     }
                 }

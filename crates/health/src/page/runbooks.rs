@@ -30,9 +30,9 @@ pub(super) fn address(name: &str, node: Option<&str>) -> String {
 
 /// A runbook with the id of `node` in the place of `ID`.
 pub(crate) fn page(name: &str, node: Option<&str>) -> Option<Markup> {
-    let (name, text) = RUNBOOKS.iter().find(|(own, _)| *own == name)?;
+    let (name, text) = RUNBOOKS.iter().find(|(it, _)| *it == name)?;
     let node = node.filter(|node| is_id(node)).unwrap_or("ID");
-    let words = text.split_inclusive(|letter: char| !letter.is_alphanumeric());
+    let words = text.split_inclusive(|c: char| !c.is_alphanumeric());
     let filled = words.map(|word| match word.strip_prefix("ID") {
         Some(end) if !end.contains(char::is_alphanumeric) => format!("{node}{end}"),
         Some(_) | None => word.to_owned(),
@@ -48,7 +48,7 @@ pub(crate) fn page(name: &str, node: Option<&str>) -> Option<Markup> {
 
 /// People paste a runbook's commands, so nothing but an id gets into them.
 fn is_id(text: &str) -> bool {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || letter == '-';
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || c == '-';
     text.starts_with(|first: char| first.is_ascii_alphanumeric()) && text.chars().all(is_plain)
 }
 

@@ -14,7 +14,7 @@ use client_core::clock::{Clock as _, SystemClock, timestamp};
 use note::UnixSeconds;
 use tokio::sync::watch;
 
-use super::inside;
+use super::inventory_json;
 use super::save::save;
 use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::administrator::repeat::{Record, SharedRecord, gauge, repeat};
@@ -22,7 +22,7 @@ use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
-const NAME: (&str, &str) = ("tally-", ".tar");
+const NAME_AFFIXES: (&str, &str) = ("tally-", ".tar");
 
 /// Save the log repeatedly, and keep the newest backups.
 #[derive(Debug, Args)]
@@ -60,57 +60,66 @@ impl Keep {
             Exit::Usage,
             format!("cannot write to `{}`", self.to.display()),
         )?;
-        let mut ours = Vec::new();
-        let save = async || self.once(output, &mut ours).await;
+        let mut saved_names = Vec::new();
+        let save = async || self.save_once(output, &mut saved_names).await;
         let record = SharedRecord::default();
-        let (tell, is_lost) = watch::channel(false);
+        let (sender, is_lost) = watch::channel(false);
         if let Some(pin) = trust::pin(&self.remote.trust)? {
             let memory = LogMemory::new(self.to.clone(), self.remote.network.connect()?, pin);
-            tokio::spawn(memory.watch(move |found| _ = tell.send_replace(found.differs())));
+            tokio::spawn(
+                memory.watch(move |comparison| _ = sender.send_replace(comparison.differs())),
+            );
         }
         if let Some(address) = self.metrics {
             let help =
                 "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
             let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
-            listener::serve(address, record.metrics(move |it| exposed(it) + &lost())).await?;
+            listener::serve(
+                address,
+                record.metrics(move |it| encode_metrics(it) + &lost()),
+            )
+            .await?;
         }
         repeat(output, (self.every, None), &record, save).await
     }
 
-    /// Saves a backup, removes the oldest ones, and returns the number of leaves. `ours` has the names of the backups
+    /// Saves a backup, removes the oldest ones, and returns the number of leaves. `saved_names` has the names of the backups
     /// that this run has saved, in order.
-    async fn once(&self, output: Output, ours: &mut Vec<String>) -> Outcome<u64> {
+    async fn save_once(&self, output: Output, saved_names: &mut Vec<String>) -> Outcome<u64> {
         let name = free_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
         let (inventory, tree) = save(output, &file, &self.remote, &self.reader).await?;
-        ours.push(name);
-        output.result("tally.backup-saved/v1", &inside(&file, &inventory), || {
-            format!("{}: {} leaves", file.display(), inventory.size)
-        })?;
+        saved_names.push(name);
+        output.result(
+            "tally.backup-saved/v1",
+            &inventory_json(&file, &inventory),
+            || format!("{}: {} leaves", file.display(), inventory.size),
+        )?;
         let copies = usize::try_from(self.copies).unwrap_or(usize::MAX);
         let is_covered = |old: &Inventory| {
             old.origin == inventory.origin && tree.root_at(old.size) == Some(old.root)
         };
-        if let Err(error) = remove_oldest(&self.to, copies, is_covered, ours) {
+        if let Err(error) = remove_oldest(&self.to, copies, is_covered, saved_names) {
             warn(&format!("an old backup could not be removed: {error}"));
         }
         Ok(inventory.size.get())
     }
 }
 
-fn name(now: UnixSeconds) -> String {
-    let (begins, ends) = NAME;
+fn backup_name(now: UnixSeconds) -> String {
+    let (prefix, suffix) = NAME_AFFIXES;
     format!(
-        "{begins}{}{ends}",
+        "{prefix}{}{suffix}",
         timestamp(now).strftime("%Y%m%dT%H%M%SZ")
     )
 }
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
 fn free_name(folder: &Path, now: UnixSeconds) -> String {
-    let later = (0..3_600).map(|seconds| name(UnixSeconds::new(now.get().saturating_add(seconds))));
+    let later =
+        (0..3_600).map(|seconds| backup_name(UnixSeconds::new(now.get().saturating_add(seconds))));
     let mut free = later.filter(|name| !folder.join(name).exists());
-    free.next().unwrap_or_else(|| name(now))
+    free.next().unwrap_or_else(|| backup_name(now))
 }
 
 /// Removes the oldest backups that the newest one covers, and keeps `copies`. Any other backup may have the last copy of
@@ -119,15 +128,17 @@ fn remove_oldest(
     folder: &Path,
     copies: usize,
     is_covered: impl Fn(&Inventory) -> bool,
-    ours: &[String],
+    saved_names: &[String],
 ) -> io::Result<()> {
     let names =
         fs::read_dir(folder)?.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    let ranked = names.filter(|name| is_own(name)).filter_map(|name| {
-        let held = read_inventory(&folder.join(&name)).ok()?;
-        let place = ours.iter().position(|own| *own == name);
-        is_covered(&held).then_some((held.size, place, name))
-    });
+    let ranked = names
+        .filter(|name| is_backup_name(name))
+        .filter_map(|name| {
+            let inventory = read_inventory(&folder.join(&name)).ok()?;
+            let index = saved_names.iter().position(|saved| *saved == name);
+            is_covered(&inventory).then_some((inventory.size, index, name))
+        });
     let mut ranked: Vec<_> = ranked.collect();
     ranked.sort_unstable();
     let old = ranked.len().saturating_sub(copies);
@@ -137,14 +148,14 @@ fn remove_oldest(
     Ok(())
 }
 
-fn is_own(name: &str) -> bool {
-    let (begins, ends) = NAME;
+fn is_backup_name(name: &str) -> bool {
+    let (prefix, suffix) = NAME_AFFIXES;
     let time = name
-        .strip_prefix(begins)
-        .and_then(|rest| rest.strip_suffix(ends));
+        .strip_prefix(prefix)
+        .and_then(|rest| rest.strip_suffix(suffix));
     time.is_some_and(|time| {
         time.len() == 16
-            && time.bytes().enumerate().all(|(place, byte)| match place {
+            && time.bytes().enumerate().all(|(index, byte)| match index {
                 8 => byte == b'T',
                 15 => byte == b'Z',
                 _ => byte.is_ascii_digit(),
@@ -152,7 +163,7 @@ fn is_own(name: &str) -> bool {
     })
 }
 
-fn exposed(record: &Record) -> String {
+fn encode_metrics(record: &Record) -> String {
     let since = gauge(
         "tally_backup_failed_since_success",
         "Backups that were not saved since the last that was.",
@@ -201,20 +212,22 @@ mod tests {
     /// left at the end.
     fn kept(copies: usize, saved: &[(u64, u64)]) -> Vec<bool> {
         let folder = tempfile::tempdir().unwrap();
-        let mut ours = Vec::new();
+        let mut saved_names = Vec::new();
         for (time, leaves) in saved {
-            let held = inventory(*leaves, "tally.example/night");
+            let inventory = inventory(*leaves, "tally.example/night");
             let name = free_name(folder.path(), UnixSeconds::new(*time));
-            write(&folder.path().join(&name), &held);
-            ours.push(name);
-            remove_oldest(folder.path(), copies, |_| true, &ours).unwrap();
+            write(&folder.path().join(&name), &inventory);
+            saved_names.push(name);
+            remove_oldest(folder.path(), copies, |_| true, &saved_names).unwrap();
         }
-        let left = ours.iter().map(|name| folder.path().join(name).exists());
+        let left = saved_names
+            .iter()
+            .map(|name| folder.path().join(name).exists());
         left.collect()
     }
 
-    fn write(file: &Path, held: &Inventory) {
-        let archive = archive(&[(INVENTORY.to_owned(), held.text())]).unwrap();
+    fn write(file: &Path, inventory: &Inventory) {
+        let archive = archive(&[(INVENTORY.to_owned(), inventory.text())]).unwrap();
         fs::write(file, archive).unwrap();
     }
 
@@ -241,25 +254,25 @@ mod tests {
     #[test]
     fn other_files_and_backups_of_other_logs_stay() {
         let folder = tempfile::tempdir().unwrap();
-        let held = inventory(3, "tally.example/night");
+        let night = inventory(3, "tally.example/night");
         let others = [
             "night.tar",
             "tally-before-the-close.tar",
             "tally-20281107.tar",
         ];
         for name in others {
-            write(&folder.path().join(name), &held);
+            write(&folder.path().join(name), &night);
         }
-        let rehearsal = name(UnixSeconds::new(100));
+        let rehearsal = backup_name(UnixSeconds::new(100));
         write(
             &folder.path().join(&rehearsal),
             &inventory(900, "tally.example/rehearsal"),
         );
-        let no_backup = name(UnixSeconds::new(200));
+        let no_backup = backup_name(UnixSeconds::new(200));
         fs::write(folder.path().join(&no_backup), "not an archive").unwrap();
-        let newest = name(UnixSeconds::new(300));
-        write(&folder.path().join(&newest), &held);
-        let is_covered = |old: &Inventory| old.origin == held.origin;
+        let newest = backup_name(UnixSeconds::new(300));
+        write(&folder.path().join(&newest), &night);
+        let is_covered = |old: &Inventory| old.origin == night.origin;
         remove_oldest(folder.path(), 1, is_covered, std::slice::from_ref(&newest)).unwrap();
         let all = [rehearsal.as_str(), &no_backup, &newest]
             .into_iter()
@@ -272,17 +285,20 @@ mod tests {
     #[test]
     fn prometheus_sees_when_the_newest_was_saved() {
         let mut record = Record::default();
-        record.note(None, UnixSeconds::new(10));
-        assert!(!exposed(&record).contains("timestamp"));
-        record.note(Some(7), UnixSeconds::new(20));
-        record.note(None, UnixSeconds::new(30));
-        let text = exposed(&record);
+        record.add(None, UnixSeconds::new(10));
+        assert!(!encode_metrics(&record).contains("timestamp"));
+        record.add(Some(7), UnixSeconds::new(20));
+        record.add(None, UnixSeconds::new(30));
+        let text = encode_metrics(&record);
         for line in [
             "tally_backup_failed_since_success 1",
             "tally_backup_last_success_timestamp_seconds 20",
             "tally_backup_leaves 7",
         ] {
-            assert!(text.lines().any(|found| found == line), "{line}: {text}");
+            assert!(
+                text.lines().any(|comparison| comparison == line),
+                "{line}: {text}"
+            );
         }
     }
 }

@@ -8,8 +8,8 @@ use client_core::shell;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::{describe, inside, open, prove};
-use crate::cli::administrator::recover::{CopySummary, HandedIn, open_with};
+use super::{describe, inventory_json, open, verify_unpacked};
+use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};
 
@@ -31,7 +31,7 @@ pub(crate) struct RestoreBackup {
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
     #[command(flatten)]
-    handed_in: HandedIn,
+    evidence: EvidenceFlags,
     #[command(flatten)]
     trust: Trust,
 }
@@ -47,24 +47,24 @@ struct RestoredBackup {
 impl RestoreBackup {
     pub(super) fn run(self, output: Output) -> Outcome {
         self.trust.remark(output);
-        let room = files::Room::at(&self.out)?;
+        let target = files::Room::at(&self.out)?;
         let restored = self.restore(output);
         if restored.is_err() {
             // Files that were not verified must not stay in the folder.
-            room.clear();
+            target.clear();
         }
-        let (inventory, after) = restored?;
+        let (inventory, summary) = restored?;
         let restored = RestoredBackup {
             folder: self.out.display().to_string(),
-            backup: inside(&self.file, &inventory),
-            after,
+            backup: inventory_json(&self.file, &inventory),
+            after: summary,
         };
         output.result("tally.backup-restored/v1", &restored, || {
             format!(
                 "{}\nunpacked into `{}`\n{}\nif a recovery is to continue this copy: `tally recover manifest --from {}`",
                 describe(&inventory),
                 restored.folder,
-                restored.after.words(),
+                restored.after.text(),
                 shell::path(&restored.folder),
             )
         })
@@ -72,9 +72,9 @@ impl RestoreBackup {
 
     fn restore(&self, output: Output) -> Outcome<(Inventory, CopySummary)> {
         let inventory = open(&self.file, Keep::Durably(&self.out))?;
-        prove(&self.file, &inventory, &self.out, &self.trust)?;
-        let (opened, leaves) = open_with(&self.trust, Some(&self.out))?;
-        let after = self.handed_in.list(&leaves, &opened.election, output)?;
-        Ok((inventory, after))
+        verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
+        let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
+        let summary = self.evidence.list(&leaves, &opened.election, output)?;
+        Ok((inventory, summary))
     }
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use admin::members::{View, look_until};
+use admin::members::{View, poll_until};
 use auditor::backup::{Facts, Inventory, WriteError, write};
 use auditor::log::hashes::Hashes;
 use auditor::log::source::Source;
@@ -14,14 +14,14 @@ use note::SignedCheckpoint;
 use proto::v1::NodeStatus;
 use receipt::Election;
 
-use super::{describe, inside};
+use super::{describe, inventory_json};
 use crate::cli::auditor::log::place::InForce;
 use crate::cli::auditor::log::{archive, place};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, warn};
 
 /// A node completes a checkpoint that it has cosigned within a second.
-const CHECKPOINT: Duration = Duration::from_millis(1_500);
+const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(1_500);
 
 /// Save the log of a running cluster in one file.
 #[derive(Debug, Args)]
@@ -49,7 +49,7 @@ pub(crate) struct Save {
 
 impl Save {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let begun = Instant::now();
+        let started_at = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
         let (inventory, _) = save(output, &self.out, &self.remote, &self.reader).await?;
@@ -58,19 +58,19 @@ impl Save {
                 "the backup has all figures, and they are under embargo: give it only to people who may read them",
             );
         }
-        output.say(&format!("in {} ms", begun.elapsed().as_millis()));
-        let lacks = recorded.saturating_sub(inventory.size.get());
-        if lacks > 0 {
+        output.say(&format!("in {} ms", started_at.elapsed().as_millis()));
+        let missing = recorded.saturating_sub(inventory.size.get());
+        if missing > 0 {
             warn(&format!(
-                "the backup lacks the last {lacks} of {recorded} recorded leaves: no node that answers has a checkpoint \
+                "the backup lacks the last {missing} of {recorded} recorded leaves: no node that answers has a checkpoint \
                  with them. If the cluster is lost, collect the chairs' receipts and outboxes for them"
             ));
         }
-        let mut inside = inside(&self.out, &inventory);
-        if let Some(fields) = inside.as_object_mut() {
-            fields.insert("leaves_lacking".to_owned(), lacks.into());
+        let mut json = inventory_json(&self.out, &inventory);
+        if let Some(fields) = json.as_object_mut() {
+            fields.insert("leaves_lacking".to_owned(), missing.into());
         }
-        output.result("tally.backup-saved/v1", &inside, || {
+        output.result("tally.backup-saved/v1", &json, || {
             format!(
                 "{}\nsaved in `{}`; `tally backup verify` proves it without the cluster",
                 describe(&inventory),
@@ -83,17 +83,20 @@ impl Save {
 /// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
 async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
     let connections = remote.network.connect()?;
-    let most = async |size: fn(&NodeStatus) -> u64| {
-        let view = View::of(&connections).await;
-        view.seen().map(|node| size(node.says)).max().unwrap_or(0)
+    let largest = async |size: fn(&NodeStatus) -> u64| {
+        let view = View::fetch(&connections).await;
+        view.responding()
+            .map(|node| size(node.status()))
+            .max()
+            .unwrap_or(0)
     };
-    let recorded = most(|node| node.tree_size).await;
-    let covered = async || {
-        let published = most(|node| node.checkpoint_size).await;
+    let recorded = largest(|node| node.tree_size).await;
+    let is_covered = async || {
+        let published = largest(|node| node.checkpoint_size).await;
         (published >= recorded).then_some(()).ok_or(())
     };
     // If none comes, the backup is saved without these leaves.
-    let _ = look_until(&SystemClock::start(), CHECKPOINT, covered).await;
+    let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
     Ok(recorded)
 }
 
@@ -105,18 +108,18 @@ pub(super) async fn save(
     reader: &ReadKeyFlag,
 ) -> Outcome<(Inventory, Hashes)> {
     if out.exists() {
-        return Err(failure(&WriteError::Exists(out.to_owned())));
+        return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
-    let passing = place::temporary_folder()?;
-    let pin = place::pin(&remote.trust, passing.path())?;
+    let temporary = place::temporary_folder()?;
+    let pin = place::pin(&remote.trust, temporary.path())?;
     let sources = place::sources(output, &[], &remote.network, reader)?;
     let (_, election) = place::bundle(&sources, pin, InForce::ByReceipt).await?;
-    let sources = furthest_first(sources, &election).await;
-    let (kept, _) = archive::fill(passing.path(), &sources, pin, InForce::ByReceipt).await?;
+    let sources = longest_first(sources, &election).await;
+    let (log_copy, _) = archive::fill(temporary.path(), &sources, pin, InForce::ByReceipt).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
-    let (_, election) = auditor::log::packed::open(kept.folder(), Some(pin))
+    let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(pin))
         .or_fail(Exit::Invalid, "the log is not valid")?;
-    let signed = kept
+    let signed = log_copy
         .checkpoint()
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
     let endorsed =
@@ -127,28 +130,28 @@ pub(super) async fn save(
         endorsed: &endorsed,
         taken: SystemClock::start().unix(),
     };
-    let inventory = write(passing.path(), out, &facts).map_err(|error| failure(&error))?;
-    Ok((inventory, kept.tree().clone()))
+    let inventory = write(temporary.path(), out, &facts).map_err(|error| save_failure(&error))?;
+    Ok((inventory, log_copy.tree().clone()))
 }
 
 /// Sorts the sources by the size of their checkpoints, largest first. Among equal sizes the final level comes first.
 /// Sources without a valid checkpoint come last.
-async fn furthest_first(sources: Vec<Source>, election: &Election) -> Vec<Source> {
+async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source> {
     let mut ranked = Vec::with_capacity(sources.len());
     for source in sources {
         let checkpoint = source.checkpoint().await.ok().flatten();
-        let judged = checkpoint.and_then(|bytes| {
+        let rank = checkpoint.and_then(|bytes| {
             let signed = SignedCheckpoint::parse(&bytes).ok()?;
             let endorsed = judge(&signed, election).ok()?;
             Some((signed.checkpoint().size, endorsed.level == Level::Final))
         });
-        ranked.push((judged, source));
+        ranked.push((rank, source));
     }
     ranked.sort_by(|(one, _), (other, _)| other.cmp(one));
     ranked.into_iter().map(|(_, source)| source).collect()
 }
 
-fn failure(error: &WriteError) -> Failure {
+fn save_failure(error: &WriteError) -> Failure {
     let (exit, now) = match error {
         WriteError::Exists(_) => (
             Exit::Usage,

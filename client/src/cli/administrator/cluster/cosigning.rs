@@ -6,7 +6,7 @@ use clap::Args;
 use proto::v1;
 use serde::Serialize;
 
-use crate::cli::administrator::status::ended;
+use crate::cli::administrator::status::exit_for_health;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output};
 
@@ -56,41 +56,41 @@ struct SigningNode {
 impl Cosigning {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let view = View::of(&connections).await;
-        let shown = CosigningSummary::of(&view);
-        output.result("tally.cluster-cosigning/v1", &shown, || shown.words())?;
+        let view = View::fetch(&connections).await;
+        let summary = CosigningSummary::new(&view);
+        output.result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
         let cosign = |node: &SigningNode| node.cosigns == Some(true);
-        Ok(ended(
-            shown.verdict.is_none() && shown.nodes.iter().all(cosign),
+        Ok(exit_for_health(
+            summary.verdict.is_none() && summary.nodes.iter().all(cosign),
             &view,
         ))
     }
 }
 
 impl CosigningSummary {
-    fn of(view: &View) -> Self {
-        let nobody = v1::NodeStatus::default();
+    fn new(view: &View) -> Self {
+        let empty_status = v1::NodeStatus::default();
         let nodes = view.nodes.iter().map(|(address, answer)| {
-            let says = answer.as_ref().unwrap_or(&nobody);
-            let why = signing::not_signing(says);
-            let trouble = answer.as_ref().err().map(ToString::to_string);
+            let status = answer.as_ref().unwrap_or(&empty_status);
+            let why = signing::not_signing(status);
+            let error = answer.as_ref().err().map(ToString::to_string);
             SigningNode {
                 address: address.to_string(),
-                node: says.node.clone(),
-                cosigns: trouble.is_none().then_some(why.is_none()),
+                node: status.node.clone(),
+                cosigns: error.is_none().then_some(why.is_none()),
                 has_stopped: why.is_some_and(|why| why.has_stopped),
-                kind: says.cosigning_stop_kind.clone(),
-                reason: trouble.unwrap_or_else(|| why.map_or("", |why| why.reason).to_owned()),
+                kind: status.cosigning_stop_kind.clone(),
+                reason: error.unwrap_or_else(|| why.map_or("", |why| why.reason).to_owned()),
                 advice: why.map_or("", |why| why.advice).to_owned(),
             }
         });
         Self {
-            verdict: Outage::of(view).map(|outage| outage.to_string()),
+            verdict: Outage::detect(view).map(|outage| outage.to_string()),
             nodes: nodes.collect(),
         }
     }
 
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let lines = self.nodes.iter().map(|node| match node.cosigns {
             Some(true) => format!("{} signs", node.node),
             Some(false) if !node.has_stopped => format!(
@@ -145,7 +145,7 @@ mod tests {
         let answers = [signs, stopped, earlier, fast].map(Ok).into_iter();
         let answers = answers.chain([Err(Trouble::TimedOut)]);
         let nodes = answers.map(|answer| (address.clone(), answer)).collect();
-        let words = CosigningSummary::of(&View { nodes }).words();
+        let text = CosigningSummary::new(&View { nodes }).text();
         let expected = "\
 n1 signs
 n2 has stopped signing: its tree was rewritten
@@ -154,6 +154,6 @@ n3 has stopped signing: another state
 n4 does not sign: signs nothing while its clock leads the others'
   what to do: set its clock (`chronyc tracking`); it then signs again by itself
 127.0.0.1:1 does not respond: ";
-        assert!(words.starts_with(expected), "{words}");
+        assert!(text.starts_with(expected), "{text}");
     }
 }

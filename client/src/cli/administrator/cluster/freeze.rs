@@ -1,6 +1,6 @@
 //! `tally cluster freeze`, `upgrade`, `unfreeze`: control which builds of the node may take part.
 
-use admin::members::builds::Told;
+use admin::members::builds::FreezeResult;
 use clap::Args;
 use receipt::BuildName;
 use serde_json::json;
@@ -38,7 +38,7 @@ Example:
   tally cluster upgrade --to 1.0.1 --key admin-1.key")]
 pub(crate) struct UpgradeCluster {
     /// The new build.
-    #[arg(long, value_name = "BUILD", value_parser = build)]
+    #[arg(long, value_name = "BUILD", value_parser = build_name)]
     to: BuildName,
     #[command(flatten)]
     options: OrderOptions,
@@ -46,8 +46,8 @@ pub(crate) struct UpgradeCluster {
 
 impl Freeze {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
-        let controls = open.controls()?;
+        let session = self.options.open(output)?;
+        let controls = session.controls()?;
         let silent = controls.silent_voters().await?;
         if !silent.is_empty() {
             let names = silent.join(" and ");
@@ -67,19 +67,19 @@ impl Freeze {
 
 impl UpgradeCluster {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
-        print_result(output, &open.controls()?.upgrade(self.to).await?)
+        let session = self.options.open(output)?;
+        print_result(output, &session.controls()?.upgrade(self.to).await?)
     }
 }
 
 /// Allows any build again.
 pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> Outcome {
-    let open = options.open(output)?;
-    print_result(output, &open.controls()?.unfreeze().await?)
+    let session = options.open(output)?;
+    print_result(output, &session.controls()?.unfreeze().await?)
 }
 
-fn print_result(output: Output, told: &Told) -> Outcome {
-    for (node, why) in &told.refused {
+fn print_result(output: Output, result: &FreezeResult) -> Outcome {
+    for (node, why) in &result.refused {
         // The first release does not support freezes.
         let what = if why.code == "malformed" {
             "its version does not support freezes"
@@ -88,19 +88,22 @@ fn print_result(output: Output, told: &Told) -> Outcome {
         };
         warn(&format!("{node} did not save this: {what}"));
     }
-    let builds: Vec<&str> = told.builds.names().collect();
-    let frozen = json!({ "builds": builds, "nodes": told.nodes });
+    let builds: Vec<&str> = result.builds.names().collect();
+    let frozen = json!({ "builds": builds, "nodes": result.nodes });
     output.result("tally.cluster-frozen/v1", &frozen, || {
-        let who = if builds.is_empty() {
+        let allowed = if builds.is_empty() {
             "any build may take part".to_owned()
         } else {
             format!("only build {} may take part", builds.join(" or "))
         };
-        format!("{who}; {} will tell the other nodes", told.nodes.join(", "))
+        format!(
+            "{allowed}; {} will tell the other nodes",
+            result.nodes.join(", ")
+        )
     })
 }
 
-fn build(text: &str) -> Result<BuildName, String> {
+fn build_name(text: &str) -> Result<BuildName, String> {
     BuildName::parse(text)
         .ok_or_else(|| "the name of a build has letters, digits and . _ - + ~".to_owned())
 }

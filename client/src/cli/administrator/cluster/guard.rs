@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::{Controls, View, look_until};
+use admin::members::{Controls, View, poll_until};
 use clap::Args;
 use client_core::clock::SystemClock;
 use client_core::connection::Connections;
@@ -11,7 +11,7 @@ use client_core::connection::Connections;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
 /// How long a node that has just started, or a new leader, may take to count.
-const SETTLING: Duration = Duration::from_secs(3);
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The flag that overrides the check.
 #[derive(Debug, Clone, Copy, Args)]
@@ -31,27 +31,27 @@ impl Guard {
         loss: Loss,
         ids: &[String],
     ) -> Outcome<()> {
-        let look = async || {
+        let poll = async || {
             let Some(voters) = Voters::of(&View::tested(connections).await) else {
                 return Err(None);
             };
             let mut lost = if ids.is_empty() { &voters.healthy } else { ids }.iter();
             match lost.find(|id| voters.is_endangered_by(loss, id)) {
-                Some(id) => Err(Some((id.clone(), voters.words_about(voters_word(output))))),
+                Some(id) => Err(Some((id.clone(), voters.describe_as(voters_noun(output))))),
                 None => Ok(()),
             }
         };
-        let Err(Some((id, voters))) = look_until(&SystemClock::start(), SETTLING, look).await
+        let Err(Some((id, voters))) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await
         else {
             return Ok(());
         };
-        let noun = voters_word(output);
+        let noun = voters_noun(output);
         let what = format!("without {id} the healthy {noun} are no majority");
         if self.force {
             warn(&format!("{what} ({voters})"));
             return Ok(());
         }
-        let now = match loss {
+        let advice = match loss {
             Loss::Replacement => "replace or start the other node first; --force goes on anyway",
             Loss::Stop | Loss::Removal => {
                 "start, resume or fix the other node first; --force goes on, and stops reporting"
@@ -60,7 +60,7 @@ impl Guard {
         Err(
             Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"))
                 .why(voters)
-                .now(now),
+                .now(advice),
         )
     }
 }
@@ -71,22 +71,23 @@ pub(super) async fn confirm_drain(
     controls: &Controls<'_>,
     id: &str,
 ) -> Outcome<()> {
-    let look = async || match Voters::of(&View::tested(controls.connections).await) {
+    let poll = async || match Voters::of(&View::tested(controls.connections).await) {
         Some(voters) if voters.are_majority() => Ok(()),
         voters => Err(voters),
     };
-    let Err(voters) = look_until(&controls.clock, SETTLING, look).await else {
+    let Err(voters) = poll_until(&controls.clock, SETTLE_TIMEOUT, poll).await else {
         return Ok(());
     };
     controls.resume(id).await?;
-    let noun = voters_word(output);
+    let noun = voters_noun(output);
     let what = format!("without {id} the healthy {noun} are no majority; {id} takes part again");
-    let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.words_about(noun));
-    let now = "first fix the faults in `tally status`; --force drains it, and can stop reporting";
-    Err(Failure::new(Exit::Unhealthy, what).why(why).now(now))
+    let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.describe_as(noun));
+    let advice =
+        "first fix the faults in `tally status`; --force drains it, and can stop reporting";
+    Err(Failure::new(Exit::Unhealthy, what).why(why).now(advice))
 }
 
 /// The word for the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.
-pub(super) const fn voters_word(output: Output) -> &'static str {
+pub(super) const fn voters_noun(output: Output) -> &'static str {
     if output.json { "voters" } else { "nodes" }
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
 use admin::members::replace::{ReplaceStep, Replacement, Successor};
-use admin::members::{Controls, Error, View, look_until};
+use admin::members::{Controls, Error, View, poll_until};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use client_core::connection::{Connections, NodeAddress};
@@ -15,7 +15,7 @@ use note::{SignerKey, b64};
 use receipt::Election;
 use serde_json::json;
 
-use super::guard::{Guard, confirm_drain, voters_word};
+use super::guard::{Guard, confirm_drain, voters_noun};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
@@ -24,7 +24,7 @@ use crate::cli::shared::{
 };
 
 /// How long the voters may take to show the effect of an order.
-const SETTLING: Duration = Duration::from_millis(500);
+const SETTLE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The keys that sign an order, and the cluster that gets it.
 #[derive(Debug, Args)]
@@ -103,8 +103,8 @@ pub(crate) struct AddMember {
 
 impl AddMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
-        let token = open.controls()?.add(&self.node).await?;
+        let session = self.options.open(output)?;
+        let token = session.controls()?.add(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
         let added = without_nulls(json!({ "node": self.node, "token": token }));
         output.result("tally.node-added/v1", &added, || match &token {
@@ -136,13 +136,13 @@ pub(crate) struct PromoteMember {
 
 impl PromoteMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
-        let controls = open.controls()?;
+        let session = self.options.open(output)?;
+        let controls = session.controls()?;
         for node in &self.nodes {
             controls.caught_up(node, Duration::from_mins(10)).await?;
         }
         controls.promote(&self.nodes).await?;
-        done(output, &open, "promoted", &self.nodes, "now vote").await
+        print_order_result(output, &session, "promoted", &self.nodes, "now vote").await
     }
 }
 
@@ -167,20 +167,20 @@ pub(super) enum Order {
 
 impl NodeOrder {
     /// Sends the order, and prints what the node did.
-    pub(super) async fn give(self, output: Output, order: Order) -> Outcome {
-        let open = self.options.open(output)?;
-        self.send(output, &open, order, Guard { force: false })
+    pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
+        let session = self.options.open(output)?;
+        self.send(output, &session, order, Guard { force: false })
             .await
     }
 
     async fn send(
         self,
         output: Output,
-        open: &OrderSession,
+        session: &OrderSession,
         order: Order,
         guard: Guard,
     ) -> Outcome {
-        let (controls, node) = (open.controls()?, self.node.as_str());
+        let (controls, node) = (session.controls()?, self.node.as_str());
         let unconfirmed_seconds = match order {
             Order::Remove => controls.remove(node).await.map(|()| None)?,
             Order::Transfer => controls.transfer(node).await.map(|()| None)?,
@@ -198,14 +198,14 @@ impl NodeOrder {
                 "{node} has had no contact to the other nodes for {seconds} s; it accepted the administrators known to it"
             ));
         }
-        let (did, words) = match order {
+        let (action, phrase) = match order {
             Order::Remove => ("removed", "has left"),
             Order::Transfer => ("transferred", "leads"),
             Order::Drain => ("drained", "is drained"),
             Order::Resume => ("resumed", "takes part again"),
             Order::ResumeCosigning => ("cosigning-resumed", "signs again"),
         };
-        done(output, open, did, &[self.node], words).await
+        print_order_result(output, session, action, &[self.node], phrase).await
     }
 }
 
@@ -219,14 +219,14 @@ pub(crate) struct GuardedOrder {
 }
 
 impl GuardedOrder {
-    /// As [`NodeOrder::give`], unless the loss of the node endangers the majority.
-    pub(super) async fn give(self, output: Output, order: Order, loss: Loss) -> Outcome {
-        let open = self.order.options.open(output)?;
+    /// As [`NodeOrder::run`], unless the loss of the node endangers the majority.
+    pub(super) async fn run(self, output: Output, order: Order, loss: Loss) -> Outcome {
+        let session = self.order.options.open(output)?;
         let node = std::slice::from_ref(&self.order.node);
         self.guard
-            .check(output, &open.connections, loss, node)
+            .check(output, &session.connections, loss, node)
             .await?;
-        self.order.send(output, &open, order, self.guard).await
+        self.order.send(output, &session, order, self.guard).await
     }
 }
 
@@ -260,7 +260,7 @@ pub(crate) struct ReplaceMember {
 
 impl ReplaceMember {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
+        let session = self.options.open(output)?;
         let successors = Successor::read_all(&self.successors).or_fail(
             Exit::Usage,
             format!(
@@ -269,10 +269,10 @@ impl ReplaceMember {
             ),
         )?;
         let node = std::slice::from_ref(&self.node);
-        let guarding = self
+        let guard_check = self
             .guard
-            .check(output, &open.connections, Loss::Replacement, node);
-        guarding.await?;
+            .check(output, &session.connections, Loss::Replacement, node);
+        guard_check.await?;
         let replacement = Replacement {
             out: self.node,
             by: self.by,
@@ -281,15 +281,15 @@ impl ReplaceMember {
         };
         let clock = SystemClock::start();
         let mut version = 0;
-        let replacing = open.controls()?;
-        let replacing = replacing.replace(&replacement, &open.keys, |step| {
+        let replacing = session.controls()?;
+        let replacing = replacing.replace(&replacement, &session.keys, |step| {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
             output.say(&describe_step(step, &replacement.out, &replacement.by));
         });
-        let ended = replacing.await;
-        ended.map_err(|error| unfinished(error, &replacement, version))?;
+        let outcome = replacing.await;
+        outcome.map_err(|error| unfinished_failure(error, &replacement, version))?;
         let Replacement { out, by, .. } = replacement;
         let replaced = json!({
             "out": out,
@@ -297,7 +297,7 @@ impl ReplaceMember {
             "manifest_version": version,
             "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
         });
-        let voters = voters_now(output, &open).await;
+        let voters = describe_voters(output, &session).await;
         output.result("tally.node-replaced/v1", &replaced, || {
             format!(
                 "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  stop \
@@ -310,7 +310,11 @@ impl ReplaceMember {
 }
 
 /// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
-fn unfinished(error: Error, Replacement { out, by, .. }: &Replacement, version: u64) -> Failure {
+fn unfinished_failure(
+    error: Error,
+    Replacement { out, by, .. }: &Replacement,
+    version: u64,
+) -> Failure {
     if version == 0 {
         return error.into();
     }
@@ -382,45 +386,45 @@ impl ActivateSuccessor {
 }
 
 /// Prints what the nodes did, and the state of the voters.
-async fn done(
+async fn print_order_result(
     output: Output,
-    open: &OrderSession,
-    did: &str,
+    session: &OrderSession,
+    action: &str,
     nodes: &[String],
-    words: &str,
+    phrase: &str,
 ) -> Outcome {
-    let voters = voters_now(output, open).await;
-    let done = json!({ "did": did, "nodes": nodes, "voters": voters });
-    output.result("tally.cluster-order/v1", &done, || {
-        format!("{} {words}\n  {voters}", nodes.join(", "))
+    let voters = describe_voters(output, session).await;
+    let json = json!({ "did": action, "nodes": nodes, "voters": voters });
+    output.result("tally.cluster-order/v1", &json, || {
+        format!("{} {phrase}\n  {voters}", nodes.join(", "))
     })
 }
 
-async fn voters_now(output: Output, open: &OrderSession) -> String {
+async fn describe_voters(output: Output, session: &OrderSession) -> String {
     // A new leader takes a moment to hear from the others.
-    let look = async || {
-        let voters = Voters::of(&View::of(&open.connections).await);
+    let poll = async || {
+        let voters = Voters::of(&View::fetch(&session.connections).await);
         match voters {
             Some(voters) if voters.others.is_empty() => Ok(voters),
             unsettled => Err(unsettled),
         }
     };
-    let voters = look_until(&SystemClock::start(), SETTLING, look).await;
+    let voters = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await;
     let voters = voters.map_or_else(|unsettled| unsettled, Some);
     voters.map_or_else(
         || "no node leads".to_owned(),
-        |it| it.words_about(voters_word(output)),
+        |it| it.describe_as(voters_noun(output)),
     )
 }
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
-        let (exit, now) = advice(&error);
+        let (exit, remedy) = advice(&error);
         let failure = Failure::new(exit, "the cluster did not do this").because(&error);
-        if now.is_empty() {
+        if remedy.is_empty() {
             return failure;
         }
-        failure.now(now)
+        failure.now(remedy)
     }
 }
 

@@ -104,16 +104,14 @@ impl ClusterCommand {
             ClusterCommand::Status(status) => status.run(output).await,
             ClusterCommand::Add(add) => add.run(output).await,
             ClusterCommand::Promote(promote) => promote.run(output).await,
-            ClusterCommand::Remove(node) => node.give(output, Order::Remove, Loss::Removal).await,
+            ClusterCommand::Remove(node) => node.run(output, Order::Remove, Loss::Removal).await,
             ClusterCommand::Replace(replace) => replace.run(output).await,
             ClusterCommand::Succeed(succeed) => succeed.run(output).await,
-            ClusterCommand::Transfer(node) => node.give(output, Order::Transfer).await,
-            ClusterCommand::Drain(node) => node.give(output, Order::Drain, Loss::Stop).await,
-            ClusterCommand::Resume(node) => node.give(output, Order::Resume).await,
+            ClusterCommand::Transfer(node) => node.run(output, Order::Transfer).await,
+            ClusterCommand::Drain(node) => node.run(output, Order::Drain, Loss::Stop).await,
+            ClusterCommand::Resume(node) => node.run(output, Order::Resume).await,
             ClusterCommand::Cosigning(cosigning) => cosigning.run(output).await,
-            ClusterCommand::ResumeCosigning(node) => {
-                node.give(output, Order::ResumeCosigning).await
-            }
+            ClusterCommand::ResumeCosigning(node) => node.run(output, Order::ResumeCosigning).await,
             ClusterCommand::Restart(restart) => restart.run(output).await,
             ClusterCommand::Freeze(freeze) => freeze.run(output).await,
             ClusterCommand::Upgrade(upgrade) => upgrade.run(output).await,

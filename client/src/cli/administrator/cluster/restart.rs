@@ -46,17 +46,17 @@ pub(crate) struct Restart {
 
 impl Restart {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let open = self.options.open(output)?;
-        let guarding = self
+        let session = self.options.open(output)?;
+        let guard_check = self
             .guard
-            .check(output, &open.connections, Loss::Stop, &self.only);
-        guarding.await?;
+            .check(output, &session.connections, Loss::Stop, &self.only);
+        guard_check.await?;
         let others = if self.guard.force {
             OtherNodes::Ignored
         } else {
             OtherNodes::Healthy
         };
-        let view = View::tested(&open.connections).await;
+        let view = View::tested(&session.connections).await;
         let problems = Voters::of(&view)
             .map(|it| it.problems())
             .unwrap_or_default();
@@ -71,7 +71,7 @@ impl Restart {
         }
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
-        let controls = open.controls()?;
+        let controls = session.controls()?;
         let restarting = controls.restart_with(&plan, others, |step| {
             output.say(&describe_step(step));
             if let RestartStep::Well {

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use admin::members::{View, health, links, view};
+use admin::members::view::{self, RespondingNode};
+use admin::members::{View, health, links};
 use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
 
-use crate::cli::administrator::status::ended;
+use crate::cli::administrator::status::exit_for_health;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, table};
 
@@ -66,42 +67,48 @@ struct Member {
     #[serde(skip_serializing_if = "Option::is_none")]
     answered_ms_ago: Option<u64>,
     #[serde(flatten)]
-    says: NodeStatus,
+    status: NodeStatus,
 }
 
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
-        let shown = ClusterSummary::of(&view);
-        output.result("tally.cluster-status/v1", &shown, || shown.words())?;
-        Ok(ended(shown.well, &view))
+        let summary = ClusterSummary::new(&view);
+        output.result("tally.cluster-status/v1", &summary, || summary.text())?;
+        Ok(exit_for_health(summary.well, &view))
     }
 }
 
 impl Member {
-    fn of(address: &str, mut says: NodeStatus, leader: Option<&NodeStatus>) -> Member {
-        let known = leader.and_then(|leader| Some((leader, view::member(leader, says.ordinal)?)));
-        let member = known.map(|(_, member)| member);
-        if says.role == "uninitialized" {
-            "waiting".clone_into(&mut says.role);
+    fn new(address: &str, mut status: NodeStatus, leader: Option<&NodeStatus>) -> Member {
+        let membership =
+            leader.and_then(|leader| Some((leader, view::member(leader, status.ordinal)?)));
+        let member = membership.map(|(_, member)| member);
+        if status.role == "uninitialized" {
+            "waiting".clone_into(&mut status.role);
         }
-        let warnings = std::mem::take(&mut says.warnings);
-        says.problems.extend(warnings);
+        let warnings = std::mem::take(&mut status.warnings);
+        status.problems.extend(warnings);
         Member {
             address: address.to_owned(),
             line: member.map_or_else(String::new, |member| member.line.clone()),
             votes: member.is_some_and(|member| member.voter),
             matched_index: member.and_then(|member| member.matched_index),
-            behind: known.and_then(|(leader, member)| view::behind(leader, member)),
+            behind: membership.and_then(|(leader, member)| view::behind(leader, member)),
             answered_ms_ago: member.and_then(|member| member.answered_ms_ago),
-            says,
+            status,
         }
     }
     /// The node's row in the table.
     fn row(&self) -> [String; 9] {
-        let says = &self.says;
-        let state = match (says.draining, says.ready, says.role.as_str(), self.votes) {
+        let status = &self.status;
+        let state = match (
+            status.draining,
+            status.ready,
+            status.role.as_str(),
+            self.votes,
+        ) {
             (true, ..) => "drained",
             (false, true, ..) => "ready",
             // The members list it as a voter, but it has no log: it has lost its data directory.
@@ -109,20 +116,20 @@ impl Member {
             (false, false, "waiting", false) => "to be added",
             (false, false, ..) => "not ready",
         };
-        let role = match says.role.as_str() {
+        let role = match status.role.as_str() {
             "silent" => "not responding",
             role => role,
         };
         let line = Some(self.line.as_str()).filter(|line| !line.is_empty());
         let behind = self.behind.map(|behind| behind.to_string());
         [
-            says.node.clone(),
+            status.node.clone(),
             self.address.clone(),
             line.unwrap_or("-").to_owned(),
             role.to_owned(),
-            says.term.to_string(),
-            says.last_log_index.to_string(),
-            says.applied_index.to_string(),
+            status.term.to_string(),
+            status.last_log_index.to_string(),
+            status.applied_index.to_string(),
             behind.unwrap_or_else(|| "?".to_owned()),
             state.to_owned(),
         ]
@@ -130,7 +137,7 @@ impl Member {
 }
 
 /// The status of a member without a known address or without an answer. Only the leader reports it.
-fn silent(member: &v1::node_status::Member) -> NodeStatus {
+fn silent_status(member: &v1::node_status::Member) -> NodeStatus {
     NodeStatus {
         node: member.name.clone(),
         ordinal: member.ordinal,
@@ -141,47 +148,50 @@ fn silent(member: &v1::node_status::Member) -> NodeStatus {
 }
 
 impl ClusterSummary {
-    fn of(view: &View) -> ClusterSummary {
+    fn new(view: &View) -> ClusterSummary {
         // If the leader does not answer, a follower knows the members too.
         let silent_leader = health::silent_leader(view);
-        let follower = silent_leader.and_then(|_| view.seen().find(|seen| seen.says.ready));
-        let leader = view.leader().ok().or(follower).map(|seen| seen.says);
-        let seen = view.seen();
-        let mut members: Vec<Member> = seen
-            .map(|seen| Member::of(seen.address.as_str(), seen.says.clone(), leader))
+        let follower =
+            silent_leader.and_then(|_| view.responding().find(|node| node.status().ready));
+        let leader = view.leader().ok().or(follower).map(RespondingNode::status);
+        let nodes = view.responding();
+        let mut members: Vec<Member> = nodes
+            .map(|node| Member::new(node.address.as_str(), node.status().clone(), leader))
             .collect();
-        members.sort_by_key(|member| member.says.ordinal);
-        let found: BTreeSet<u64> = members.iter().map(|member| member.says.ordinal).collect();
+        members.sort_by_key(|member| member.status.ordinal);
+        let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
         let others = leader.iter().flat_map(|leader| &leader.members);
-        let others = others.filter(|other| !found.contains(&other.ordinal));
-        members.extend(others.map(|other| Member::of(&other.api_address, silent(other), leader)));
+        let others = others.filter(|other| !ordinals.contains(&other.ordinal));
+        members.extend(
+            others.map(|other| Member::new(&other.api_address, silent_status(other), leader)),
+        );
         let problems = problems(view, &members);
         let voters = members.iter().filter(|member| member.votes);
-        let nobody = NodeStatus::default();
-        let says = leader.unwrap_or(&nobody);
+        let empty_status = NodeStatus::default();
+        let status = leader.unwrap_or(&empty_status);
         ClusterSummary {
             well: problems.is_empty(),
             // A node without a majority is not the leader, even if it still reports that role.
             leader: leader
                 .filter(|leader| health::has_leader(leader))
                 .map(|leader| silent_leader.unwrap_or(&leader.node).to_owned()),
-            term: says.term,
-            manifest_version: says.manifest_version,
-            membership_index: says.membership_index,
-            joint: says.joint,
-            allowed_builds: says.allowed_builds.clone(),
+            term: status.term,
+            manifest_version: status.manifest_version,
+            membership_index: status.membership_index,
+            joint: status.joint,
+            allowed_builds: status.allowed_builds.clone(),
             rules: Rules {
-                level: says.rule_level,
-                known: says.known_rule_level,
-                way_back_seconds: says.way_back_seconds,
+                level: status.rule_level,
+                known: status.known_rule_level,
+                way_back_seconds: status.way_back_seconds,
             },
-            voters: voters.map(|member| member.says.node.clone()).collect(),
+            voters: voters.map(|member| member.status.node.clone()).collect(),
             problems,
             members,
         }
     }
 
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let header = [
             "node", "address", "line", "role", "term", "log", "applied", "behind", "state",
         ];
@@ -198,7 +208,7 @@ impl ClusterSummary {
             }
         ));
         lines.push(self.builds());
-        lines.extend(self.rules.words());
+        lines.extend(self.rules.text());
         lines.extend(self.problems.iter().map(|problem| format!("! {problem}")));
         lines.join("\n")
     }
@@ -208,7 +218,7 @@ impl ClusterSummary {
         let versions = self
             .members
             .iter()
-            .map(|member| member.says.version.as_str());
+            .map(|member| member.status.version.as_str());
         let running: BTreeSet<&str> = versions.filter(|version| !version.is_empty()).collect();
         let running: Vec<&str> = running.into_iter().collect();
         let allowed = if self.allowed_builds.is_empty() {
@@ -222,7 +232,7 @@ impl ClusterSummary {
 
 impl Rules {
     /// Whether the previous release can be installed again. Leaders of releases without rule levels do not report it.
-    fn words(&self) -> Option<String> {
+    fn text(&self) -> Option<String> {
         let Rules { level, known, .. } = self;
         if *known == 0 {
             return None;
@@ -248,24 +258,24 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
     let leaderless = health::leaderless(view);
     let mut problems = health::headlines(view);
     problems.extend(health::silent(view));
-    let level = view.seen().map(|seen| seen.says.rule_level).max();
-    for says in view.seen().map(|seen| seen.says) {
-        let node = &says.node;
-        if level > Some(says.known_rule_level) && says.admitted {
+    let level = view.statuses().map(|it| it.rule_level).max();
+    for status in view.statuses() {
+        let node = &status.node;
+        if level > Some(status.known_rule_level) && status.admitted {
             problems.push(format!(
                 "{node}: its release applies older rules than the others: install the same release"
             ));
         }
         // Nodes without a vote may still be behind, so their problems are not listed.
-        if view::member(says, says.ordinal).is_some_and(|member| member.voter) {
-            let own = health::of_node(says, leaderless.is_some()).into_iter();
-            problems.extend(own.map(|one| format!("{node}: {one}")));
+        if view::member(status, status.ordinal).is_some_and(|member| member.voter) {
+            let faults = health::of_node(status, leaderless.is_some()).into_iter();
+            problems.extend(faults.map(|fault| format!("{node}: {fault}")));
         }
     }
     problems.extend(links::connection_faults(view));
     let voters = members.iter().filter(|member| member.votes);
     let Ok(leader) = view.leader() else {
-        if leaderless.is_none() && view.seen().next().is_some() {
+        if leaderless.is_none() && view.responding().next().is_some() {
             let is_unknown = health::silent_leader(view).is_none();
             problems.extend(is_unknown.then(|| "the leader's address was not given".to_owned()));
             problems.extend(health::leads_silently(view));
@@ -276,7 +286,7 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
         let mut addresses = view.nodes.iter();
         addresses.any(|(address, _)| links::name_at(view, address) == Some(node))
     };
-    for NodeStatus { node, role, .. } in voters.map(|member| &member.says) {
+    for NodeStatus { node, role, .. } in voters.map(|member| &member.status) {
         match role.as_str() {
             "silent" if !is_named(node) => problems.push(format!("{node} does not respond")),
             "waiting" => problems.push(format!(
@@ -285,13 +295,17 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
             _ => {}
         }
     }
-    let named = |member: &&Member| member.line == "node";
-    if leader.says.joint || members.iter().any(|member| member.votes != named(&member)) {
-        let nodes = members.iter().filter(named);
-        let nodes: Vec<&str> = nodes.map(|member| member.says.node.as_str()).collect();
+    let in_manifest = |member: &&Member| member.line == "node";
+    if leader.status().joint
+        || members
+            .iter()
+            .any(|member| member.votes != in_manifest(&member))
+    {
+        let nodes = members.iter().filter(in_manifest);
+        let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
         problems.push(format!(
             "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",
-            leader.says.manifest_version,
+            leader.status().manifest_version,
             nodes.join(", ")
         ));
     }
@@ -308,7 +322,7 @@ mod tests {
         NodeAddress::parse("127.0.0.1:1").unwrap()
     }
 
-    fn says(ordinal: u64, role: &str) -> NodeStatus {
+    fn status(ordinal: u64, role: &str) -> NodeStatus {
         let member = |ordinal: u64| v1::node_status::Member {
             ordinal,
             name: format!("n{ordinal}"),
@@ -333,40 +347,47 @@ mod tests {
         let spare = NodeStatus {
             members: Vec::new(),
             ready: false,
-            ..says(4, "uninitialized")
+            ..status(4, "uninitialized")
         };
         let mut nodes = vec![
-            (address(), Ok(says(1, "leader"))),
-            (address(), Ok(says(2, "follower"))),
-            (address(), Ok(says(3, "follower"))),
+            (address(), Ok(status(1, "leader"))),
+            (address(), Ok(status(2, "follower"))),
+            (address(), Ok(status(3, "follower"))),
             (address(), Ok(spare)),
         ];
-        let shown = ClusterSummary::of(&View {
+        let summary = ClusterSummary::new(&View {
             nodes: nodes.clone(),
         });
-        assert!(shown.well, "{:?}", shown.problems);
-        assert_eq!(shown.members[1].behind, Some(1));
-        assert_eq!(shown.members[3].says.role, "waiting");
+        assert!(summary.well, "{:?}", summary.problems);
+        assert_eq!(summary.members[1].behind, Some(1));
+        assert_eq!(summary.members[3].status.role, "waiting");
         let emptied = NodeStatus {
             members: Vec::new(),
             ready: false,
-            ..says(3, "uninitialized")
+            ..status(3, "uninitialized")
         };
         nodes[2].1 = Ok(emptied);
-        let shown = ClusterSummary::of(&View {
+        let summary = ClusterSummary::new(&View {
             nodes: nodes.clone(),
         });
-        assert!(shown.words().contains("to be replaced"));
+        assert!(summary.text().contains("to be replaced"));
         let advice = "`tally cluster replace n3 --by SPARE`";
-        assert!(shown.problems[0].contains(advice), "{:?}", shown.problems);
+        assert!(
+            summary.problems[0].contains(advice),
+            "{:?}",
+            summary.problems
+        );
         nodes[2].1 = Err(Trouble::TimedOut);
-        let shown = ClusterSummary::of(&View { nodes });
-        assert!(!shown.well);
-        let silent = shown
+        let summary = ClusterSummary::new(&View { nodes });
+        assert!(!summary.well);
+        let silent_status = summary
             .members
             .iter()
-            .find(|one| one.says.node == "n3")
+            .find(|fault| fault.status.node == "n3")
             .unwrap();
-        assert_eq!((silent.says.role.as_str(), silent.votes), ("silent", true));
+        assert_eq!(
+            (silent_status.status.role.as_str(), silent_status.votes),
+            ("silent", true)
+        );
     }
 }

@@ -50,7 +50,7 @@ impl AlertFlags {
     }
 
     pub(super) async fn check(&self, prometheus: &Server, node: &NodeStatus) -> Check {
-        let mut check = self.follow(prometheus, node).await.unwrap_or_else(|cause| {
+        let mut check = self.check_path(prometheus, node).await.unwrap_or_else(|cause| {
             let remedy =
                 "start it as docs/monitoring.md says, or correct --prometheus and --alertmanager";
             Check::not_checked(Topic::Alerts, cause, remedy)
@@ -62,7 +62,7 @@ impl AlertFlags {
     }
 
     /// Follows an alert's path, and stops at the first gap.
-    async fn follow(&self, prometheus: &Server, node: &NodeStatus) -> Result<Check, String> {
+    async fn check_path(&self, prometheus: &Server, node: &NodeStatus) -> Result<Check, String> {
         if let Some(gap) = prometheus_gap(prometheus, node).await? {
             return Ok(gap);
         }
@@ -75,7 +75,7 @@ impl AlertFlags {
         let now = SystemClock::start().unix().get();
         let sender = self.alert_sender.as_deref();
         if !self.test_alert {
-            return Ok(confirmation(&self.alert_codes, &node.genesis, sender, now));
+            return Ok(check_codes(&self.alert_codes, &node.genesis, sender, now));
         }
         alertmanager
             .post("api/v2/alerts", &test_alert(node, sender, now))
@@ -89,18 +89,18 @@ impl AlertFlags {
     }
 }
 
-fn not_set_up(says: &str) -> Check {
+fn not_set_up(message: &str) -> Check {
     let remedy = "set it up as docs/monitoring.md says; after a start, wait two minutes";
-    Check::missing(Topic::Alerts, says, remedy)
+    Check::missing(Topic::Alerts, message, remedy)
 }
 
 async fn prometheus_gap(prometheus: &Server, node: &NodeStatus) -> Result<Option<Check>, String> {
     let voters = node.members.iter().filter(|member| member.voter).count();
     let watched = watched_nodes(prometheus, node).await?;
     if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
-        let says = format!("Prometheus reads {watched} of this election's {voters} nodes");
+        let message = format!("Prometheus reads {watched} of this election's {voters} nodes");
         let remedy = "start every node, and list each in /etc/prometheus/tally/nodes.yml";
-        return Ok(Some(Check::missing(Topic::Alerts, says, remedy)));
+        return Ok(Some(Check::missing(Topic::Alerts, message, remedy)));
     }
     // Other sets of rules have a `Watchdog` too.
     let rules = prometheus
@@ -165,12 +165,15 @@ impl Silence {
 }
 
 fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
-    let (code, from) = (code(&node.genesis, sender, now / HOUR), from(sender));
+    let (code, sender_suffix) = (
+        code(&node.genesis, sender, now / HOUR),
+        sender_suffix(sender),
+    );
     json!([{
         // With the same labels Alertmanager would not send a second test.
         "labels": { "alertname": "TallyTestAlert", "severity": "page", "sent": now.to_string() },
         "annotations": {
-            "summary": format!("A test of the alerts of {}{from}. The code is {code}.", node.election),
+            "summary": format!("A test of the alerts of {}{sender_suffix}. The code is {code}.", node.election),
             "description": "Nothing is wrong. Give the code to the person who checks that the election is ready.",
         },
         "startsAt": timestamp(UnixSeconds::new(now)).to_string(),
@@ -178,26 +181,26 @@ fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
     }])
 }
 
-fn from(sender: Option<&str>) -> String {
+fn sender_suffix(sender: Option<&str>) -> String {
     sender.map_or_else(String::new, |name| format!(" from {name}"))
 }
 
-fn confirmation(given: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) -> Check {
+fn check_codes(codes: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) -> Check {
     let mut hours = (0..CODE_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
-    if hours.any(|hour| given.contains(&code(genesis, sender, hour))) {
+    if hours.any(|hour| codes.contains(&code(genesis, sender, hour))) {
         return Check::proven(
             Topic::Alerts,
             "alerts reach Alertmanager, and a person has read back a test alert of the last day",
             "that the receivers `desk` and `dead-mans-switch` work",
         );
     }
-    let from = from(sender);
-    let says = match given {
+    let sender_suffix = sender_suffix(sender);
+    let message = match codes {
         [] => "alerts reach Alertmanager, but no code of a test alert was given".to_owned(),
-        [code] => format!("{code} is not the code of a test alert of the last day{from}"),
-        [..] => format!("none of the codes is that of a test alert of the last day{from}"),
+        [code] => format!("{code} is not the code of a test alert of the last day{sender_suffix}"),
+        [..] => format!("none of the codes is that of a test alert of the last day{sender_suffix}"),
     };
-    Check::not_checked(Topic::Alerts, says, SEND_TEST)
+    Check::not_checked(Topic::Alerts, message, SEND_TEST)
 }
 
 /// Six digits that follow from the election, the sender and the hour, so that nothing is stored between two runs. They
@@ -218,7 +221,7 @@ mod tests {
     #[test]
     fn confirmation_takes_a_code_of_this_election_for_a_day() {
         let sent = [code(b"live", None, 100)];
-        let state = |given, genesis, hour| confirmation(given, genesis, None, hour * HOUR).state;
+        let state = |codes, genesis, hour| check_codes(codes, genesis, None, hour * HOUR).state;
         assert_eq!(state(&sent, b"live", 123), State::Proven);
         assert_eq!(state(&sent, b"live", 124), State::NotChecked);
         assert_eq!(state(&sent, b"test", 100), State::NotChecked);
@@ -228,7 +231,7 @@ mod tests {
     #[test]
     fn confirmation_takes_no_code_of_another_sender() {
         let [n2, n3] = ["n2", "n3"].map(|sender| code(b"live", Some(sender), 100));
-        let state = |given: &[u32]| confirmation(given, b"live", Some("n2"), 100 * HOUR).state;
+        let state = |codes: &[u32]| check_codes(codes, b"live", Some("n2"), 100 * HOUR).state;
         assert_eq!(state(&[n3]), State::NotChecked);
         assert_eq!(state(&[n3, n2]), State::Proven);
     }

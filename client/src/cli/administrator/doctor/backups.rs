@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use admin::members::view::Seen;
+use admin::members::view::RespondingNode;
 use auditor::backup::{Inventory, read_inventory};
 use client_core::answer::Trouble;
 use client_core::clock::{Clock as _, SystemClock};
@@ -14,7 +14,7 @@ use merkle::Hash;
 use proto::v1::NodeStatus;
 
 use super::monitoring::{Server, watched_nodes};
-use crate::cli::administrator::backup::verified;
+use crate::cli::administrator::backup::verify_file;
 use crate::cli::administrator::log_memory::NodeLog;
 use crate::cli::shared::Exit;
 use crate::cli::shared::args::Trust;
@@ -25,17 +25,21 @@ const RECENT_SECONDS: u64 = 3_600;
 /// How far the clock of the machine that saves backups may be ahead.
 const AHEAD_SECONDS: u64 = 60;
 
-const SAVE: &str =
+const SAVE_ADVICE: &str =
     "keep `tally backup keep --to DIR` running; docs/monitoring.md says how it becomes a service";
-const NAME_FOLDER: &str =
+const FOLDER_ADVICE: &str =
     "run `tally doctor --readiness --backups DIR` as a user who can read the backups";
 
 /// Verifies the newest backup of the node's log in a folder.
-pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Connections) -> Check {
-    let missing = |says| Check::missing(Topic::Backup, says, SAVE);
-    let unknown = |says, remedy| Check::not_checked(Topic::Backup, says, remedy);
+pub(super) async fn check_folder(
+    folder: &Path,
+    node: RespondingNode<'_>,
+    connections: &Connections,
+) -> Check {
+    let missing = |message| Check::missing(Topic::Backup, message, SAVE_ADVICE);
+    let unknown = |message, remedy| Check::not_checked(Topic::Backup, message, remedy);
     let now = SystemClock::start().unix().get();
-    let (file, inventory) = match newest(folder, node.says, now) {
+    let (file, inventory) = match newest_backup(folder, node.status(), now) {
         Ok(Some(newest)) => newest,
         Ok(None) => {
             return missing(format!(
@@ -46,21 +50,21 @@ pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Conne
         Err(error) => {
             return unknown(
                 format!("cannot read the folder `{}`: {error}", folder.display()),
-                NAME_FOLDER,
+                FOLDER_ADVICE,
             );
         }
     };
     let name = format!("`{}`", file.display());
-    let age = match recent(&name, inventory.taken.get(), now) {
+    let age = match age_if_recent(&name, inventory.taken.get(), now) {
         Ok(age) => age,
-        Err(says) => return missing(says),
+        Err(message) => return missing(message),
     };
     // The inventory names the cluster's genesis, and the verification compares the log with the inventory.
     let trust = Trust {
         bundle: None,
         fingerprint: None,
     };
-    match verified(&file, &trust) {
+    match verify_file(&file, &trust) {
         Ok(_) => {}
         Err(failure) if failure.exit == Exit::Invalid => return missing(failure.what),
         Err(failure) => return unknown(failure.what, "`tally backup verify FILE` names the cause"),
@@ -80,29 +84,30 @@ pub(super) async fn in_folder(folder: &Path, node: Seen<'_>, connections: &Conne
             "if a rehearsal was reset, run `tally backup keep --to DIR` with a new folder; otherwise keep the file and \
              follow ops/runbooks/TallyLogLost.md",
         ),
-        Err(trouble) => unknown(
-            format!("cannot compare {name} with the log: {trouble}"),
+        Err(error) => unknown(
+            format!("cannot compare {name} with the log: {error}"),
             "run the command again",
         ),
     }
 }
 
 /// Takes the word of the backup service, if this Prometheus watches the election.
-pub(super) async fn in_metrics(prometheus: &Server, node: &NodeStatus) -> Check {
-    let unknown = |says: String| Check::not_checked(Topic::Backup, says, NAME_FOLDER);
-    let asked = futures::try_join!(
+pub(super) async fn check_metrics(prometheus: &Server, node: &NodeStatus) -> Check {
+    let unknown = |message: String| Check::not_checked(Topic::Backup, message, FOLDER_ADVICE);
+    let answers = futures::try_join!(
         watched_nodes(prometheus, node),
-        prometheus.number("max(up{job=\"tally-backup\"})"),
-        prometheus.number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),
+        prometheus.query_number("max(up{job=\"tally-backup\"})"),
+        prometheus
+            .query_number("max(tally_backup_last_success_timestamp_seconds{job=\"tally-backup\"})"),
     );
-    let age = match asked {
+    let age = match answers {
         Err(cause) => return unknown(cause),
         Ok((0, ..) | (_, None, _)) => {
             return unknown("Prometheus watches no backups of this election".to_owned());
         }
         Ok((_, Some(0), _)) => Err("the backup service does not respond to Prometheus".to_owned()),
         Ok((_, _, None)) => Err("the backup service has saved nothing since its start".to_owned()),
-        Ok((_, _, Some(saved))) => recent(
+        Ok((_, _, Some(saved))) => age_if_recent(
             "the service's last backup",
             saved,
             SystemClock::start().unix().get(),
@@ -114,19 +119,19 @@ pub(super) async fn in_metrics(prometheus: &Server, node: &NodeStatus) -> Check 
             format!("the backup service reported a backup that was then {age} old"),
             "that the file is intact and of this election; `--backups DIR` checks that",
         ),
-        Err(says) => Check::missing(Topic::Backup, says, SAVE),
+        Err(message) => Check::missing(Topic::Backup, message, SAVE_ADVICE),
     }
 }
 
 /// The age of a recent backup in words, or why it is not recent.
-fn recent(name: &str, taken: u64, now: u64) -> Result<String, String> {
-    let age = age_in_words(now.abs_diff(taken));
-    if is_ahead(taken, now) {
+fn age_if_recent(name: &str, saved_at: u64, now: u64) -> Result<String, String> {
+    let age = age_in_words(now.abs_diff(saved_at));
+    if is_ahead(saved_at, now) {
         return Err(format!(
             "{name} is dated {age} ahead of this machine's clock"
         ));
     }
-    if now.saturating_sub(taken) > RECENT_SECONDS {
+    if now.saturating_sub(saved_at) > RECENT_SECONDS {
         return Err(format!(
             "{name} is {age} old; one of the last hour is needed"
         ));
@@ -134,12 +139,16 @@ fn recent(name: &str, taken: u64, now: u64) -> Result<String, String> {
     Ok(age)
 }
 
-const fn is_ahead(taken: u64, now: u64) -> bool {
-    taken.saturating_sub(now) > AHEAD_SECONDS
+const fn is_ahead(saved_at: u64, now: u64) -> bool {
+    saved_at.saturating_sub(now) > AHEAD_SECONDS
 }
 
 /// The newest backup of the node's log, under any name. One that a wrong clock has dated ahead hides no other.
-fn newest(folder: &Path, node: &NodeStatus, now: u64) -> io::Result<Option<(PathBuf, Inventory)>> {
+fn newest_backup(
+    folder: &Path,
+    node: &NodeStatus,
+    now: u64,
+) -> io::Result<Option<(PathBuf, Inventory)>> {
     let files = fs::read_dir(folder)?.flatten().map(|entry| entry.path());
     let is_finished =
         |file: &PathBuf| file.is_file() && !file.to_string_lossy().ends_with(TEMPORARY);
@@ -155,12 +164,12 @@ fn newest(folder: &Path, node: &NodeStatus, now: u64) -> io::Result<Option<(Path
 /// The size of the node's log, if it begins with the backup. The node is asked again, because its log may have grown.
 async fn log_begins_with(
     backup: &Inventory,
-    node: Seen<'_>,
+    node: RespondingNode<'_>,
     connections: &Connections,
 ) -> Result<Option<u64>, Trouble> {
     let log = NodeLog::fetch(connections, node).await?;
-    let begins = log.begins_with(backup.size, &backup.root).await?;
-    Ok(begins.then_some(log.size.get()))
+    let is_prefix = log.begins_with(backup.size, &backup.root).await?;
+    Ok(is_prefix.then_some(log.size.get()))
 }
 
 #[cfg(test)]
@@ -169,8 +178,8 @@ mod tests {
 
     #[test]
     fn recent_refuses_old_backups_and_those_of_the_future() {
-        let accepted =
-            [6_399, 6_400, 10_060, 10_061].map(|taken| recent("it", taken, 10_000).is_ok());
+        let accepted = [6_399, 6_400, 10_060, 10_061]
+            .map(|saved_at| age_if_recent("it", saved_at, 10_000).is_ok());
         assert_eq!(accepted, [false, true, true, false]);
     }
 }

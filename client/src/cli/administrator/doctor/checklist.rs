@@ -11,7 +11,7 @@ use crate::cli::shared::table;
 use crate::cli::authority::safeguards::MISSING;
 
 /// The most counties that are printed, so that the list fits on a screen.
-const COUNTIES: usize = 10;
+const MAX_COUNTIES: usize = 10;
 
 /// The checklist with its election, if a node has named it.
 #[derive(Serialize)]
@@ -32,7 +32,7 @@ impl<'l> Checklist<'l> {
     }
 
     /// The verdict comes last, where it stays on the screen.
-    pub(super) fn words(&self, now: u64) -> String {
+    pub(super) fn text(&self, now: u64) -> String {
         let mut lines = Vec::new();
         for check in &self.list.checks {
             lines.push(headline(check, now));
@@ -96,7 +96,7 @@ fn counties(counties: &[CountyChairs]) -> Vec<String> {
     if behind.is_empty() {
         return Vec::new();
     }
-    let rows = behind.iter().take(COUNTIES).map(|it| {
+    let rows = behind.iter().take(MAX_COUNTIES).map(|it| {
         let counts =
             [it.chairs, it.opened, it.practised, it.lacking].map(|count| count.to_string());
         [it.name.clone()]
@@ -108,7 +108,7 @@ fn counties(counties: &[CountyChairs]) -> Vec<String> {
         ["county", "chairs", "opened", "practised", "more needed"],
         rows,
     );
-    let more = behind.len().saturating_sub(COUNTIES);
+    let more = behind.len().saturating_sub(MAX_COUNTIES);
     let more =
         (more > 0).then(|| format!("and {more} more; --json and the supervisor's page list all"));
     table.lines().map(str::to_owned).chain(more).collect()

@@ -9,47 +9,51 @@ use super::scripts::SCRIPTS;
 
 const PHONES: &str = "phones";
 
-fn is_of_pages(check: &checkup::Check) -> bool {
+fn is_page_check(check: &checkup::Check) -> bool {
     [PHONES, SCRIPTS].contains(&check.check)
 }
 
 /// Whether the cluster is healthy. The remedy is that of the first problem, because others may follow from it.
 pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
-    let is_wrong = |it: &&checkup::Check| !is_of_pages(it) && it.verdict != Verdict::Passed;
-    let wrong: Vec<_> = checks.iter().filter(is_wrong).collect();
-    if let Some(first) = wrong.first() {
-        let says: Vec<&str> = wrong.iter().map(|it| it.says.as_str()).collect();
+    let has_failed = |it: &&checkup::Check| !is_page_check(it) && it.verdict != Verdict::Passed;
+    let failed: Vec<_> = checks.iter().filter(has_failed).collect();
+    if let Some(first) = failed.first() {
+        let messages: Vec<&str> = failed
+            .iter()
+            .copied()
+            .map(checkup::Check::message)
+            .collect();
         return Check::missing(
             Topic::Nodes,
-            says.join("; "),
-            first.mend.unwrap_or_default(),
+            messages.join("; "),
+            first.remedy().unwrap_or_default(),
         );
     }
     let members = view
         .leader()
         .into_iter()
-        .flat_map(|leader| &leader.says.members);
+        .flat_map(|leader| &leader.status().members);
     let voters: Vec<&str> = members
         .filter(|it| it.voter)
         .map(|it| it.name.as_str())
         .collect();
-    let unasked: Vec<&str> = voters
+    let without_address: Vec<&str> = voters
         .iter()
         .copied()
         .filter(|id| view.node(id).is_err())
         .collect();
-    if !unasked.is_empty() {
-        let says = format!("no address was given for {}", unasked.join(", "));
+    if !without_address.is_empty() {
+        let message = format!("no address was given for {}", without_address.join(", "));
         return Check::not_checked(
             Topic::Nodes,
-            says,
+            message,
             "name every node in --nodes or TALLY_NODES",
         );
     }
-    let says = format!("{} pass every check of `tally doctor`", voters.join(", "));
+    let message = format!("{} pass every check of `tally doctor`", voters.join(", "));
     Check::proven(
         Topic::Nodes,
-        says,
+        message,
         "that they have separate power and networks",
     )
 }
@@ -57,16 +61,16 @@ pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
 /// Whether phones accept the certificates, and get the release's scripts. The nodes' own names can show a fault, but
 /// cards may have another name.
 pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
-    let mut checks = checks.iter().filter(|it| is_of_pages(it));
+    let mut checks = checks.iter().filter(|it| is_page_check(it));
     if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
         return Some(Check::missing(
             Topic::Phones,
-            &check.says,
-            check.mend.unwrap_or_default(),
+            check.message(),
+            check.remedy().unwrap_or_default(),
         ));
     }
     let names: Vec<&str> = pages.iter().map(NodeAddress::as_str).collect();
-    let says = format!(
+    let message = format!(
         "{} has a valid certificate of an authority that this machine trusts, and serves this version's scripts",
         names.join(", ")
     );
@@ -75,7 +79,7 @@ pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option
     } else {
         "that the cards have this address and a second one (give --page twice), or that mobile networks reach it"
     };
-    (!pages.is_empty()).then(|| Check::proven(Topic::Phones, says, limit))
+    (!pages.is_empty()).then(|| Check::proven(Topic::Phones, message, limit))
 }
 
 #[cfg(test)]

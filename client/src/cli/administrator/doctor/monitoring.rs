@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::cli::shared::{Exit, OrFail, Outcome};
 
 /// How long one answer may take.
-const ANSWER: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
 pub(super) struct Server {
@@ -33,14 +33,14 @@ pub(super) async fn watched_nodes(prometheus: &Server, node: &NodeStatus) -> Res
     let kind = if node.rehearsal { "rehearsal" } else { "live" };
     let labels = format!("job=\"tally\",election={:?},kind={kind:?}", node.election);
     let nodes = prometheus
-        .number(&format!("count(tally_election_info{{{labels}}})"))
+        .query_number(&format!("count(tally_election_info{{{labels}}})"))
         .await?;
     Ok(nodes.unwrap_or(0))
 }
 
 impl Server {
     pub(super) fn prometheus(address: Url) -> Outcome<Self> {
-        let client = Client::builder().timeout(ANSWER).no_proxy().build();
+        let client = Client::builder().timeout(TIMEOUT).no_proxy().build();
         Ok(Self {
             program: "Prometheus",
             address,
@@ -48,20 +48,23 @@ impl Server {
         })
     }
 
-    /// The Alertmanager to which this Prometheus sends alerts, if any. `named` is its address from this machine.
-    pub(super) async fn alertmanager(&self, named: Option<&Url>) -> Result<Option<Self>, String> {
+    /// The Alertmanager to which this Prometheus sends alerts, if any. `address_override` is its address from this machine.
+    pub(super) async fn alertmanager(
+        &self,
+        address_override: Option<&Url>,
+    ) -> Result<Option<Self>, String> {
         let answer: Value = self.json("api/v1/alertmanagers", &[]).await?;
         let active = answer.pointer("/data/activeAlertmanagers/0/url");
-        let active = active.and_then(|url| seen_from_here(url.as_str()?, &self.address));
+        let active = active.and_then(|url| reachable_base(url.as_str()?, &self.address));
         Ok(active.map(|active| Self {
             program: "Alertmanager",
-            address: named.cloned().unwrap_or(active),
+            address: address_override.cloned().unwrap_or(active),
             client: self.client.clone(),
         }))
     }
 
     /// The whole number that a query gives; `None` if it has no result.
-    pub(super) async fn number(&self, query: &str) -> Result<Option<u64>, String> {
+    pub(super) async fn query_number(&self, query: &str) -> Result<Option<u64>, String> {
         let answer: Value = self.json("api/v1/query", &[("query", query)]).await?;
         let value = answer.pointer("/data/result/0/value/1");
         Ok(value.and_then(|value| value.as_str()?.parse().ok()))
@@ -73,11 +76,12 @@ impl Server {
         query: &[(&str, &str)],
     ) -> Result<T, String> {
         let text = self.text(path, query).await?;
-        serde_json::from_str(&text).map_err(|_other| self.failed("another program answers there"))
+        serde_json::from_str(&text)
+            .map_err(|_other| self.error_text("another program answers there"))
     }
 
     pub(super) async fn text(&self, path: &str, query: &[(&str, &str)]) -> Result<String, String> {
-        let mut address = self.below(path);
+        let mut address = self.url_of(path);
         address.query_pairs_mut().extend_pairs(query);
         self.send(self.client.get(address)).await
     }
@@ -85,12 +89,12 @@ impl Server {
     pub(super) async fn post(&self, path: &str, body: &Value) -> Result<(), String> {
         let request = self
             .client
-            .post(self.below(path))
+            .post(self.url_of(path))
             .header(CONTENT_TYPE, "application/json");
         self.send(request.body(body.to_string())).await.map(drop)
     }
 
-    fn below(&self, path: &str) -> Url {
+    fn url_of(&self, path: &str) -> Url {
         let mut address = self.address.clone();
         address.set_path(&format!(
             "{}/{path}",
@@ -102,18 +106,18 @@ impl Server {
     async fn send(&self, request: RequestBuilder) -> Result<String, String> {
         let text = async { request.send().await?.error_for_status()?.text().await };
         text.await
-            .map_err(|error| self.failed(&client_core::cause::of(&error.without_url())))
+            .map_err(|error| self.error_text(&client_core::cause::of(&error.without_url())))
     }
 
     /// Names the server without a password that its address may have.
-    fn failed(&self, cause: &str) -> String {
+    fn error_text(&self, cause: &str) -> String {
         let origin = self.address.origin().ascii_serialization();
         format!("cannot ask {} at {origin}: {cause}", self.program)
     }
 }
 
 /// The base of the address to which Prometheus posts alerts. A loopback address there means Prometheus's machine.
-fn seen_from_here(posted_to: &str, prometheus: &Url) -> Option<Url> {
+fn reachable_base(posted_to: &str, prometheus: &Url) -> Option<Url> {
     let (base, _) = posted_to.rsplit_once("/api/")?;
     let mut address = address(base).ok()?;
     if matches!(
@@ -132,7 +136,7 @@ mod tests {
     #[test]
     fn seen_from_here_replaces_only_a_loopback_host() {
         let prometheus = address("monitor.example:9090").unwrap();
-        let seen = |url| seen_from_here(url, &prometheus).unwrap().to_string();
+        let seen = |url| reachable_base(url, &prometheus).unwrap().to_string();
         assert_eq!(
             seen("http://127.0.0.1:9093/api/v2/alerts"),
             "http://monitor.example:9093/"

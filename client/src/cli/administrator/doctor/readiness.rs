@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 
+use admin::members::view::RespondingNode;
 use admin::members::{View, checkup};
 use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
@@ -12,14 +13,14 @@ use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{backups, checklist, health, name_documents};
-use crate::cli::administrator::status::ended;
+use super::{backups, checklist, health, with_document_paths};
+use crate::cli::administrator::status::exit_for_health;
 use crate::cli::headquarters::not_done;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 
 /// The most characters of evidence in one shared finding, so that four of them fit into a note.
-const LONGEST_EVIDENCE: usize = 800;
+const MAX_EVIDENCE_CHARS: usize = 800;
 
 /// The flags of the checklist.
 #[derive(Debug, Args)]
@@ -54,25 +55,29 @@ impl ReadinessFlags {
             .as_ref()
             .map(|file| self.passphrases.signer(output, file));
         let key = key.transpose()?;
-        let mut found = vec![health::nodes(checks, view)];
-        found.extend(health::phones(checks, pages));
+        let mut own_checks = vec![health::nodes(checks, view)];
+        own_checks.extend(health::phones(checks, pages));
 
-        let has_log = view.seen().find(|node| node.says.tree_size > 0);
+        let has_log = view.responding().find(|node| node.status().tree_size > 0);
         let Some(node) = view.leader().ok().or(has_log) else {
-            return Ok(without_nodes().with(found));
+            return Ok(without_nodes().with(own_checks));
         };
         let prometheus = self.alerts.prometheus()?;
-        found.extend(match (&self.backups, &prometheus) {
-            (Some(folder), _) => Some(backups::in_folder(folder, node, &connections).await),
-            (None, Some(prometheus)) => Some(backups::in_metrics(prometheus, node.says).await),
+        own_checks.extend(match (&self.backups, &prometheus) {
+            (Some(folder), _) => Some(backups::check_folder(folder, node, &connections).await),
+            (None, Some(prometheus)) => {
+                Some(backups::check_metrics(prometheus, node.status()).await)
+            }
             (None, None) => None,
         });
         if let Some(prometheus) = &prometheus {
-            found.push(self.alerts.check(prometheus, node.says).await);
+            own_checks.push(self.alerts.check(prometheus, node.status()).await);
         }
         // The first answer counts, and the leader has the newest state.
         let mut responding = network.clone();
-        let others = view.seen().filter(|other| other.says.tree_size > 0);
+        let others = view
+            .responding()
+            .filter(|other| other.status().tree_size > 0);
         responding.nodes = [node]
             .into_iter()
             .chain(others)
@@ -80,8 +85,8 @@ impl ReadinessFlags {
             .collect();
         let desks = responding.desks()?;
         match key {
-            Some(key) => share(output, &desks, node.says, found, &key).await,
-            None => Ok(fetch(&desks).await.with(found)),
+            Some(key) => share(output, &desks, node.status(), own_checks, &key).await,
+            None => Ok(fetch(&desks).await.with(own_checks)),
         }
     }
 }
@@ -100,7 +105,7 @@ fn without_nodes() -> Readiness {
 
 /// A node's own checks. If none sends them, they are listed as not checked.
 async fn fetch(desks: &Desks) -> Readiness {
-    first(desks.readiness().await).unwrap_or_else(|error| {
+    first_list(desks.readiness().await).unwrap_or_else(|error| {
         let (cause, remedy) = match &error {
             NotDone::Refused { code, .. } if code == "403" => (
                 "this machine is outside the networks of headquarters".to_owned(),
@@ -123,7 +128,7 @@ async fn share(
     output: Output,
     desks: &Desks,
     node: &NodeStatus,
-    found: Vec<Check>,
+    own_checks: Vec<Check>,
     key: &SignerKey,
 ) -> Outcome<Readiness> {
     const FAILED: &str = "the findings were not shared";
@@ -131,26 +136,26 @@ async fn share(
         election: node.election.clone(),
         genesis: b64::encode(&node.genesis),
         time: SystemClock::start().unix().get(),
-        checks: found.iter().cloned().map(shortened).collect(),
+        checks: own_checks.iter().cloned().map(truncate_evidence).collect(),
     };
     let answers = desks.share_findings(&findings, key).await;
     let answers = answers.or_fail(Exit::Failed, FAILED)?;
-    let kept = answers.iter().flatten().count();
-    let list = first(answers).map_err(|error| {
+    let stored = answers.iter().flatten().count();
+    let list = first_list(answers).map_err(|error| {
         not_done(FAILED, &error).now("without --key the command only prints the list")
     })?;
     let members = node.members.len();
-    if kept < members {
+    if stored < members {
         warn(&format!(
-            "only {kept} of {members} nodes have the findings; a supervisor's page may lack them"
+            "only {stored} of {members} nodes have the findings; a supervisor's page may lack them"
         ));
     } else {
         output.say(&format!(
-            "{kept} nodes show this list to supervisors, under Readiness at /desk"
+            "{stored} nodes show this list to supervisors, under Readiness at /desk"
         ));
     }
     // An earlier proof must not hide that this run could not repeat it.
-    for check in &found {
+    for check in &own_checks {
         let is_earlier =
             |it: &Check| it.topic == check.topic && it.checked.is_some() && it.state != check.state;
         if list.checks.iter().any(is_earlier) {
@@ -160,18 +165,18 @@ async fn share(
             ));
         }
     }
-    Ok(list.with(found.into_iter().filter(Check::is_missing_now)))
+    Ok(list.with(own_checks.into_iter().filter(Check::is_missing_now)))
 }
 
-fn shortened(mut check: Check) -> Check {
-    if let Some((end, _)) = check.says.char_indices().nth(LONGEST_EVIDENCE) {
+fn truncate_evidence(mut check: Check) -> Check {
+    if let Some((end, _)) = check.says.char_indices().nth(MAX_EVIDENCE_CHARS) {
         check.says.replace_range(end.., "…");
     }
     check
 }
 
 /// The first list, or else the first error.
-fn first(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
+fn first_list(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
     let first = answers.into_iter().min_by_key(Result::is_err);
     first.unwrap_or_else(|| Err(NotDone::Unavailable("there are no nodes".to_owned())))
 }
@@ -183,19 +188,19 @@ pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
         .iter_mut()
         .filter_map(|check| check.remedy.as_mut())
     {
-        *remedy = name_documents(remedy, &program);
+        *remedy = with_document_paths(remedy, &program);
     }
     list
 }
 
 pub(super) fn show(output: Output, list: &Readiness, view: &View) -> Outcome {
-    let node = view.seen().max_by_key(|node| node.says.tree_size);
-    let checklist = checklist::Checklist::new(node.map(|node| node.says), list);
+    let node = view.responding().max_by_key(|node| node.status().tree_size);
+    let checklist = checklist::Checklist::new(node.map(RespondingNode::status), list);
     let now = SystemClock::start().unix().get();
-    output.result("tally.readiness/v1", &checklist, || checklist.words(now))?;
+    output.result("tally.readiness/v1", &checklist, || checklist.text(now))?;
     Ok(match list.verdict {
         Verdict::Ready => Exit::Done,
         Verdict::NotProven => Exit::CannotVerify,
-        Verdict::NotReady => ended(false, view),
+        Verdict::NotReady => exit_for_health(false, view),
     })
 }

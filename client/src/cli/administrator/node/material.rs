@@ -12,17 +12,17 @@ use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, files};
 
-const KEYGEN: &str = "`tally node keygen` writes it, on this machine";
-const ISSUE: &str = "`tally cert issue` writes it";
+const KEYGEN_HINT: &str = "`tally node keygen` writes it, on this machine";
+const ISSUE_HINT: &str = "`tally cert issue` writes it";
 
 /// The files that a node needs, and the commands that write them.
 const FILES: [(&str, &str); 7] = [
-    ("log.key", KEYGEN),
-    ("cosigner.key", KEYGEN),
-    ("api.crt", ISSUE),
-    ("api.key", ISSUE),
-    ("peer.crt", ISSUE),
-    ("peer.key", ISSUE),
+    ("log.key", KEYGEN_HINT),
+    ("cosigner.key", KEYGEN_HINT),
+    ("api.crt", ISSUE_HINT),
+    ("api.key", ISSUE_HINT),
+    ("peer.crt", ISSUE_HINT),
+    ("peer.key", ISSUE_HINT),
     ("ca.crt", "`tally cert init` writes it, once for all nodes"),
 ];
 
@@ -35,12 +35,12 @@ pub(crate) fn own_file_names() -> impl Iterator<Item = &'static str> {
 /// A node's keys and certificates.
 #[derive(Debug)]
 pub(super) struct Material {
-    files: Vec<NodeFiles>,
+    files: Vec<NodeFile>,
     folders: Vec<PathBuf>,
 }
 
 #[derive(Debug)]
-struct NodeFiles {
+struct NodeFile {
     name: &'static str,
     path: PathBuf,
     text: String,
@@ -56,7 +56,7 @@ impl Problems {
     }
 
     /// Fails with all problems, if there are any.
-    fn end(&mut self, id: &NodeId) -> Outcome<()> {
+    fn into_result(&mut self, id: &NodeId) -> Outcome<()> {
         if self.0.is_empty() {
             return Ok(());
         }
@@ -72,13 +72,13 @@ impl Material {
     /// Reads the files from the folders; the failure lists all that are missing.
     pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> Outcome<Self> {
         let mut problems = Problems::default();
-        let mut found = Self {
+        let mut material = Self {
             files: Vec::new(),
             folders: folders.to_vec(),
         };
         for (name, origin) in FILES {
-            let mut places = folders.iter().map(|folder| folder.join(name));
-            let Some(path) = places.find(|path| path.exists()) else {
+            let mut paths = folders.iter().map(|folder| folder.join(name));
+            let Some(path) = paths.find(|path| path.exists()) else {
                 problems.add(&format!("`{name}` is missing"), origin);
                 continue;
             };
@@ -87,7 +87,7 @@ impl Material {
             } else {
                 files::read_text(&path)?
             };
-            found.files.push(NodeFiles { name, path, text });
+            material.files.push(NodeFile { name, path, text });
         }
         if !problems.0.is_empty() {
             let searched: Vec<String> = folders.iter().map(|it| it.display().to_string()).collect();
@@ -95,9 +95,9 @@ impl Material {
                 &format!("searched in {}", searched.join(", ")),
                 "give other folders with --from DIR",
             );
-            problems.end(id)?;
+            problems.into_result(id)?;
         }
-        Ok(found)
+        Ok(material)
     }
 
     /// Decrypts the keys of the certificates, which a node reads only in plain form. Returns the passphrase, if one
@@ -134,15 +134,15 @@ impl Material {
         let mut problems = Problems::default();
         self.check_keys(id, election, &mut problems)?;
         self.check_certificates(id, election, host, now, &mut problems);
-        problems.end(id)?;
-        self.warn_of_ends(election);
+        problems.into_result(id)?;
+        self.warn_of_expiry(election);
         Ok(())
     }
 
     pub(super) fn into_files(self) -> Vec<NewFile> {
         let files = self.files.into_iter();
         files
-            .map(|found| (found.name, found.text.into_bytes()))
+            .map(|file| (file.name, file.text.into_bytes()))
             .collect()
     }
 
@@ -171,21 +171,21 @@ impl Material {
     }
 
     fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> Outcome<String> {
-        let beside = self.folders.iter().map(|folder| folder.join("passphrase"));
-        passphrases.text(output, beside.filter(|path| path.exists()))
+        let candidates = self.folders.iter().map(|folder| folder.join("passphrase"));
+        passphrases.text(output, candidates.filter(|path| path.exists()))
     }
 
-    fn file(&self, name: &str) -> Option<&NodeFiles> {
-        self.files.iter().find(|found| found.name == name)
+    fn file(&self, name: &str) -> Option<&NodeFile> {
+        self.files.iter().find(|file| file.name == name)
     }
 
     fn text(&self, name: &str) -> &str {
-        self.file(name).map_or("", |found| &found.text)
+        self.file(name).map_or("", |file| &file.text)
     }
 
     fn key(&self, name: &str) -> Outcome<KeyFile> {
         KeyFile::parse(self.text(name)).map_err(|error| {
-            let path = self.file(name).map(|found| found.path.as_path());
+            let path = self.file(name).map(|file| file.path.as_path());
             secrets::failure(path.unwrap_or_else(|| Path::new(name)), &error)
         })
     }
@@ -229,7 +229,7 @@ impl Material {
         problems: &mut Problems,
     ) {
         let ca = self.text("ca.crt").as_bytes();
-        let api = self.served("api", |chain| {
+        let api = self.check_chain("api", |chain| {
             chain.accepted_by_tools_or_browsers(ca, host, now)
         });
         if let Err(error) = api {
@@ -238,14 +238,14 @@ impl Material {
                 &format!("make one with `tally cert issue --host {host}`, or use one from a public authority"),
             );
         }
-        let peer = self.served("peer", |chain| {
+        let peer = self.check_chain("peer", |chain| {
             chain.accepted_by(ca, &peer_host(id.as_str()), now)
         });
-        let again = format!(
+        let remedy = format!(
             "make it again with `tally cert issue --id {id}` and the authority of `ca.crt`"
         );
         if let Err(error) = peer {
-            problems.add(&format!("`peer.crt` cannot be used: {error}"), &again);
+            problems.add(&format!("`peer.crt` cannot be used: {error}"), &remedy);
             return;
         }
         let Some(line) = lines_of(id, election).next() else {
@@ -256,28 +256,29 @@ impl Material {
             id: id.as_str(),
             ordinal: line.ordinal,
         });
-        let about = certificate::describe(self.text("peer.crt"));
-        if !about.is_ok_and(|about| about.names.contains(&format!("URI {uri}"))) {
-            problems.add(&format!("`peer.crt` is not for {uri}"), &again);
+        let description = certificate::describe(self.text("peer.crt"));
+        if !description.is_ok_and(|description| description.names.contains(&format!("URI {uri}"))) {
+            problems.add(&format!("`peer.crt` is not for {uri}"), &remedy);
         }
     }
 
-    fn served(
+    fn check_chain(
         &self,
         kind: &str,
-        accepted: impl Fn(&Chain) -> Result<(), Unfit>,
+        check: impl Fn(&Chain) -> Result<(), Unfit>,
     ) -> Result<(), Unfit> {
-        let [certificate, key] = ["crt", "key"].map(|end| self.text(&format!("{kind}.{end}")));
-        accepted(&Chain::with_key(certificate.as_bytes(), key.as_bytes())?)
+        let [certificate, key] =
+            ["crt", "key"].map(|extension| self.text(&format!("{kind}.{extension}")));
+        check(&Chain::with_key(certificate.as_bytes(), key.as_bytes())?)
     }
 
     /// Warns about certificates that expire before the election closes. Public certificates are short-lived and can be
     /// renewed, so this is not an error.
-    fn warn_of_ends(&self, election: &Election) {
+    fn warn_of_expiry(&self, election: &Election) {
         let closes = election.latest().manifest().closes;
         for name in ["api.crt", "peer.crt"] {
-            let ends = certificate::ends(self.text(name));
-            if ends.is_ok_and(|ends| ends < closes) {
+            let expiry = certificate::ends(self.text(name));
+            if expiry.is_ok_and(|expiry| expiry < closes) {
                 output::warn(&format!(
                     "`{name}` expires before the election closes: renew it in time (`tally cert show`)"
                 ));

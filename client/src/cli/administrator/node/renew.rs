@@ -55,8 +55,8 @@ impl Node {
     }
 
     fn field(&self, table: &str, name: &str) -> Outcome<&str> {
-        let found = self.settings.get(table).and_then(|table| table.get(name));
-        found.and_then(toml::Value::as_str).ok_or_else(|| {
+        let value = self.settings.get(table).and_then(|table| table.get(name));
+        value.and_then(toml::Value::as_str).ok_or_else(|| {
             let file = self.folder.join("node.toml");
             let what = format!("`{}` has no `{table}.{name}`", file.display());
             Failure::new(Exit::Usage, what)
@@ -68,7 +68,7 @@ impl Renew {
     pub(super) fn run(self, output: Output) -> Outcome {
         let etc = Etc::below(&self.root)?;
         let node = Node::read(&etc, &self.id)?;
-        let new = self.accepted(&node)?;
+        let new = self.checked_files(&node)?;
         let mut renewed = Vec::new();
         for (path, text) in new {
             etc.replace(&path, text.as_bytes())?;
@@ -87,7 +87,7 @@ impl Renew {
     }
 
     /// The new files with their paths. If one is refused, none is installed.
-    fn accepted(&self, node: &Node) -> Outcome<Vec<(PathBuf, String)>> {
+    fn checked_files(&self, node: &Node) -> Outcome<Vec<(PathBuf, String)>> {
         let mut accepted = Vec::new();
         for (certificate, key, table) in PAIRS {
             let (certificate, key) = (self.from.join(certificate), self.from.join(key));

@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use serde_json::json;
 
 use crate::cli::administrator::package_settings::Etc;
-use crate::cli::administrator::watched::Watched;
+use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
 
@@ -35,7 +35,7 @@ pub(crate) struct Service {
     #[arg(long, value_name = "DIR", default_value = "/")]
     root: PathBuf,
     #[command(flatten)]
-    watched: Watched,
+    watch_flags: WatchFlags,
     #[command(flatten)]
     remote: Remote,
 }
@@ -63,7 +63,7 @@ impl Service {
                 .now("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         self.check_read_key()?;
-        let ca = copied(&etc, ca)?;
+        let ca = install_ca(&etc, ca)?;
         let nodes: Vec<String> = self
             .remote
             .network
@@ -80,7 +80,7 @@ impl Service {
             etc.add("canary.key", secrets::read_text(key)?.as_bytes())?;
             // Writing to a string cannot fail.
             let _ = writeln!(text, "TALLY_KEY=/etc/tally/canary.key");
-            text.push_str(&self.watched.settings());
+            text.push_str(&self.watch_flags.settings());
         }
         if let Some(key) = &self.read_key {
             etc.add("backup.key", secrets::read_text(key)?.as_bytes())?;
@@ -115,13 +115,13 @@ impl Service {
 
 /// The path of the authority's certificate for the service. A file below /etc is used directly; any other file is
 /// copied.
-fn copied(etc: &Etc, ca: &Path) -> Outcome<String> {
+fn install_ca(etc: &Etc, ca: &Path) -> Outcome<String> {
     const COPY: &str = "ca.crt";
     if ca.starts_with("/etc") {
         return Ok(ca.display().to_string());
     }
     let bytes = files::read(ca)?;
-    if !std::fs::read(etc.path(COPY)).is_ok_and(|there| there == bytes) {
+    if !std::fs::read(etc.path(COPY)).is_ok_and(|existing| existing == bytes) {
         etc.add(COPY, &bytes)?;
     }
     Ok(format!("/etc/tally/{COPY}"))

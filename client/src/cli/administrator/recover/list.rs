@@ -34,7 +34,7 @@ pub(crate) struct ListMissing {
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
     #[command(flatten)]
-    handed_in: HandedIn,
+    evidence: EvidenceFlags,
     #[command(flatten)]
     trust: Trust,
 }
@@ -42,7 +42,7 @@ pub(crate) struct ListMissing {
 /// Data from people and machines that were not affected by the loss.
 #[derive(Debug, Clone, Args)]
 #[command(next_help_heading = "Handed in")]
-pub(crate) struct HandedIn {
+pub(crate) struct EvidenceFlags {
     /// Receipts, or folders to search for receipts (`*.receipt`, `*.tlog-proof`) and waiting reports (`*.note`).
     #[arg(long, value_name = "PATH", num_args = 1..)]
     receipts: Vec<PathBuf>,
@@ -64,7 +64,7 @@ pub(crate) struct CopySummary {
     /// Notes in outboxes that never got a receipt and are not in the copy.
     waiting: Vec<MissingNote>,
     /// The largest trees that others have seen.
-    seen: Vec<ComparedNotes>,
+    seen: Vec<ObservedTree>,
     /// How many lost leaves are still unknown, because there is neither a receipt nor a copy of them.
     unaccounted: u64,
     /// Another copy that begins with this one and is longer.
@@ -91,20 +91,20 @@ struct MissingNote {
 }
 
 #[derive(Debug, Serialize)]
-struct ComparedNotes {
+struct ObservedTree {
     by: String,
     leaves: u64,
 }
 
 impl ListMissing {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let (opened, leaves) = super::open_with(&self.trust, self.from.as_deref())?;
-        let listed = self.handed_in.list(&leaves, &opened.election, output)?;
-        output.result("tally.recover-listed/v1", &listed, || listed.words())
+        let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
+        let summary = self.evidence.list(&leaves, &opened.election, output)?;
+        output.result("tally.recover-listed/v1", &summary, || summary.text())
     }
 }
 
-impl HandedIn {
+impl EvidenceFlags {
     /// Compares everything that was handed in with a copy's leaves.
     pub(crate) fn list(
         &self,
@@ -113,8 +113,8 @@ impl HandedIn {
         output: Output,
     ) -> Outcome<CopySummary> {
         let size = u64::try_from(leaves.len()).unwrap_or(u64::MAX);
-        let receipts = handed_in(&self.receipts, election, output)?;
-        contradicts(leaves, &receipts)?;
+        let receipts = read_receipts(&self.receipts, election, output)?;
+        check_receipts(leaves, &receipts)?;
         let mut missing = BTreeMap::new();
         let mut seen = Vec::new();
         for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
@@ -124,15 +124,15 @@ impl HandedIn {
                 MissingNote::leaf(index, entry, "receipt"),
             );
         }
-        let stated = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
-        if let Some(leaves) = receipts.iter().map(stated).max() {
+        let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
+        if let Some(leaves) = receipts.iter().map(tree_size).max() {
             let by = "receipts".to_owned();
-            seen.push(ComparedNotes { by, leaves });
+            seen.push(ObservedTree { by, leaves });
         }
         let mut longer: Option<(u64, String)> = None;
         for folder in &self.logs {
             let other = log::read_leaves(folder)?;
-            same_beginning(leaves, &other, folder)?;
+            check_same_prefix(leaves, &other, folder)?;
             let end = u64::try_from(other.len()).unwrap_or(u64::MAX);
             for (index, entry) in (0..).zip(&other).skip(leaves.len()) {
                 let leaf = || MissingNote::leaf(index, entry, "log");
@@ -144,10 +144,10 @@ impl HandedIn {
             if end > longer.as_ref().map_or(size, |(end, _)| *end) {
                 longer = Some((end, by.clone()));
             }
-            seen.push(ComparedNotes { by, leaves: end });
+            seen.push(ObservedTree { by, leaves: end });
         }
         for path in &self.witnesses {
-            seen.extend(last_seen(path, election, output)?);
+            seen.extend(witnessed_tree(path, election, output)?);
         }
         let highest = seen.iter().map(|seen| seen.leaves).max();
         let lost = highest.unwrap_or(size).saturating_sub(size);
@@ -157,7 +157,7 @@ impl HandedIn {
             root: note::b64::encode_hash(&log::root_of(leaves)),
             receipts: receipts.len(),
             unaccounted: lost.saturating_sub(known),
-            waiting: waiting(&self.receipts, leaves)?,
+            waiting: unsent_notes(&self.receipts, leaves)?,
             missing: missing.into_values().collect(),
             seen,
             longer: longer.map(|(_, folder)| folder),
@@ -166,24 +166,24 @@ impl HandedIn {
 }
 
 impl CopySummary {
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn text(&self) -> String {
         let mut lines = vec![
             format!("the copy has {} leaves, root {}", self.leaves, self.root),
             format!("{} receipts were handed in", self.receipts),
         ];
-        for one in &self.seen {
-            lines.push(format!("{} leaves were seen by {}", one.leaves, one.by));
+        for tree in &self.seen {
+            lines.push(format!("{} leaves were seen by {}", tree.leaves, tree.by));
         }
         lines.extend(
             self.missing
                 .iter()
                 .chain(&self.waiting)
-                .map(MissingNote::words),
+                .map(MissingNote::text),
         );
         lines.push(match self.unaccounted {
             0 => "no further leaf is known to be missing".to_owned(),
-            many => format!(
-                "{many} more leaves existed, but there are no receipts for them: ask the \
+            count => format!(
+                "{count} more leaves existed, but there are no receipts for them: ask the \
                  chairs of units without a report"
             ),
         });
@@ -198,7 +198,7 @@ impl CopySummary {
 }
 
 impl MissingNote {
-    fn of(entry: &[u8]) -> Self {
+    fn from_entry(entry: &[u8]) -> Self {
         let leaf = Leaf::parse_entry(entry).ok().map(|(leaf, _)| leaf);
         let kind = leaf.as_ref().map(|leaf| leaf.kind().to_string());
         Self {
@@ -215,11 +215,11 @@ impl MissingNote {
         Self {
             leaf_index: Some(index),
             shown_by: Some(shown_by),
-            ..Self::of(entry)
+            ..Self::from_entry(entry)
         }
     }
 
-    fn words(&self) -> String {
+    fn text(&self) -> String {
         let unit = self.unit.as_ref().map(|unit| format!(" of {unit}"));
         let what = format!(
             "{}{}, code {}",
@@ -241,7 +241,7 @@ impl MissingNote {
 }
 
 /// Checks that two copies of a log begin with the same leaves.
-fn same_beginning(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outcome<()> {
+fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outcome<()> {
     match leaves.iter().zip(other).position(|(one, two)| one != two) {
         None => Ok(()),
         Some(index) => Err(Failure::new(
@@ -256,110 +256,114 @@ fn same_beginning(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outco
 }
 
 /// The size of a witness's last checkpoint, if a key of the election cosigned it.
-fn last_seen(path: &Path, election: &Election, output: Output) -> Outcome<Option<ComparedNotes>> {
+fn witnessed_tree(
+    path: &Path,
+    election: &Election,
+    output: Output,
+) -> Outcome<Option<ObservedTree>> {
     let file = if path.is_dir() {
         path.join(CHECKPOINT)
     } else {
         path.to_owned()
     };
-    let left_out = |why: &str| output.say(&format!("skipped `{}`: {why}", file.display()));
+    let skip = |why: &str| output.say(&format!("skipped `{}`: {why}", file.display()));
     let signed = match SignedCheckpoint::parse(&files::read(&file)?) {
         Ok(signed) => signed,
         Err(error) => {
-            left_out(&error.to_string());
+            skip(&error.to_string());
             return Ok(None);
         }
     };
-    let stated = signed.checkpoint();
-    let Some(version) = election.in_force(&stated.origin, stated.size) else {
-        left_out("it does not belong to a log of this election");
+    let checkpoint = signed.checkpoint();
+    let Some(version) = election.in_force(&checkpoint.origin, checkpoint.size) else {
+        skip("it does not belong to a log of this election");
         return Ok(None);
     };
-    let mut by = version.receipt_policy().evaluate(&signed).witnesses;
+    let mut signers = version.receipt_policy().evaluate(&signed).witnesses;
     if let Some(policy) = version.final_policy() {
-        by.extend(policy.evaluate(&signed).witnesses);
+        signers.extend(policy.evaluate(&signed).witnesses);
     }
-    let names: Vec<String> = by.into_keys().collect();
+    let names: Vec<String> = signers.into_keys().collect();
     if names.is_empty() {
-        left_out("no node or witness of this election has cosigned it");
+        skip("no node or witness of this election has cosigned it");
         return Ok(None);
     }
-    Ok(Some(ComparedNotes {
+    Ok(Some(ObservedTree {
         by: names.join(", "),
-        leaves: stated.size.get(),
+        leaves: checkpoint.size.get(),
     }))
 }
 
 /// Notes in outboxes that have no receipt and are not in the copy.
-fn waiting(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
-    let mut found = Vec::new();
+fn unsent_notes(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
+    let mut notes = Vec::new();
     for (file, note) in waiting_notes(paths)? {
         if leaves.iter().any(|leaf| leaf == note.bytes()) {
             continue;
         }
-        found.push(MissingNote {
+        notes.push(MissingNote {
             file: Some(file.display().to_string()),
-            ..MissingNote::of(note.bytes())
+            ..MissingNote::from_entry(note.bytes())
         });
     }
-    Ok(found)
+    Ok(notes)
 }
 
 /// The files with these extensions in a folder and in its subfolders, sorted by name.
 fn files_below(folder: &Path, extensions: &[&str]) -> Outcome<Vec<PathBuf>> {
-    let mut found = Vec::new();
+    let mut paths = Vec::new();
     for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
         let file = entry.or_unreadable(folder)?.into_path();
         let extension = file.extension().and_then(|it| it.to_str());
         if file.is_file() && extension.is_some_and(|it| extensions.contains(&it)) {
-            found.push(file);
+            paths.push(file);
         }
     }
-    Ok(found)
+    Ok(paths)
 }
 
 /// The notes in outboxes that have neither a receipt nor a refusal.
 pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNote)>> {
-    let mut found = Vec::new();
+    let mut notes = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
         for file in files_below(path, &["note"])? {
             let answered = ["receipt", "refused"]
                 .iter()
-                .any(|ending| file.with_extension(ending).is_file());
+                .any(|extension| file.with_extension(extension).is_file());
             if answered {
                 continue;
             }
             // The outbox has only signed notes, so a file that cannot be parsed was never sent.
             if let Ok(note) = SignedNote::parse(&as_written(&files::read(&file)?)) {
-                found.push((file, note));
+                notes.push((file, note));
             }
         }
     }
-    Ok(found)
+    Ok(notes)
 }
 
 /// One valid receipt of each leaf, by the leaf's number. Two histories have different leaves with one number. Invalid
 /// receipts are skipped with a message.
-pub(super) fn handed_in(
+pub(super) fn read_receipts(
     paths: &[PathBuf],
     election: &Election,
     output: Output,
 ) -> Outcome<Vec<Receipt>> {
     let mut receipts = BTreeMap::new();
     for path in paths {
-        let listed = if path.is_dir() {
+        let paths_found = if path.is_dir() {
             files_below(path, &["receipt", "tlog-proof"])?
         } else {
             vec![path.clone()]
         };
-        if listed.is_empty() {
+        if paths_found.is_empty() {
             warn(&format!("`{}` has no receipt", path.display()));
         }
-        for file in listed {
-            let held = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
+        for file in paths_found {
+            let parsed = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
                 .map_err(|error| error.to_string())
                 .and_then(|receipt| verified(&receipt, election));
-            match held {
+            match parsed {
                 Ok(receipt) => {
                     receipts.insert((receipt.index(), receipt.leaf_hash()), receipt);
                 }
@@ -374,12 +378,12 @@ pub(super) fn handed_in(
 }
 
 /// Checks that every receipt within the copy is for the leaf that the copy has there.
-fn contradicts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
+fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
     for receipt in receipts {
         let index = receipt.index().get();
-        let place = usize::try_from(index).unwrap_or(usize::MAX);
+        let position = usize::try_from(index).unwrap_or(usize::MAX);
         if leaves
-            .get(place)
+            .get(position)
             .is_some_and(|leaf| leaf_hash(leaf) != receipt.leaf_hash())
         {
             return Err(Failure::new(

@@ -66,7 +66,7 @@ impl Sources {
             .map(|folder| OtherLog::read(folder, election));
         let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
         logs.sort_by_key(|log| log.cosigned);
-        let mut receipts = list::handed_in(&self.receipts, election, output)?;
+        let mut receipts = list::read_receipts(&self.receipts, election, output)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));
         let (in_log, in_copies) = (hashes(known), hashes(logs.iter().flat_map(|it| &it.leaves)));
@@ -83,12 +83,12 @@ impl Sources {
             let earlier = logs.iter().filter(|log| log.precedes(receipt)).count();
             let first = ends.iter().filter(|end| **end <= index).max().unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
-            let found = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
+            let lost = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
                 follows_copy: receipt.lost().is_some(),
                 follows_gap: (*first..index).rev().any(|it| !numbers.contains(&it)),
                 ..note
             });
-            ranked.extend(found.map(|note| (earlier.saturating_mul(2), note)));
+            ranked.extend(lost.map(|note| (earlier.saturating_mul(2), note)));
         }
         let first_receipt = numbers.first().copied().unwrap_or(u64::MAX);
         for (rank, log) in (1..).step_by(2).zip(&logs) {
@@ -102,9 +102,9 @@ impl Sources {
                 } else {
                     rank
                 };
-                let found = LostNote::new(name, entry, Some(index));
-                let found = found.filter(|it| !is_test(&it.leaf, election));
-                ranked.extend(found.map(|note| (rank, note)));
+                let lost = LostNote::new(name, entry, Some(index));
+                let lost = lost.filter(|it| !is_test(&it.leaf, election));
+                ranked.extend(lost.map(|note| (rank, note)));
             }
         }
         ranked.sort_by_key(|(rank, note)| (*rank, note.index));

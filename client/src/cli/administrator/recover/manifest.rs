@@ -70,18 +70,18 @@ pub(crate) struct Manifest {
 
 impl Manifest {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let (opened, leaves) = super::open_with(&self.trust, self.from.as_deref())?;
+        let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
         let election = &opened.election;
         let now = SystemClock::start().unix();
         let mut random = SystemRandom;
-        let made = self.new_nodes(election, &mut random)?;
-        let nodes = if made.is_empty() {
+        let new_nodes = self.new_nodes(election, &mut random)?;
+        let nodes = if new_nodes.is_empty() {
             self.lines
                 .iter()
                 .map(|file| read_line(file))
                 .collect::<Outcome<Vec<_>>>()?
         } else {
-            made.iter().map(|(_, keys)| keys.line()).collect()
+            new_nodes.iter().map(|(_, keys)| keys.line()).collect()
         };
         let recovering = recovering(
             election,
@@ -100,16 +100,16 @@ impl Manifest {
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;
-        let [receipt, fin] = &recovering.policies;
+        let [receipt, final_policy] = &recovering.policies;
         files::write_new(&self.out.join("policy.receipt.txt"), receipt.as_bytes())?;
-        files::write_new(&self.out.join("policy.final.txt"), fin.as_bytes())?;
+        files::write_new(&self.out.join("policy.final.txt"), final_policy.as_bytes())?;
         let node_configs = match &self.development {
             Some(development) => {
-                self.write_desk(output, development, &opened, &recovering, &made)?
+                self.write_development_files(output, development, &opened, &recovering, &new_nodes)?
             }
             None => Vec::new(),
         };
-        self.say(output, &recovering, &node_configs)
+        self.print_result(output, &recovering, &node_configs)
     }
 
     /// Makes the keys of the new nodes, for development. Otherwise each node makes its own.
@@ -125,42 +125,42 @@ impl Manifest {
             .flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
         let last = lines.map(|line| line.ordinal).max().unwrap_or(0);
         let log = make_log_key(&self.origin, random);
-        let mut made = Vec::new();
+        let mut new_nodes = Vec::new();
         for (addresses, ordinal) in self.node.iter().zip(last.saturating_add(1)..) {
             let plan = NodePlan::numbered('r', ordinal, *addresses)
                 .ok_or_else(|| Failure::new(Exit::Usage, "too many nodes for their ids"))?;
             let keys =
                 make_node_of(&log, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
-            made.push((plan, keys));
+            new_nodes.push((plan, keys));
         }
-        Ok(made)
+        Ok(new_nodes)
     }
 
     /// Signs the version, and writes the bundle and the new nodes' folders.
-    fn write_desk(
+    fn write_development_files(
         &self,
         output: Output,
         development: &Path,
         opened: &VerifiedElection,
         recovering: &Recovering,
-        made: &[(NodePlan, NodeKeys)],
+        new_nodes: &[(NodePlan, NodeKeys)],
     ) -> Outcome<Vec<String>> {
         let note = sign(output, &self.passphrases, development, recovering)?;
         files::write_new(&self.out.join("manifest.note"), note.bytes())?;
-        let mut whole = opened.bundle.clone();
-        whole.manifests.push(receipt::BundledManifest {
+        let mut full_bundle = opened.bundle.clone();
+        full_bundle.manifests.push(receipt::BundledManifest {
             note,
             leaf: None,
             receipt: None,
         });
         for file in &recovering.policies {
             let bytes = file.clone().into_bytes();
-            whole.files.insert(sha256(&bytes), bytes);
+            full_bundle.files.insert(sha256(&bytes), bytes);
         }
         let folder = self.out.join("bundle");
-        bundle::write_folder(&whole, &folder).or_unwritable(&folder)?;
+        bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)?;
         let (authority, now) = (authority(development)?, SystemClock::start().unix());
-        let desk = Desk {
+        let node_setup = Desk {
             election: opened.election.id(),
             genesis: opened.election.genesis(),
             authority: &authority,
@@ -168,14 +168,19 @@ impl Manifest {
         };
         let write = |(plan, keys): &(NodePlan, NodeKeys)| {
             let folder = self.out.join("nodes").join(plan.id.as_str());
-            write_node(&folder, &desk, plan, keys, now)
+            write_node(&folder, &node_setup, plan, keys, now)
                 .map(|config| config.display().to_string())
                 .or_fail(Exit::Failed, "a node's folder was not written")
         };
-        made.iter().map(write).collect()
+        new_nodes.iter().map(write).collect()
     }
 
-    fn say(&self, output: Output, recovering: &Recovering, node_configs: &[String]) -> Outcome {
+    fn print_result(
+        &self,
+        output: Output,
+        recovering: &Recovering,
+        node_configs: &[String],
+    ) -> Outcome {
         let manifest = &recovering.manifest;
         let Some(recovered) = &manifest.recovered else {
             return Err(Failure::new(Exit::Failed, "the version recovers nothing"));
@@ -213,17 +218,17 @@ fn sign(
 ) -> Outcome<SignedNote> {
     let folder = development.join("keys").join(Role::Authority.to_string());
     let text = recovering.manifest.text();
-    let need = usize::try_from(recovering.manifest.authority.threshold).unwrap_or(usize::MAX);
-    let lines = (1..=need)
+    let threshold = usize::try_from(recovering.manifest.authority.threshold).unwrap_or(usize::MAX);
+    let lines = (1..=threshold)
         .map(|number| {
             let file = folder.join(format!("A{number}.key"));
             let key = passphrases.signer(output, &file)?;
             Ok(key.sign(&text))
         })
         .collect::<Outcome<Vec<_>>>()?;
-    let unsound = |error: String| Failure::new(Exit::Usage, "the version is not valid").why(error);
-    let note = SignedNote::assemble(&text, lines).map_err(|error| unsound(error.to_string()))?;
-    Leaf::parse(&note).map_err(|error| unsound(error.to_string()))?;
+    let invalid = |error: String| Failure::new(Exit::Usage, "the version is not valid").why(error);
+    let note = SignedNote::assemble(&text, lines).map_err(|error| invalid(error.to_string()))?;
+    Leaf::parse(&note).map_err(|error| invalid(error.to_string()))?;
     Ok(note)
 }
 

@@ -14,7 +14,7 @@ use note::SignedCheckpoint;
 use receipt::Receipt;
 use serde_json::json;
 
-use super::list::handed_in;
+use super::list::read_receipts;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, trust};
 
@@ -39,29 +39,29 @@ pub(crate) struct Rebuild {
 }
 
 /// The largest number of gaps that are listed.
-const MOST_GAPS: usize = 1_000;
+const MAX_GAPS: usize = 1_000;
 
 impl Rebuild {
     pub(super) fn run(self, output: Output) -> Outcome {
         files::Room::at(&self.out)?;
         let opened = trust::open_folder(&self.trust)?;
-        let first = super::copy_of(None, &opened)?;
-        let receipts = handed_in(&self.receipts, &opened.election, output)?;
+        let first = super::read_copy(None, &opened)?;
+        let receipts = read_receipts(&self.receipts, &opened.election, output)?;
         let receipts = receipts.into_iter().map(|it| (it.index().get(), it));
-        let receipts = of_newest_log(receipts.collect())?;
-        let of_receipts = receipts.iter();
-        let mut entries: BTreeMap<u64, &[u8]> = of_receipts
+        let receipts = keep_newest_log(receipts.collect())?;
+        let by_index = receipts.iter();
+        let mut entries: BTreeMap<u64, &[u8]> = by_index
             .map(|(index, receipt)| (*index, receipt.entry()))
             .collect();
         for entry in &first {
             entries.entry(0).or_insert(entry);
         }
-        let together: Vec<&[u8]> = (0..)
+        let prefix: Vec<&[u8]> = (0..)
             .zip(&entries)
-            .take_while(|(place, (index, _))| place == *index)
+            .take_while(|(position, (index, _))| position == *index)
             .map(|(_, (_, entry))| *entry)
             .collect();
-        let Some((signed, tree)) = longest(&together, &receipts)? else {
+        let Some((signed, tree)) = longest_tree(&prefix, &receipts)? else {
             return Err(
                 Failure::new(Exit::CannotVerify, "no part of the log can be rebuilt")
                     .why("the receipts do not have all leaves of any cosigned tree")
@@ -70,46 +70,46 @@ impl Rebuild {
                     ),
             );
         };
-        write_log(&self.out, &together, &tree, &signed).or_unwritable(&self.out)?;
+        write_log(&self.out, &prefix, &tree, &signed).or_unwritable(&self.out)?;
         let archive = Archive::open(Folder::at(&self.out)).or_unwritable(&self.out)?;
         let bundle = archive.write_bundle(&opened.bundle, &opened.election);
         bundle.or_unwritable(&self.out)?;
         let (folder, size) = (self.out.display().to_string(), tree.size().get());
         let checkpoint = signed.checkpoint();
         let (origin, root) = (&checkpoint.origin, checkpoint.root.to_hex());
-        // `behind` counts the leaves after the copy's end that receipts have. `gaps` lists those
+        // `later` counts the leaves after the copy's end that receipts have. `gaps` lists those
         // that no receipt has.
-        let (behind, gaps) = (entries.range(size..).count(), gaps(&entries, &receipts));
+        let (later, gaps) = (entries.range(size..).count(), gaps(&entries, &receipts));
         let rebuilt = json!({
             "folder": folder,
             "origin": origin.to_string(),
             "leaves": size,
             "root": root,
-            "behind": behind,
+            "behind": later,
             "gaps": gaps,
         });
         output.result("tally.recover-rebuilt/v1", &rebuilt, || {
             let copy = format!(
                 "{size} leaves of `{origin}` were rebuilt in `{folder}`; a majority has cosigned their root {root}"
             );
-            let behind = (behind > 0).then(|| {
+            let later = (later > 0).then(|| {
                 format!(
-                    "receipts have {behind} later leaves: `tally recover refill` sends them again"
+                    "receipts have {later} later leaves: `tally recover refill` sends them again"
                 )
             });
             let gaps = gaps.iter().map(|leaf| format!("there is no receipt for leaf {leaf}"));
-            let lines = [copy].into_iter().chain(behind).chain(gaps);
+            let lines = [copy].into_iter().chain(later).chain(gaps);
             lines.collect::<Vec<_>>().join("\n")
         })
     }
 }
 
 /// The receipts of the log with the largest tree. If the election was recovered before, there are receipts of two logs.
-fn of_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Receipt>> {
-    let stated = |receipt: &Receipt| receipt.checkpoint().checkpoint().size;
+fn keep_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Receipt>> {
+    let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size;
     let newest = receipts
         .values()
-        .max_by_key(|receipt| stated(receipt))
+        .max_by_key(|receipt| tree_size(receipt))
         .map(|receipt| receipt.checkpoint().checkpoint().origin.clone())
         .ok_or_else(|| {
             Failure::new(Exit::CannotVerify, "no receipt is valid")
@@ -121,26 +121,26 @@ fn of_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Rece
 }
 
 /// The largest cosigned tree for which all leaves are known.
-fn longest(
-    together: &[&[u8]],
+fn longest_tree(
+    prefix: &[&[u8]],
     receipts: &BTreeMap<u64, Receipt>,
 ) -> Outcome<Option<(SignedCheckpoint, Hashes)>> {
-    let have = u64::try_from(together.len()).unwrap_or(u64::MAX);
+    let known = u64::try_from(prefix.len()).unwrap_or(u64::MAX);
     let best = receipts
         .values()
         .map(Receipt::checkpoint)
-        .filter(|signed| signed.checkpoint().size.get() <= have)
+        .filter(|signed| signed.checkpoint().size.get() <= known)
         .max_by_key(|signed| signed.checkpoint().size);
     let Some(signed) = best else {
         return Ok(None);
     };
-    let stated = signed.checkpoint();
-    let size = usize::try_from(stated.size.get()).unwrap_or(usize::MAX);
+    let checkpoint = signed.checkpoint();
+    let size = usize::try_from(checkpoint.size.get()).unwrap_or(usize::MAX);
     let mut tree = Hashes::new();
-    for entry in together.iter().take(size) {
+    for entry in prefix.iter().take(size) {
         tree.push(leaf_hash(entry));
     }
-    if tree.root_at(stated.size) != Some(stated.root) {
+    if tree.root_at(checkpoint.size) != Some(checkpoint.root) {
         return Err(Failure::new(
             Exit::Invalid,
             "the receipts' leaves do not have the root that the receipts prove",
@@ -160,9 +160,9 @@ fn write_log(
     let size: TreeSize = tree.size();
     for bundle in EntryBundle::all_of(size) {
         let range = bundle.leaves();
-        let place = |leaf: u64| usize::try_from(leaf).unwrap_or(usize::MAX);
+        let position = |leaf: u64| usize::try_from(leaf).unwrap_or(usize::MAX);
         let entries = leaves
-            .get(place(range.start)..place(range.end))
+            .get(position(range.start)..position(range.end))
             .unwrap_or_default();
         let bytes = EntryBundle::encode(entries.iter().copied())
             .ok_or_else(|| std::io::Error::other("a leaf that is too long"))?;
@@ -177,10 +177,10 @@ fn write_log(
 
 /// The leaves without a receipt.
 fn gaps(entries: &BTreeMap<u64, &[u8]>, receipts: &BTreeMap<u64, Receipt>) -> Vec<u64> {
-    let stated = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
-    let end = receipts.values().map(stated).max().unwrap_or(0);
+    let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
+    let end = receipts.values().map(tree_size).max().unwrap_or(0);
     (0..end)
         .filter(|index| !entries.contains_key(index))
-        .take(MOST_GAPS)
+        .take(MAX_GAPS)
         .collect()
 }

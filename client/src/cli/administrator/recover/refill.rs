@@ -64,12 +64,15 @@ impl Refill {
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
-        let known = (log.as_deref().unwrap_or_default(), copied(&opened.election));
+        let known = (
+            log.as_deref().unwrap_or_default(),
+            copied_leaves(&opened.election),
+        );
         let notes = self.sources.notes(&opened, known, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.patience.schedule());
         let refilled = send(&client, &notes, log.as_deref(), &self.out).await?;
-        output.result("tally.refilled/v1", &refilled, || refilled.words())?;
+        output.result("tally.refilled/v1", &refilled, || refilled.text())?;
         Ok(refilled.exit())
     }
 }
@@ -82,7 +85,7 @@ pub(super) async fn longest_log(connections: &Connections) -> Option<Vec<Vec<u8>
 }
 
 /// How many leaves the newest recovery has taken from its copy; zero if there was none.
-fn copied(election: &Election) -> usize {
+fn copied_leaves(election: &Election) -> usize {
     let mut versions = election.versions().iter().rev();
     let recovered = versions.find_map(|it| it.manifest().recovered.as_ref());
     recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
@@ -97,21 +100,21 @@ pub(super) async fn send(
 ) -> Outcome<Refilled> {
     let (connections, election) = (client.connections(), client.election());
     let newer = log.map(|log| newer_notes(log, notes, election));
-    let mut sorter = Sorter {
+    let mut triage = Triage {
         connections,
         has_safeguards: election.latest().rules().has_safeguards(),
         is_certified_again: newer.iter().flatten().any(|it| certifies(&it.leaf)),
         late_units: None,
     };
-    let was_certified = sorter.certification().await == "certified";
+    let was_certified = triage.certification().await == "certified";
     let mut refilled = Refilled::default();
     for lost in notes {
-        let list = match sorter.fate(lost).await {
-            Fate::Done => continue,
-            Fate::SignAgain => &mut refilled.sign_again,
-            Fate::AfterCertification => &mut refilled.after_certification,
-            Fate::Send => {
-                match again(client, &lost.note, out).await? {
+        let list = match triage.decide(lost).await {
+            Decision::Done => continue,
+            Decision::SignAgain => &mut refilled.sign_again,
+            Decision::AfterCertification => &mut refilled.after_certification,
+            Decision::Send => {
+                match resend(client, &lost.note, out).await? {
                     Ok(effect) => refilled.add(lost, effect, newer.as_deref(), election),
                     Err(why) => refilled.not_sent.push(format!("{}: {why}", name_of(lost))),
                 }
@@ -122,13 +125,13 @@ pub(super) async fn send(
         let effect = effect::fetch(connections, lost.note.text()).await;
         list.extend((!effect.is_some_and(|it| it.recorded)).then(|| name_of(lost)));
     }
-    refilled.changes_certified = was_certified && sorter.certification().await != "certified";
+    refilled.changes_certified = was_certified && triage.certification().await != "certified";
     Ok(refilled)
 }
 
 /// The notes that the log has taken since the loss, without those that were sent again.
 fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<LostNote> {
-    let first = match copied(election) {
+    let first = match copied_leaves(election) {
         0 => lost.iter().filter_map(|it| it.index).min(),
         copied => u64::try_from(copied).ok(),
     };
@@ -142,7 +145,7 @@ fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<L
     newer.filter_map(note).collect()
 }
 
-enum Fate {
+enum Decision {
     Send,
     /// Only its signers can say whether the act is still wanted.
     SignAgain,
@@ -153,7 +156,7 @@ enum Fate {
 }
 
 /// Decides about the notes in their old order, each by the state after the one before.
-struct Sorter<'c> {
+struct Triage<'c> {
     connections: &'c Connections,
     has_safeguards: bool,
     /// Whether publishers have certified since the loss. The copy's own certification is older than a lost one.
@@ -162,33 +165,33 @@ struct Sorter<'c> {
     late_units: Option<BTreeSet<UnitId>>,
 }
 
-impl Sorter<'_> {
-    async fn fate(&mut self, lost: &LostNote) -> Fate {
+impl Triage<'_> {
+    async fn decide(&mut self, lost: &LostNote) -> Decision {
         let leaf = &lost.leaf;
         if lost.index.is_none() && !matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
-            Fate::SignAgain
+            Decision::SignAgain
         } else if certifies(leaf) {
             let certification = self.certification().await;
             if self.is_certified_again && certification == "certified" {
-                return Fate::Done;
+                return Decision::Done;
             }
             if self.has_safeguards && !["certified", "corrected"].contains(&certification.as_str())
             {
                 self.late_units.get_or_insert_default();
             }
-            Fate::SignAgain
+            Decision::SignAgain
         } else if matches!(leaf, Leaf::Publish(_)) {
             let night = effect::night(self.connections).await.unwrap_or_default();
             let shows_all = night.published > 0 && night.published == night.reported;
             if shows_all {
-                Fate::Done
+                Decision::Done
             } else {
-                Fate::SignAgain
+                Decision::SignAgain
             }
         } else if self.is_late(leaf) {
-            Fate::AfterCertification
+            Decision::AfterCertification
         } else {
-            Fate::Send
+            Decision::Send
         }
     }
 
@@ -268,7 +271,7 @@ impl Refilled {
             self.unguarded.push(line);
         }
         for new in newer.into_iter().flatten() {
-            if unguarded::stops(&lost.leaf, new, election) {
+            if unguarded::would_stop(&lost.leaf, new, election) {
                 self.unguarded
                     .push(format!("{}; stopped by {name}", name_of(new)));
             }
@@ -302,11 +305,11 @@ impl Refilled {
     }
 
     pub(super) fn exit(&self) -> Exit {
-        let is_whole = self.lists().iter().all(|(_, list)| list.is_empty());
-        Exit::Refused.unless(is_whole && !self.changes_certified)
+        let is_complete = self.lists().iter().all(|(_, list)| list.is_empty());
+        Exit::Refused.unless(is_complete && !self.changes_certified)
     }
 
-    pub(super) fn words(&self) -> String {
+    pub(super) fn text(&self) -> String {
         let mut lines = vec![format!(
             "lost notes that were recorded now: {}",
             self.recorded
@@ -328,30 +331,30 @@ impl Refilled {
 }
 
 fn name_of(note: &LostNote) -> String {
-    format!("{}: {}", note.name, in_words(&note.leaf))
+    format!("{}: {}", note.name, describe_leaf(&note.leaf))
 }
 
 fn certifies(leaf: &Leaf) -> bool {
     matches!(leaf, Leaf::Close(close) if close.certified().is_some())
 }
 
-fn in_words(leaf: &Leaf) -> String {
+fn describe_leaf(leaf: &Leaf) -> String {
     if certifies(leaf) {
         return "the certification; publishers compare today's totals with those that they certified, then close and certify again".to_owned();
     }
     let scope = effect::gate(leaf).map(|gate| gate.scope.to_string());
-    let about = scope.or_else(|| leaf.unit().map(ToString::to_string));
-    let about = about.map(|it| format!(" of {it}")).unwrap_or_default();
-    format!("{}{about}", leaf.kind())
+    let subject = scope.or_else(|| leaf.unit().map(ToString::to_string));
+    let subject = subject.map(|it| format!(" of {it}")).unwrap_or_default();
+    format!("{}{subject}", leaf.kind())
 }
 
 /// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
-async fn again(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Result<Effect, String>> {
+async fn resend(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Result<Effect, String>> {
     match client.submit_signed(note).await {
-        Delivery::Receipted(again) => {
-            let file = out.join(format!("{}.receipt", again.receipt.code()));
-            std::fs::write(&file, again.receipt.to_bytes()).or_unwritable(&file)?;
-            Ok(Ok(again.effect))
+        Delivery::Receipted(receipted) => {
+            let file = out.join(format!("{}.receipt", receipted.receipt.code()));
+            std::fs::write(&file, receipted.receipt.to_bytes()).or_unwritable(&file)?;
+            Ok(Ok(receipted.effect))
         }
         Delivery::Refused { refusal, .. } => Ok(Err(refusal.message)),
         Delivery::NotYet(_) => Ok(Err("no receipt in time; run this command again".to_owned())),

@@ -6,7 +6,7 @@ use receipt::{Election, Leaf};
 use super::lost::{LostNote, is_test};
 
 /// Whether the lost note `guard` would have stopped `new`, which was recorded while it was missing.
-pub(super) fn stops(guard: &Leaf, new: &LostNote, election: &Election) -> bool {
+pub(super) fn would_stop(guard: &Leaf, new: &LostNote, election: &Election) -> bool {
     if let Leaf::Revoke(revoke) = guard {
         let mut signers = new.note.signatures().iter();
         return signers.any(|line| KeyReference::of_line(line) == revoke.key);

@@ -14,7 +14,7 @@ use spreadsheet::Table;
 use crate::cli::shared::{Advise, Exit, Failure, Outcome, files, warn};
 
 /// So many problems of a file are shown.
-const SHOWN: usize = 10;
+const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
 pub(super) fn players(file: &Path) -> Outcome<Vec<Player>> {
@@ -28,12 +28,12 @@ pub(super) fn precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId
     if let Some(ids) = tables::bare_ids(&text, roster) {
         return Ok(ids);
     }
-    let found = read_rows(file, ("precincts", PLACE_KINDS), |table, columns| {
+    let rows = read_rows(file, ("precincts", PLACE_KINDS), |table, columns| {
         tables::precincts(table, columns, roster)
     });
-    let found = found
+    let rows = rows
         .now("write one id on each line, or a table with the headings `County` and `Precinct`")?;
-    Ok(found.into_iter().flatten().collect())
+    Ok(rows.into_iter().flatten().collect())
 }
 
 /// The sheets in a table of figures, which is read as by `tally compare`.
@@ -85,8 +85,8 @@ fn read_rows<T>(
 }
 
 fn shortened(mut problems: Vec<String>) -> Vec<String> {
-    let more = problems.len().saturating_sub(SHOWN);
-    problems.truncate(SHOWN);
+    let more = problems.len().saturating_sub(MAX_PROBLEMS);
+    problems.truncate(MAX_PROBLEMS);
     problems.extend((more > 0).then(|| format!("and {more} more")));
     problems
 }

@@ -71,7 +71,7 @@ pub(super) async fn read<R>(
 pub(super) const UNREADABLE: &str = "cannot read the log";
 
 /// Something that every log with a manifest has.
-pub(super) fn present<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
+pub(super) fn required<T>(read: Result<Option<T>, Fault>) -> Outcome<T> {
     read.or_fail(Exit::Failed, UNREADABLE)?
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
 }

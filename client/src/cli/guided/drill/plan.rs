@@ -11,7 +11,7 @@ use receipt::{Election, Fingerprint};
 use serde_json::json;
 
 use super::lists;
-use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::log::{self, UNREADABLE, VerifiedLog, required};
 use super::units::{self, UnitOptions};
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -75,7 +75,7 @@ const POPPLER: &str = "install Poppler, on Debian with `apt-get install poppler-
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         log::expect_rehearsal(&self.remote.trust)?;
-        let room = files::Room::at(&self.out).now("give a new folder with --out DIR")?;
+        let target = files::Room::at(&self.out).now("give a new folder with --out DIR")?;
         let players = match &self.players {
             Some(file) => lists::players(file)?,
             // Numbers with 555-01 are reserved for fiction.
@@ -89,11 +89,11 @@ impl PlanDrill {
             &log::nodes(&self.remote, &self.reader),
             |log| self.write(output, log, &players),
         ));
-        show(output, &drill.inspect_err(|_| room.clear())?)
+        show(output, &drill.inspect_err(|_| target.clear())?)
     }
 
     fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
-        let (rules, roster) = (&present(log.view.rules())?, &present(log.view.roster())?);
+        let (rules, roster) = (&required(log.view.rules())?, &required(log.view.roster())?);
         let [a, b, c, d, ..] = SystemRandom.id();
         let seed = self
             .seed
@@ -154,7 +154,7 @@ impl PlanDrill {
         if can_photograph() {
             return Ok(true);
         }
-        if self.photographs.is_some_and(|asked| asked > 0) {
+        if self.photographs.is_some_and(|count| count > 0) {
             return Err(Failure::new(Exit::Usage, "cannot draw photographs").now(POPPLER));
         }
         warn(&format!(
@@ -177,7 +177,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         minutes,
         units,
     } = &drill.saved.plan;
-    let count = |is: fn(&UnitPlan) -> bool| units.iter().filter(|part| is(part)).count();
+    let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|part| matches(part)).count();
     let (faults, calls) = (
         count(|it| it.mistake.is_some()),
         count(|it| it.channel == Channel::Call),

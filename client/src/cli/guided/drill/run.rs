@@ -23,7 +23,7 @@ use receipt::leaf::Scope;
 use serde_json::json;
 
 use super::folder::open_drill;
-use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::log::{self, UNREADABLE, VerifiedLog, required};
 use super::watch::Watch;
 use crate::cli::guided::folder::Folder;
 use crate::cli::on_network;
@@ -70,7 +70,7 @@ impl RunDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         let drill = open_drill(&self.folder, log::expect_rehearsal(&self.remote.trust)?)?;
         let _lock = Folder::at(&self.folder).lock()?;
-        let _chairs = self.reserve_chairs(&drill)?;
+        let _chairs_lock = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
             let nodes = log::nodes(&self.remote, &self.reader);
@@ -165,17 +165,17 @@ impl RunDrill {
             ));
         }
         announce(output, drill, writer.now())?;
-        let done = &Cell::new(pace.finished.len());
+        let steps_done = &Cell::new(pace.finished.len());
         let watch = Watch {
             output,
             drill,
             chairs: &chairs,
             writer,
             steps: &steps,
-            done,
+            steps_done,
         };
         let playing = async {
-            send_all(&chairs, steps.clone(), &pace, writer, done)
+            send_all(&chairs, steps.clone(), &pace, writer, steps_done)
                 .await
                 .now(format!("`{}` continues the drill", drill.command("run")))?;
             if !self.at_once {
@@ -211,7 +211,7 @@ impl RunDrill {
 
 /// Fails if the plan no longer fits the log.
 fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
-    let rules = present(log.view.rules())?;
+    let rules = required(log.view.rules())?;
     if !drill
         .saved
         .plan
@@ -287,7 +287,7 @@ async fn send_all(
     steps: Vec<Step<'_>>,
     pace: &Pace,
     writer: &JournalWriter,
-    done: &Cell<usize>,
+    steps_done: &Cell<usize>,
 ) -> Outcome<()> {
     let stopped = |error: Error| {
         let exit = if matches!(error, Error::NoAnswer(_)) {
@@ -304,7 +304,7 @@ async fn send_all(
             warn(&format!("the {action} of {unit} was refused: {why}"));
         }
         writer.write_step(played)?;
-        done.set(done.get() + 1);
+        steps_done.set(steps_done.get() + 1);
     }
     Ok(())
 }

@@ -11,7 +11,7 @@ use ledger::View;
 use proto::v1;
 
 use super::folder::open_drill;
-use super::log::{self, UNREADABLE, VerifiedLog, present};
+use super::log::{self, UNREADABLE, VerifiedLog, required};
 use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
@@ -137,7 +137,7 @@ fn score_log(
         .tree_size()
         .or_fail(Exit::Failed, UNREADABLE)?
         .get();
-    let mut records = present(read_records(&log.view))?;
+    let mut records = required(read_records(&log.view))?;
     let totals = match evidence.exports.first() {
         None => None,
         Some((head, _)) if head.tree_size > size => return Ok(None),
@@ -156,5 +156,5 @@ fn score_log(
 fn records_at(log: &VerifiedLog<'_>, size: u64) -> Outcome<Records> {
     let leaves = (0..size).zip(read_leaves(log.path)?).map(|(_, leaf)| leaf);
     let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, UNREADABLE)?;
-    present(read_records(&View::new(&state)))
+    required(read_records(&View::new(&state)))
 }

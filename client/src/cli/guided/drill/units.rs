@@ -43,46 +43,46 @@ impl UnitOptions {
         roster: &Roster,
         playable: &TelephoneCodes,
     ) -> Outcome<Vec<(Unit, Worksheet)>> {
-        let given = self
+        let true_sheets = self
             .sheets
             .as_ref()
             .map(|file| lists::sheets(file, rules, roster))
             .transpose()?;
-        let mut units = self.wanted(roster)?;
+        let mut units = self.selected_units(roster)?;
         units.retain(|unit| {
-            given
+            true_sheets
                 .as_ref()
-                .is_none_or(|given| given.contains_key(&unit.id))
+                .is_none_or(|true_sheets| true_sheets.contains_key(&unit.id))
         });
         let (part, whole) = self.share.unwrap_or((1, 1));
-        let most = (units.len() * part).div_ceil(whole);
+        let max_units = (units.len() * part).div_ceil(whole);
         units.retain(|unit| playable.contains_key(&unit.id));
         Random::fork(seed, "units").shuffle(&mut units);
-        units.truncate(most);
+        units.truncate(max_units);
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
             return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
                 .why(format!("a drill plays only precincts that have no report, and that `{PLAYED}` beside the keys does not list"))
                 .now("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
-        let Some(mut given) = given else {
+        let Some(mut true_sheets) = true_sheets else {
             return generate(seed, rules, units)
                 .or_fail(Exit::Usage, "cannot invent figures for these rules")
                 .now("give true figures with --sheets FILE");
         };
         let sheets: Vec<_> = units
             .into_iter()
-            .filter_map(|unit| given.remove(&unit.id).map(|sheet| (unit, sheet)))
+            .filter_map(|unit| true_sheets.remove(&unit.id).map(|sheet| (unit, sheet)))
             .collect();
         warn_of_errors(rules, &sheets);
         Ok(sheets)
     }
 
-    fn wanted(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
+    fn selected_units(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
         let counties = self
             .county
             .iter()
-            .map(|written| county_in(roster, written))
+            .map(|name| county_in(roster, name))
             .collect::<Outcome<Vec<_>>>()?;
         if let Some(unknown) = counties.iter().find(|id| roster.county(id).is_none()) {
             return Err(Failure::unknown(
@@ -130,16 +130,16 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Telephon
         .now(ADVICE)?;
     let units = playable_units(&log.view, chairs, |id| unit_keys(chairs, id).ok());
     let (playable, without_cards) = units.or_fail(Exit::Failed, UNREADABLE)?;
-    let lack = format!(
+    let message = format!(
         "`{}` lacks the valid cards of {}",
         chairs.display(),
         counted(without_cards.len(), "precinct")
     );
     match (without_cards.is_empty(), playable.is_empty()) {
         (true, _) => {}
-        (false, true) => return Err(Failure::new(Exit::Usage, lack).now(ADVICE)),
+        (false, true) => return Err(Failure::new(Exit::Usage, message).now(ADVICE)),
         (false, false) => warn(&format!(
-            "{lack}, which the drill leaves out: {}",
+            "{message}, which the drill leaves out: {}",
             first_few(&without_cards)
         )),
     }

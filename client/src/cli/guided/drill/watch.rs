@@ -17,7 +17,7 @@ use crate::cli::shared::{Outcome, Output, warn};
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// The time between two lines of progress.
-const LINE: Duration = Duration::from_secs(15);
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A step that has no answer after this time is shown as waiting.
 const SLOW: Duration = Duration::from_secs(10);
@@ -29,7 +29,7 @@ pub(super) struct Watch<'a> {
     pub(super) writer: &'a JournalWriter,
     pub(super) steps: &'a [Step<'a>],
     /// How many steps have their answer.
-    pub(super) done: &'a Cell<usize>,
+    pub(super) steps_done: &'a Cell<usize>,
 }
 
 impl Watch<'_> {
@@ -37,7 +37,7 @@ impl Watch<'_> {
     pub(super) async fn run(&self) -> Outcome<()> {
         let (mut before, mut next_line, mut last) = (self.writer.now(), Duration::ZERO, None);
         loop {
-            let view = View::of(self.chairs.client.connections()).await;
+            let view = View::fetch(self.chairs.client.connections()).await;
             let failed = view.nodes.iter().filter(|(_, status)| status.is_err());
             let unreachable: Vec<String> = failed.map(|(address, _)| address.to_string()).collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
@@ -49,13 +49,13 @@ impl Watch<'_> {
                 },
             );
             if let Some(cue) = self.cue(&unreachable, before..now).await {
-                self.tell(&cue);
+                self.announce(&cue);
             }
             // An unchanged entry saves the drill's clock for the next run.
             if now >= next_line || last.as_ref() != Some(&nodes) {
                 self.writer.write(nodes.clone())?;
                 self.output.say(&self.progress(now, &unreachable).await);
-                next_line = now + LINE;
+                next_line = now + PROGRESS_INTERVAL;
             }
             (before, last) = (now, Some(nodes));
             tokio::time::sleep(PAUSE).await;
@@ -72,9 +72,10 @@ impl Watch<'_> {
         if time.contains(&off) {
             let view = &View::tested(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
-                (Ok(leader), safe) if safe.contains(&leader.says.node) => format!(
+                (Ok(leader), stoppable) if stoppable.contains(&leader.status().node) => format!(
                     "Switch off the leading node now: {} at {}",
-                    leader.says.node, leader.address
+                    leader.status().node,
+                    leader.address
                 ),
                 _ => {
                     "Switch off no node: the cluster cannot spare one now. `tally doctor` says why"
@@ -86,7 +87,7 @@ impl Watch<'_> {
             .then(|| format!("Switch it on again now: {}", unreachable.join(", ")))
     }
 
-    fn tell(&self, cue: &str) {
+    fn announce(&self, cue: &str) {
         if self.output.quiet || self.output.json {
             warn(cue);
         } else {
@@ -95,17 +96,17 @@ impl Watch<'_> {
     }
 
     async fn progress(&self, now: Duration, unreachable: &[String]) -> String {
-        let (done, length) = (self.done.get(), self.drill.saved.plan.length());
+        let (steps_done, length) = (self.steps_done.get(), self.drill.saved.plan.length());
         let mut parts = vec![format!(
             "{:>5} of {}  {:>3} % sent",
             clock(now),
             clock(length),
-            100 * done / self.steps.len().max(1)
+            100 * steps_done / self.steps.len().max(1)
         )];
         let waiting = self
             .steps
             .partition_point(|step| step.at + SLOW < now)
-            .saturating_sub(done);
+            .saturating_sub(steps_done);
         parts.extend((waiting > 0).then(|| format!("{waiting} without an answer")));
         if let Ok(Ok(desk)) = tokio::time::timeout(PAUSE, self.chairs.desks.desk(None)).await {
             let open = [

@@ -14,18 +14,18 @@ impl Rehearsal {
         cluster.write_environment(pages)?;
         output.say("waiting for the nodes");
         self.folder.once(START, "", || {
-            cluster.view_when(|view| view.seen().count() == view.nodes.len())?;
+            cluster.wait_for_view(|view| view.responding().count() == view.nodes.len())?;
             let key = self.folder.path("keys/admin/admin-1.key");
             cluster
                 .step("cluster init")
                 .option("--key", key)
                 .run(output)?;
-            cluster.settle()?;
+            cluster.wait_until_healthy()?;
             staff::activate(output, self)?;
             reset::send_kept_acts(output, self)
         })?;
         self.print(output, pages)?;
-        let problems = cluster.settle()?;
+        let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
         print::sheets(
             output,

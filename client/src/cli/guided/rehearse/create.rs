@@ -25,20 +25,20 @@ const UNFINISHED: &str = ".unfinished";
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
         folder.remove(UNFINISHED)?;
-        let room = files::Room::at(folder.root())
+        let target = files::Room::at(folder.root())
             .map_err(|failure| failure.now("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
-        let opens = self.given_opening()?;
+        let opens = self.opening_option()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
         let imported = self.import(output, opens, None)?;
         imported.say_sheets(output);
         output.say("making the keys");
-        self.fill(output, folder, &imported, ports)
-            .inspect_err(|_| room.clear())
+        self.write_files(output, folder, &imported, ports)
+            .inspect_err(|_| target.clear())
     }
 
-    fn fill(
+    fn write_files(
         &self,
         output: Output,
         folder: &Folder,
@@ -48,7 +48,7 @@ impl Rehearse {
         folder.create()?;
         let inputs = Folder::at(folder.path(UNFINISHED));
         imported.write(inputs.root())?;
-        let opens = self.given_opening()?;
+        let opens = self.opening_option()?;
         Step::new("election new --election rehearsal")
             .option("--development", inputs.path("made"))
             .option("--roster", inputs.path("roster.txt"))
@@ -84,7 +84,7 @@ impl Rehearse {
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules.to_string() == rehearsal.folder.read("rules.txt")?
         };
-        let opens = self.given_opening()?;
+        let opens = self.opening_option()?;
         if is_same && opens.is_none_or(|opens| opens == first.manifest().opens) {
             return Ok(());
         }
@@ -103,7 +103,7 @@ impl Rehearse {
         self.source.as_deref().filter(|source| !source.is_dir())
     }
 
-    fn given_opening(&self) -> Outcome<Option<UnixSeconds>> {
+    fn opening_option(&self) -> Outcome<Option<UnixSeconds>> {
         let opens = self.opens.as_ref();
         opens
             .map(|time| time.resolve(&TimeZone::system()))
@@ -118,28 +118,28 @@ impl Rehearse {
         opens: UnixSeconds,
         earlier: Option<&Rules>,
     ) -> Outcome<ImportResult> {
-        let (mut options, mut made) = if let Some(list) = self.list_file() {
+        let (mut options, mut imported) = if let Some(list) = self.list_file() {
             (
                 self.list.clone(),
                 self.list.read(list, Defaults::Recommended, output)?,
             )
         } else {
             let options = self.list.or_sample();
-            let made = sample(&options, output)?;
-            (options, made)
+            let imported = sample(&options, output)?;
+            (options, imported)
         };
         let zone = TimeZone::system();
         let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
         let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
         if let Some(earlier) = earlier {
-            made.rules = safeguards::set(made.rules, earlier.has_safeguards());
+            imported.rules = safeguards::set(imported.rules, earlier.has_safeguards());
         }
         let release = earlier.and_then(Rules::embargo).cloned();
         options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
         let opening = Opening::new(Some(opens), zone);
-        let offer = options.embargo.offer_for(made.night);
-        made.rules = options.with_embargo(made.rules, offer, &opening, output)?;
-        Ok(made)
+        let offer = options.embargo.offer_for(imported.night);
+        imported.rules = options.with_embargo(imported.rules, offer, &opening, output)?;
+        Ok(imported)
     }
 }
 

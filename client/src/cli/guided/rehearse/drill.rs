@@ -17,12 +17,17 @@ use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
 pub(super) const DRILL: &str = "drill";
 
 /// The precincts that the drill leaves to the user.
-const EXCEPT: &str = "nodes/not-in-drill.txt";
+const EXCLUDED_FILE: &str = "nodes/not-in-drill.txt";
 
 impl Rehearsal {
     /// Plans a drill unless there is one, publishes the results unless they have an embargo, and
     /// loads the players' numbers.
-    pub(super) fn prepare_drill(&self, output: Output, minutes: u16, own: &UnitId) -> Outcome<()> {
+    pub(super) fn prepare_drill(
+        &self,
+        output: Output,
+        minutes: u16,
+        user_unit: &UnitId,
+    ) -> Outcome<()> {
         let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL)));
         let key = |role: &str, number: u8| {
             self.folder
@@ -32,7 +37,7 @@ impl Rehearsal {
             output.say("continuing the earlier drill; --reset begins a new one");
         } else {
             output.say("planning the drill");
-            self.plan_drill(output, minutes, own)?;
+            self.plan_drill(output, minutes, user_unit)?;
         }
         if self.read_key().is_none() {
             folder.once("publish", "", || {
@@ -58,9 +63,9 @@ impl Rehearsal {
     }
 
     /// One person must manage the work, so even a long list gets one mistake of each kind, one call and one photograph.
-    fn plan_drill(&self, output: Output, minutes: u16, own: &UnitId) -> Outcome<()> {
+    fn plan_drill(&self, output: Output, minutes: u16, user_unit: &UnitId) -> Outcome<()> {
         let cluster = self.cluster();
-        let shown = on_network(async {
+        let results = on_network(async {
             results::fetch(
                 &cluster.network()?.connect()?,
                 proto::v1::GetResultsRequest {
@@ -70,20 +75,24 @@ impl Rehearsal {
             )
             .await
         })?;
-        let silent = usize::try_from(results::progress(&shown).not_reported).unwrap_or(usize::MAX);
+        let unreported =
+            usize::try_from(results::progress(&results).not_reported).unwrap_or(usize::MAX);
         let Amounts {
             calls, photographs, ..
-        } = Amounts::usual(silent);
+        } = Amounts::usual(unreported);
         self.folder.remove(DRILL)?;
-        self.folder.write(EXCEPT, own.as_str())?;
+        self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster
             .step("drill plan --no-outage")
             .options("--read-key", self.read_key())
             .option("--chairs", self.folder.path("chairs"))
             .option("--out", self.folder.path(DRILL))
-            .option("--except", self.folder.path(EXCEPT))
+            .option("--except", self.folder.path(EXCLUDED_FILE))
             .option("--minutes", minutes.to_string())
-            .option("--faults", (silent / 2).min(Mistake::ALL.len()).to_string())
+            .option(
+                "--faults",
+                (unreported / 2).min(Mistake::ALL.len()).to_string(),
+            )
             .option("--calls", calls.min(1).to_string())
             .option(
                 "--photographs",
@@ -103,7 +112,7 @@ impl Rehearsal {
             .options("--read-key", self.read_key())
             .operand(&folder)
             .option("--chairs", self.folder.path("chairs"))
-            .run_aloud(output)?;
+            .run_verbose(output)?;
         output.say("\nThe chairs have finished. This is the score so far.\n");
         let trust = Trust {
             bundle: Some(self.folder.path("bundle")),

@@ -3,16 +3,16 @@
 use health::{Observer, Targets};
 use receipt::Fingerprint;
 
-use super::front::Front;
+use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Exit, OrFail, Outcome, files, listener};
 
 /// Watches the rehearsal and serves the page until the runtime ends.
-pub(super) async fn serve(rehearsal: &Rehearsal, front: &Front) -> Outcome<()> {
+pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy) -> Outcome<()> {
     let network = rehearsal.cluster().network()?;
-    let CardAddresses { first, second } = front.addresses_on_cards();
+    let CardAddresses { first, second } = proxy.addresses_on_cards();
     let observer = Observer::new(Targets {
         authority: files::read(network.authority()?)?,
         nodes: network.nodes.clone(),
@@ -21,10 +21,10 @@ pub(super) async fn serve(rehearsal: &Rehearsal, front: &Front) -> Outcome<()> {
         backups: None,
     });
     let observer = observer.or_fail(Exit::Failed, "cannot start the health page")?;
-    let address = front.public(rehearsal.saved.ports.health());
-    listener::serve(address, observer.newest().routes()).await?;
+    let address = proxy.public(rehearsal.saved.ports.health());
+    listener::serve(address, observer.latest().routes()).await?;
     let pin = Fingerprint::of(*rehearsal.election.genesis());
-    LogMemory::new(rehearsal.folder.path("health"), network.connect()?, pin).show_on(&observer);
+    LogMemory::new(rehearsal.folder.path("health"), network.connect()?, pin).report_to(&observer);
     tokio::spawn(observer.watch(|| None));
     Ok(())
 }

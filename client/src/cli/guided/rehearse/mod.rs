@@ -3,10 +3,10 @@
 mod begin;
 mod create;
 mod drill;
-mod front;
 mod health;
 mod nodes;
 mod ports;
+mod proxy;
 mod rehearsal;
 mod reset;
 mod staff;
@@ -18,9 +18,9 @@ use std::path::PathBuf;
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 
-use self::front::Front;
 use self::nodes::Nodes;
 use self::ports::Ports;
+use self::proxy::Proxy;
 use self::rehearsal::Rehearsal;
 use self::welcome::Mode;
 use super::folder::Folder;
@@ -85,15 +85,15 @@ pub(crate) struct Rehearse {
 
 impl Rehearse {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let named = self.source.as_ref().filter(|source| source.is_dir());
-        let folder = Folder::at(named.unwrap_or(&self.out));
+        let given_folder = self.source.as_ref().filter(|source| source.is_dir());
+        let folder = Folder::at(given_folder.unwrap_or(&self.out));
         rehearsal::refuse_live(&folder)?;
         let program = nodes::find_program()?;
         let lan = match self.lan_address {
-            None if self.lan => Some(front::lan_address()?),
-            given => given,
+            None if self.lan => Some(proxy::lan_address()?),
+            address => address,
         };
-        let is_new = named.is_none() && !Rehearsal::is_in(&folder);
+        let is_new = given_folder.is_none() && !Rehearsal::is_in(&folder);
         if is_new {
             self.create(output, &folder)?;
         }
@@ -116,14 +116,14 @@ impl Rehearse {
         let command = rehearsal.command() + option;
         on_network(async {
             let stopped = stop_signal()?;
-            let front = Front::open(rehearsal.saved.ports, lan).await?;
+            let proxy = Proxy::open(rehearsal.saved.ports, lan).await?;
             let mut nodes = Nodes::start(&program, &rehearsal, command.clone())?;
             let outcome = tokio::select! {
                 // Ctrl-C reaches the nodes too. Their end is then no fault.
                 biased;
                 () = stopped => Ok(Exit::Done),
                 failure = nodes.watch() => Err(failure),
-                failure = serve(output, &rehearsal, front, mode) => failure,
+                failure = serve(output, &rehearsal, proxy, mode) => failure,
             };
             nodes.stop().await;
             if outcome.is_ok() {
@@ -157,20 +157,20 @@ impl Rehearse {
 }
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
-async fn serve(output: Output, rehearsal: &Rehearsal, front: Front, mode: Mode) -> Outcome {
-    let pages = front.addresses_on_cards();
+async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> Outcome {
+    let pages = proxy.addresses_on_cards();
     for problem in on_thread(rehearsal, move |it| it.begin(output, &pages)).await? {
         warn(&problem);
     }
     if let Mode::Drill { minutes } = mode {
         on_thread(rehearsal, move |it| {
-            it.prepare_drill(output, minutes, &welcome::own_unit(it)?.id)
+            it.prepare_drill(output, minutes, &welcome::user_unit(it)?.id)
         })
         .await?;
     }
     page_files::warn_if_missing();
-    health::serve(rehearsal, &front).await?;
-    welcome::show(output, rehearsal, &front, mode)?;
+    health::serve(rehearsal, &proxy).await?;
+    welcome::show(output, rehearsal, &proxy, mode)?;
     let drill = async {
         // People may be working at the desks, so a drill that fails does not stop the nodes.
         if mode != Mode::ByHand
@@ -179,7 +179,7 @@ async fn serve(output: Output, rehearsal: &Rehearsal, front: Front, mode: Mode) 
             output.failure(&failure);
         }
     };
-    tokio::join!(front.forward(), drill);
+    tokio::join!(proxy.forward(), drill);
     Ok(Exit::Done)
 }
 

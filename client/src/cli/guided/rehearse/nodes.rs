@@ -20,19 +20,19 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, warn};
 const PROGRAM: &str = "tally-node";
 
 /// How long a node may take to stop before it is killed. That loses no acknowledged report.
-const STOPPING: Duration = Duration::from_secs(3);
+const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Three nodes and a browser share a laptop's processor, so a slow leader gets more time than by default.
 const TIMERS: &str = "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
 
 /// Finds `tally-node` beside this program, or else on the search path.
 pub(super) fn find_program() -> Outcome<PathBuf> {
-    let beside = std::env::current_exe().map(|own| own.with_file_name(PROGRAM));
+    let sibling = std::env::current_exe().map(|program| program.with_file_name(PROGRAM));
     let search_path = std::env::var_os("PATH").unwrap_or_default();
-    let elsewhere = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
-    beside
+    let on_path = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
+    sibling
         .into_iter()
-        .chain(elsewhere)
+        .chain(on_path)
         .find(|path| path.is_file())
         .ok_or_else(|| {
             Failure::new(
@@ -102,15 +102,15 @@ impl Nodes {
                 .running
                 .iter_mut()
                 .map(|node| Box::pin(node.process.wait()));
-            let (status, place, _) = select_all(waits).await;
-            let node = self.running.remove(place);
-            let effect = if self.running.len() > 1 {
+            let (status, index, _) = select_all(waits).await;
+            let node = self.running.remove(index);
+            let impact = if self.running.len() > 1 {
                 "reporting continues while the other two work"
             } else {
                 "no report is recorded"
             };
             warn(&format!(
-                "{} has stopped, and {effect}. To bring it back, press Ctrl-C and run `{}`",
+                "{} has stopped, and {impact}. To bring it back, press Ctrl-C and run `{}`",
                 node.id, self.command
             ));
             if status.is_ok_and(|status| status.code().is_some_and(|code| code != 0)) {
@@ -170,7 +170,7 @@ impl Node {
         if let Some(pid) = pid {
             let _ = kill_process(pid, Signal::TERM);
         }
-        if tokio::time::timeout(STOPPING, self.process.wait())
+        if tokio::time::timeout(STOP_TIMEOUT, self.process.wait())
             .await
             .is_err()
         {

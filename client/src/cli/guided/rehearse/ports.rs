@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::cli::shared::{Exit, Failure, Outcome};
 
 const NODES: u16 = 3;
-const USUAL: u16 = 7100;
+const DEFAULT_BASE: u16 = 7100;
 
 /// The first port. Each node has the three ports of [`NodePlan::on_loopback`], and one for its pages.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, derive_more::From)]
@@ -16,10 +16,10 @@ pub(super) struct Ports(u16);
 
 impl Ports {
     pub(super) fn first_free() -> Self {
-        let mut hundreds = (USUAL..8000).step_by(100).map(Self);
+        let mut hundreds = (DEFAULT_BASE..8000).step_by(100).map(Self);
         hundreds
-            .find(|ports| ports.taken().is_none())
-            .unwrap_or(Self(USUAL))
+            .find(|ports| ports.first_in_use().is_none())
+            .unwrap_or(Self(DEFAULT_BASE))
     }
 
     pub(super) fn nodes(self) -> Vec<NodePlan> {
@@ -27,21 +27,21 @@ impl Ports {
     }
 
     /// The two addresses that browsers open. Each leads to any node that runs.
-    pub(super) fn fronts(self) -> [SocketAddr; 2] {
-        [self.after(3), self.after(13)]
+    pub(super) fn proxy_addresses(self) -> [SocketAddr; 2] {
+        [self.at_offset(3), self.at_offset(13)]
     }
 
     /// The address of the health page.
     pub(super) fn health(self) -> SocketAddr {
-        self.after(23)
+        self.at_offset(23)
     }
 
-    fn after(self, distance: u16) -> SocketAddr {
-        (Ipv4Addr::LOCALHOST, self.0.saturating_add(distance)).into()
+    fn at_offset(self, offset: u16) -> SocketAddr {
+        (Ipv4Addr::LOCALHOST, self.0.saturating_add(offset)).into()
     }
 
     pub(super) fn expect_free(self) -> Outcome<()> {
-        self.taken().map_or(Ok(()), |address| {
+        self.first_in_use().map_or(Ok(()), |address| {
             Err(
                 Failure::new(Exit::Usage, format!("port {} is in use", address.port()))
                     .now("stop the other rehearsal or program, or give another --base-port"),
@@ -49,10 +49,10 @@ impl Ports {
         })
     }
 
-    fn taken(self) -> Option<SocketAddr> {
+    fn first_in_use(self) -> Option<SocketAddr> {
         let nodes = self.nodes().into_iter();
         let all = nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_of(&node)]);
-        all.chain(self.fronts())
+        all.chain(self.proxy_addresses())
             .chain([self.health()])
             .find(|address| TcpListener::bind(address).is_err())
     }

@@ -12,7 +12,7 @@ use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
 pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
     if rehearsal.has_started() {
-        let acts = changes::recorded(&rehearsal.folder)?.into_iter();
+        let acts = changes::read_changes(&rehearsal.folder)?.into_iter();
         rehearsal.saved.kept_acts = acts.map(|(name, _)| name).collect();
         rehearsal.save()?;
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");

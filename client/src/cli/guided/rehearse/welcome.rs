@@ -5,7 +5,7 @@ use client_core::{chair, shell};
 use headquarters::Role;
 use serde::Serialize;
 
-use super::front::Front;
+use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use super::staff;
 use crate::cli::guided::changes;
@@ -47,25 +47,25 @@ pub(super) enum Mode {
 }
 
 /// The precinct whose chair the user plays.
-pub(super) fn own_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
+pub(super) fn user_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
     let later = changes::units_with_later_cards(&rehearsal.folder)?;
     let units = rehearsal.election.latest().roster().units();
     let unit = units.min_by_key(|unit| (unit.id.is_canary(), later.contains(&unit.id)));
     unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))
 }
 
-pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: Mode) -> Outcome {
+pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: Mode) -> Outcome {
     let CardAddresses {
         first: pages,
         second,
-    } = front.addresses_on_cards();
+    } = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
     let later = changes::units_with_later_cards(&rehearsal.folder)?;
-    let unit = own_unit(rehearsal)?;
-    let link = |ending: &str| {
+    let unit = user_unit(rehearsal)?;
+    let link = |extension: &str| {
         let file = rehearsal
             .folder
-            .path(&format!("chairs/{}.{ending}", unit.id));
+            .path(&format!("chairs/{}.{extension}", unit.id));
         let key = Passphrases::default().signer(output, &file);
         key.map(|key| chair::page_of(&pages, &key, fingerprint))
     };
@@ -80,12 +80,12 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, front: &Front, mode: M
         later_cards: later.iter().map(ToString::to_string).collect(),
         pages,
         second_pages: second,
-        health: format!("http://{}/", front.public(rehearsal.saved.ports.health())),
+        health: format!("http://{}/", proxy.public(rehearsal.saved.ports.health())),
         manual: installed::manual().map(|page| page.display().to_string()),
     };
     output.result("tally.rehearsal/v1", &welcome, || {
         let text = match mode {
-            Mode::ByHand => welcome.text(rehearsal, front),
+            Mode::ByHand => welcome.text(rehearsal, proxy),
             Mode::Drill { .. } => welcome.drill_text(rehearsal),
         };
         text + &embargo_text(rehearsal).unwrap_or_default()
@@ -111,8 +111,8 @@ fn desk_links(rehearsal: &Rehearsal, pages: &str) -> Outcome<Vec<DeskLink>> {
         Role::Supervisor,
     ]
     .into_iter();
-    let shown = roles.flat_map(|role| cards.iter().filter(move |card| card.role == role).take(2));
-    let links = shown.map(|card| DeskLink {
+    let chosen = roles.flat_map(|role| cards.iter().filter(move |card| card.role == role).take(2));
+    let links = chosen.map(|card| DeskLink {
         name: card.name.clone(),
         link: sign_in_link(pages, card),
     });
@@ -162,8 +162,8 @@ impl Welcome {
         )
     }
 
-    fn text(&self, rehearsal: &Rehearsal, front: &Front) -> String {
-        let phones = if front.serves_phones() {
+    fn text(&self, rehearsal: &Rehearsal, proxy: &Proxy) -> String {
+        let phones = if proxy.serves_phones() {
             "scan a card on this network. There is no certificate, so offline reload and\n            \
              security keys do not work, and others on the network can read what is sent"
         } else {

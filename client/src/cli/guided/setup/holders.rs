@@ -41,9 +41,9 @@ impl Run<'_> {
             Stage::HolderKeys.announce(self.output);
         }
         for holder in self.without_keys() {
-            let (own, label) = (self.folder_of(holder), self.label(holder));
-            own.write_toml(LABEL, &label)?;
-            own.write(
+            let (holder_folder, label) = (self.folder_of(holder), self.label(holder));
+            holder_folder.write_toml(LABEL, &label)?;
+            holder_folder.write(
                 "README.txt",
                 format!(
                     include_str!("holder.txt"),
@@ -53,7 +53,7 @@ impl Run<'_> {
                 ),
             )?;
             if self.is_here(holder, "to choose a passphrase")? {
-                for (role, key) in label.make_keys(self.options, self.output, &own)? {
+                for (role, key) in label.make_keys(self.options, self.output, &holder_folder)? {
                     self.folder
                         .write(&public_file(holder, role), format!("{key}\n"))?;
                 }
@@ -64,7 +64,7 @@ impl Run<'_> {
             return Ok(Some(self.wait_for_keys(&absent)));
         }
         let lines = self
-            .places()
+            .holder_roles()
             .map(|(holder, role)| Ok(format!("key {role} {}\n", self.public_key(holder, role)?)));
         let lines = lines.chain(self.reader_line().transpose());
         self.folder
@@ -121,7 +121,7 @@ impl Run<'_> {
             )],
             stage: Stage::HolderKeys,
             who: names(absent, " and "),
-            place: HERE_OR_THEIR_OWN.to_owned(),
+            location: HERE_OR_THEIR_OWN.to_owned(),
             instructions,
         }
     }
@@ -161,10 +161,10 @@ impl Run<'_> {
 
     fn take_public_key(&self, key: &VerifierKey) -> Outcome<()> {
         let name = key.name().as_str();
-        let place = self
-            .places()
+        let owner = self
+            .holder_roles()
             .find(|(holder, role)| self.label(holder).key_name(*role) == name);
-        let (holder, role) = place.ok_or_else(|| {
+        let (holder, role) = owner.ok_or_else(|| {
             Failure::new(
                 Exit::Usage,
                 format!("`{name}` is not the key of a holder of this election"),
@@ -247,7 +247,7 @@ impl Run<'_> {
         Folder::at(self.folder.path(&format!("holders/{}", holder.id)))
     }
 
-    fn places(&self) -> impl Iterator<Item = (&Holder, Role)> {
+    fn holder_roles(&self) -> impl Iterator<Item = (&Holder, Role)> {
         let holders = self.answers.holders.iter();
         holders.flat_map(|holder| holder.roles.iter().map(move |role| (holder, *role)))
     }
@@ -281,12 +281,12 @@ impl Label {
         &self,
         options: &Setup,
         output: Output,
-        own: &Folder,
+        holder_folder: &Folder,
     ) -> Outcome<Vec<(Role, VerifierKey)>> {
         let Holder { name, id, roles } = &self.holder;
         let missing: Vec<&Role> = roles
             .iter()
-            .filter(|role| !own.has(&key_file(**role)))
+            .filter(|role| !holder_folder.has(&key_file(**role)))
             .collect();
         if !missing.is_empty() {
             output.say(&format!(
@@ -299,13 +299,13 @@ impl Label {
             });
             // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
             for (file, text) in sealed.collect::<Outcome<Vec<_>>>()? {
-                secrets::write_new(&own.path(&file), &text)?;
+                secrets::write_new(&holder_folder.path(&file), &text)?;
             }
         }
         let public = |role: &Role| {
             Ok((
                 *role,
-                secrets::read(&own.path(&key_file(*role)))?
+                secrets::read(&holder_folder.path(&key_file(*role)))?
                     .verifier()
                     .clone(),
             ))

@@ -161,7 +161,7 @@ impl Run<'_> {
         authority: &Authority,
         passphrase: &Passphrase,
     ) -> Outcome<String> {
-        let (Machine { ordinal, id, .. }, own) = (machine, self.folder_for(machine));
+        let (Machine { ordinal, id, .. }, machine_folder) = (machine, self.folder_for(machine));
         let node = NodeName {
             election: &self.election_id()?,
             id,
@@ -170,14 +170,24 @@ impl Run<'_> {
         // Every node has both names, so that it answers pages from either, and can take over either.
         let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
         let now = SystemClock::start().unix();
-        write_pair(&own, "api", &authority.api(&node, &hosts, now)?, passphrase)?;
-        write_pair(&own, "peer", &authority.peer(&node, now)?, passphrase)?;
-        own.write("ca.crt", &authority.pair().certificate)?;
+        write_pair(
+            &machine_folder,
+            "api",
+            &authority.api(&node, &hosts, now)?,
+            passphrase,
+        )?;
+        write_pair(
+            &machine_folder,
+            "peer",
+            &authority.peer(&node, now)?,
+            passphrase,
+        )?;
+        machine_folder.write("ca.crt", &authority.pair().certificate)?;
         let origin = Origin::parse(log.public.name().as_str()).or_fail(Exit::Usage, UNNAMED)?;
         let name = origin.cosigner(id).or_fail(Exit::Usage, UNNAMED)?;
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        own.write("log.key", &log.sealed)?;
-        own.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
+        machine_folder.write("log.key", &log.sealed)?;
+        machine_folder.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
         let keyword = if machine.is_spare { "spare" } else { "node" };
         Ok(format!(
             "{keyword} {ordinal} {id} {} {}\n",
@@ -223,8 +233,8 @@ impl Run<'_> {
         machine: &Machine<'_>,
         fingerprint: Fingerprint,
     ) -> Outcome<()> {
-        let own = self.folder_for(machine);
-        self.folder.copy("bundle", &own)?;
+        let machine_folder = self.folder_for(machine);
+        self.folder.copy("bundle", &machine_folder)?;
         let label = Label {
             id: machine.id.clone(),
             host: machine.host.to_owned(),
@@ -233,7 +243,7 @@ impl Run<'_> {
             fingerprint: fingerprint.to_string(),
             pages: self.answers.page_addresses().cloned().collect(),
         };
-        own.write_toml(LABEL, &label)
+        machine_folder.write_toml(LABEL, &label)
     }
 
     /// The commands that bring a machine's folder there and install it.
@@ -261,7 +271,7 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 }
 
 /// Does a machine's part: installs the node and starts its service.
-pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<Next> {
+pub(super) fn install(options: &Setup, output: Output, machine_folder: &Folder) -> Outcome<Next> {
     let Label {
         id,
         host,
@@ -269,18 +279,18 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
         time_zone,
         fingerprint,
         pages,
-    } = own.read_toml(LABEL)?;
+    } = machine_folder.read_toml(LABEL)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
     let installed = Folder::at(Etc::below(Path::new("/"))?.path(&id));
-    if installed.read("cosigner.key") != Ok(own.read("cosigner.key")?) {
+    if installed.read("cosigner.key") != Ok(machine_folder.read("cosigner.key")?) {
         Step::new("node install")
             .operand(&id)
             .option("--host", &host)
             .option("--time-zone", time_zone)
             .options("--page", pages)
-            .option("--from", own.root())
-            .option("--bundle", own.path("bundle"))
+            .option("--from", machine_folder.root())
+            .option("--bundle", machine_folder.path("bundle"))
             .option("--fingerprint", &fingerprint)
             .options(
                 "--passphrase-file",
@@ -315,7 +325,7 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
         ],
         stage: if is_spare { Stage::Done } else { Stage::Start },
         who: "two key holders".to_owned(),
-        place: ELSEWHERE.to_owned(),
+        location: ELSEWHERE.to_owned(),
         instructions: instructions.into(),
     })
 }
@@ -323,12 +333,12 @@ pub(super) fn install(options: &Setup, output: Output, own: &Folder) -> Outcome<
 /// Returns when the node has told systemd that it is ready.
 fn start_service(unit: &str) -> Outcome<()> {
     let failed = format!("the node is installed, but {unit} did not start");
-    let ran = Command::new("systemctl")
+    let result = Command::new("systemctl")
         .args(["enable", "--now", "--", unit])
         .output();
-    let ran = ran.or_fail(Exit::Failed, &failed)?;
-    if ran.status.success() {
+    let result = result.or_fail(Exit::Failed, &failed)?;
+    if result.status.success() {
         return Ok(());
     }
-    Err(Failure::new(Exit::Failed, failed).why(String::from_utf8_lossy(&ran.stderr).trim()))
+    Err(Failure::new(Exit::Failed, failed).why(String::from_utf8_lossy(&result.stderr).trim()))
 }

@@ -86,7 +86,7 @@ impl Run<'_> {
                     self.output.say(SPARE_TEXTS);
                 }
                 sign(self.options, self.output, &self.folder, holder, key)
-                    .map_err(|it| self.with_correction(it))?;
+                    .map_err(|it| self.with_correction_hint(it))?;
                 signers.push(holder);
             } else {
                 absent.push(holder);
@@ -98,7 +98,7 @@ impl Run<'_> {
         self.assemble(&signers).map(|()| None)
     }
 
-    fn with_correction(&self, failure: Failure) -> Failure {
+    fn with_correction_hint(&self, failure: Failure) -> Failure {
         if failure.exit != Exit::Interrupted {
             return failure;
         }
@@ -151,7 +151,7 @@ impl Run<'_> {
                 SIGNERS.saturating_sub(signed),
                 names(absent, ", ")
             ),
-            place: HERE_OR_THEIR_OWN.to_owned(),
+            location: HERE_OR_THEIR_OWN.to_owned(),
             instructions,
         }
     }
@@ -237,7 +237,7 @@ pub(super) fn sign(
     .option("--bundle", folder.path(CEREMONY))
     .option("--key", key.file)
     .options("--passphrase-file", key.passphrase_files)
-    .run_aloud(output)
+    .run_verbose(output)
 }
 
 /// A holder's signature line of each version.

@@ -7,13 +7,13 @@
 //! The files in the folder are the whole state. Each run does what it can, and ends by naming the next step.
 
 mod answers;
-mod elsewhere;
 mod holders;
 mod hosting;
 mod machines;
 mod manifest;
 mod next;
 mod questions;
+mod remote_holder;
 mod source;
 mod start;
 
@@ -83,29 +83,31 @@ pub(crate) struct Setup {
 
 impl Setup {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let given = Folder::at(&self.source);
-        if given.has(holders::LABEL) {
-            return elsewhere::work(&self, output, &given)?.show(output);
+        let source = Folder::at(&self.source);
+        if source.has(holders::LABEL) {
+            return remote_holder::run_holder_step(&self, output, &source)?.show(output);
         }
-        if given.has(machines::LABEL) {
-            return machines::install(&self, output, &given)?.show(output);
+        if source.has(machines::LABEL) {
+            return machines::install(&self, output, &source)?.show(output);
         }
-        let folder = if given.has(ANSWERS) {
-            given
+        let folder = if source.has(ANSWERS) {
+            source
         } else {
             Folder::at(&self.out)
         };
         let _lock = folder.has(ANSWERS).then(|| folder.lock()).transpose()?;
-        let answers = self.decide(output, &folder)?;
+        let answers = self.resolve_answers(output, &folder)?;
         let run = Run {
             options: &self,
             output,
             folder,
             answers,
         };
-        let is_past = run.folder.is_done("headquarters") && run.has_opened();
-        let next = run.advance().map_err(|failure| run.with_way_on(failure))?;
-        if is_past {
+        let is_after_opening = run.folder.is_done("headquarters") && run.has_opened();
+        let next = run
+            .advance()
+            .map_err(|failure| run.with_resume_hint(failure))?;
+        if is_after_opening {
             next.show_after_opening(output)
         } else {
             next.show(output)
@@ -202,8 +204,8 @@ impl Run<'_> {
         format!("tally election setup {}", shell::path(self.folder.root()))
     }
 
-    fn with_way_on(&self, failure: Failure) -> Failure {
-        let way_on = format!(
+    fn with_resume_hint(&self, failure: Failure) -> Failure {
+        let resume_hint = format!(
             "finished steps are kept; continue with `{}`",
             self.command()
         );
@@ -215,7 +217,7 @@ impl Run<'_> {
         failure.now(
             advice
                 .into_iter()
-                .chain([way_on])
+                .chain([resume_hint])
                 .collect::<Vec<_>>()
                 .join("\n"),
         )

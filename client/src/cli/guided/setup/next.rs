@@ -43,7 +43,7 @@ pub(super) struct Next {
     pub(super) stage: Stage,
     pub(super) who: String,
     #[serde(rename = "where")]
-    pub(super) place: String,
+    pub(super) location: String,
     /// Sentences, and commands that are indented.
     pub(super) instructions: Vec<String>,
 }
@@ -64,7 +64,7 @@ impl Next {
             let facts = Facts::default()
                 .with("Next", self.stage.to_string())
                 .with("Who", &self.who)
-                .with("Where", &self.place);
+                .with("Where", &self.location);
             let parts = [&self.state, &facts.lines(), &self.instructions];
             parts
                 .map(|lines| format!("\n{}\n", lines.join("\n")))

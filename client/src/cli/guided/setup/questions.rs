@@ -15,7 +15,7 @@ use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output};
 
-const USUAL_NIGHT_SECONDS: u64 = 6 * 60 * 60;
+const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
 #[derive(Debug, Args)]
 pub(super) struct AnswerOptions {
@@ -88,31 +88,31 @@ impl AnswerOptions {
         )
     }
 
-    pub(super) fn answers(&self, output: Output, before: Option<&Answers>) -> Outcome<Answers> {
-        let known = |given: &Option<String>, earlier: fn(&Answers) -> String| {
-            given.clone().or_else(|| before.map(earlier))
+    pub(super) fn answers(&self, output: Output, previous: Option<&Answers>) -> Outcome<Answers> {
+        let preset = |option: &Option<String>, earlier: fn(&Answers) -> String| {
+            option.clone().or_else(|| previous.map(earlier))
         };
         let question = "Short name of the election, such as straw-poll-2028";
         let election = answer(
-            known(&self.election, |it| it.election.clone()),
+            preset(&self.election, |it| it.election.clone()),
             question,
             election_name,
         )?;
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone = answer(
-            known(&self.time_zone, |it| it.time_zone.clone()),
+            preset(&self.time_zone, |it| it.time_zone.clone()),
             question,
             zone,
         )?;
-        let [opens, closes] = self.hours(&zone, before)?;
-        let (pages, second_pages) = self.addresses(output, before)?;
+        let [opens, closes] = self.hours(&zone, previous)?;
+        let (pages, second_pages) = self.addresses(output, previous)?;
         let question = "Host names of the three or five machines, separated by commas";
         let machines = answer(
-            known(&self.machines, |it| it.machines.join(",")),
+            preset(&self.machines, |it| it.machines.join(",")),
             question,
             hosts,
         )?;
-        let spare = known(&self.spare, |it| it.spare.clone().unwrap_or_default());
+        let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
         let spare =
             spare.or_else(|| (!output.can_ask() || self.machines.is_some()).then(String::new));
         let question =
@@ -128,11 +128,11 @@ impl AnswerOptions {
             second_pages,
             paper: self
                 .paper
-                .or_else(|| before.map(|it| it.paper))
+                .or_else(|| previous.map(|it| it.paper))
                 .unwrap_or(PaperSize::Letter),
             machines,
             spare,
-            holders: self.holders(before)?,
+            holders: self.holders(previous)?,
         })
     }
 
@@ -140,22 +140,22 @@ impl AnswerOptions {
     fn addresses(
         &self,
         output: Output,
-        before: Option<&Answers>,
+        previous: Option<&Answers>,
     ) -> Outcome<(String, Option<String>)> {
-        let known = self
+        let preset = self
             .pages
             .clone()
-            .or_else(|| before.map(|it| it.pages.clone()));
-        let is_given = known.is_some() || !output.can_ask();
+            .or_else(|| previous.map(|it| it.pages.clone()));
+        let is_given = preset.is_some() || !output.can_ask();
         let question = "Address of the pages on the cards, such as report.example.org";
-        let first = answer(known, question, secure_address)?;
-        let known = self
+        let first = answer(preset, question, secure_address)?;
+        let preset = self
             .second_pages
             .clone()
-            .or_else(|| before?.second_pages.clone());
+            .or_else(|| previous?.second_pages.clone());
         let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
         let second = answer(
-            known.or_else(|| is_given.then(String::new)),
+            preset.or_else(|| is_given.then(String::new)),
             question,
             |text| second_address(text, &first),
         )?;
@@ -163,36 +163,36 @@ impl AnswerOptions {
     }
 
     /// The beginning and the end, each with its distance from UTC.
-    fn hours(&self, zone: &TimeZone, before: Option<&Answers>) -> Outcome<[String; 2]> {
+    fn hours(&self, zone: &TimeZone, previous: Option<&Answers>) -> Outcome<[String; 2]> {
         let now = SystemClock::start().unix();
-        let given = self
+        let option = self
             .opens
             .clone()
-            .or_else(|| before.map(|it| it.opens.clone()));
+            .or_else(|| previous.map(|it| it.opens.clone()));
         let opens = answer(
-            given,
+            option,
             "When the caucuses begin, such as 2028-01-31 7:00 PM",
             |text| {
-                let opens = moment(text, zone)?;
-                if before.is_none() && usual_end(opens) < now {
+                let opens = parse_time(text, zone)?;
+                if previous.is_none() && default_end(opens) < now {
                     return Err(format!("{} has passed", in_words(opens, zone)));
                 }
                 Ok(opens)
             },
         )?;
-        let unmoved = before.filter(|it| moment(&it.opens, zone) == Ok(opens));
-        let given = self
+        let same_opening = previous.filter(|it| parse_time(&it.opens, zone) == Ok(opens));
+        let option = self
             .closes
             .as_ref()
-            .or_else(|| unmoved.map(|it| &it.closes));
-        let closes = given
-            .map_or_else(|| Ok(usual_end(opens)), |text| moment(text, zone))
+            .or_else(|| same_opening.map(|it| &it.closes));
+        let closes = option
+            .map_or_else(|| Ok(default_end(opens)), |text| parse_time(text, zone))
             .map_err(unusable)?;
         if closes <= opens {
             return Err(unusable("--closes is not after --opens".to_owned()));
         }
-        let text = |moment| {
-            timestamp(moment)
+        let text = |time| {
+            timestamp(time)
                 .to_zoned(zone.clone())
                 .strftime("%FT%T%:z")
                 .to_string()
@@ -200,9 +200,9 @@ impl AnswerOptions {
         Ok([opens, closes].map(text))
     }
 
-    fn holders(&self, before: Option<&Answers>) -> Outcome<Vec<Holder>> {
-        let given = Some(&self.holders).filter(|holders| !holders.is_empty());
-        if let Some(holders) = given.or_else(|| before.map(|it| &it.holders)) {
+    fn holders(&self, previous: Option<&Answers>) -> Outcome<Vec<Holder>> {
+        let option = Some(&self.holders).filter(|holders| !holders.is_empty());
+        if let Some(holders) = option.or_else(|| previous.map(|it| &it.holders)) {
             return check_holders(holders)
                 .map(|()| holders.clone())
                 .map_err(unusable);
@@ -224,15 +224,15 @@ impl AnswerOptions {
 /// When the election opens, and its time zone.
 pub(super) fn opening(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
     let zone = zone(&answers.time_zone).map_err(unusable)?;
-    Ok((moment(&answers.opens, &zone).map_err(unusable)?, zone))
+    Ok((parse_time(&answers.opens, &zone).map_err(unusable)?, zone))
 }
 
 /// The answers as they were understood.
 pub(super) fn summary(answers: &Answers) -> Facts {
     let hours = zone(&answers.time_zone).and_then(|zone| {
         Ok(hours_in_words(
-            moment(&answers.opens, &zone)?,
-            moment(&answers.closes, &zone)?,
+            parse_time(&answers.opens, &zone)?,
+            parse_time(&answers.closes, &zone)?,
             &zone,
         ))
     });
@@ -259,11 +259,11 @@ pub(super) fn summary(answers: &Answers) -> Facts {
 
 /// Parses the known text. Without one, asks until the answer can be parsed.
 pub(super) fn answer<T>(
-    known: Option<String>,
+    preset: Option<String>,
     question: &str,
     parse: impl Fn(&str) -> Result<T, String>,
 ) -> Outcome<T> {
-    let text = match known {
+    let text = match preset {
         Some(text) => text,
         None => Input::<String>::new()
             .with_prompt(question)
@@ -278,14 +278,14 @@ fn unusable(why: String) -> Failure {
     Failure::new(Exit::Usage, "an answer cannot be used; nothing was changed").why(why)
 }
 
-fn moment(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
+fn parse_time(text: &str, zone: &TimeZone) -> Result<UnixSeconds, String> {
     text.parse::<WrittenTime>()?
         .resolve(zone)
         .map_err(|failure| failure.what)
 }
 
-fn usual_end(opens: UnixSeconds) -> UnixSeconds {
-    UnixSeconds::new(opens.get().saturating_add(USUAL_NIGHT_SECONDS))
+fn default_end(opens: UnixSeconds) -> UnixSeconds {
+    UnixSeconds::new(opens.get().saturating_add(DEFAULT_NIGHT_SECONDS))
 }
 
 fn election_name(text: &str) -> Result<String, String> {
@@ -298,12 +298,12 @@ fn election_name(text: &str) -> Result<String, String> {
 }
 
 fn secure_address(text: &str) -> Result<String, String> {
-    let whole = if text.contains("://") {
+    let url = if text.contains("://") {
         text.to_owned()
     } else {
         format!("https://{text}")
     };
-    let address = reqwest::Url::parse(&whole)
+    let address = reqwest::Url::parse(&url)
         .ok()
         .filter(|it| it.scheme() == "https" && it.path() == "/");
     let address = address
@@ -323,8 +323,9 @@ fn second_address(text: &str, first: &str) -> Result<Option<String>, String> {
 
 /// A log's name should be unique, so it begins with the party's host name if that fits.
 fn log_name(pages: &str, election: &str) -> String {
-    let own = host_of(pages).map(|host| format!("{host}/{election}"));
-    own.filter(|name| origin(name).is_ok())
+    let name_with_host = host_of(pages).map(|host| format!("{host}/{election}"));
+    name_with_host
+        .filter(|name| origin(name).is_ok())
         .unwrap_or_else(|| format!("tally/{election}"))
 }
 

@@ -19,19 +19,19 @@ const LATER_CHANGES: &str = "once the cluster runs, `tally election amend` chang
                              a candidate, and `tally roster` changes precincts; the cards stay valid";
 
 impl Setup {
-    pub(super) fn decide(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
-        let before: Option<Answers> = folder
+    pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
+        let previous: Option<Answers> = folder
             .has(ANSWERS)
             .then(|| folder.read_toml(ANSWERS))
             .transpose()?;
-        if before.is_none() {
+        if previous.is_none() {
             files::Room::at(folder.root()).now("give a new folder with --out DIR")?;
         }
         let read = self.read_source(output, folder)?;
-        if before.is_none() {
+        if previous.is_none() {
             self.answers.expect_complete(output)?;
         }
-        let answers = self.answers.answers(output, before.as_ref())?;
+        let answers = self.answers.answers(output, previous.as_ref())?;
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening(&answers)?;
         let opening = Opening::new(Some(opens), zone);
@@ -46,7 +46,7 @@ impl Setup {
                 }
                 Some(_) | None => (roster, rules),
             });
-            if before.as_ref() != Some(&answers) || read.is_some_and(|read| read != signed) {
+            if previous.as_ref() != Some(&answers) || read.is_some_and(|read| read != signed) {
                 return Err(signed_already(folder));
             }
             if roster_and_rules(folder)? != signed {
@@ -56,9 +56,9 @@ impl Setup {
             }
             return Ok(answers);
         }
-        if before
+        if previous
             .as_ref()
-            .is_some_and(|before| before.election != answers.election)
+            .is_some_and(|previous| previous.election != answers.election)
         {
             return Err(Failure::new(
                 Exit::Usage,
@@ -70,7 +70,7 @@ impl Setup {
         if let Some((roster, rules)) = read {
             self.write_source(folder, &roster, &rules)?;
         }
-        if before.as_ref() != Some(&answers) {
+        if previous.as_ref() != Some(&answers) {
             folder.write_toml(ANSWERS, &answers)?;
             output.say(&summary(&answers).lines().join("\n"));
         }
@@ -90,13 +90,14 @@ impl Setup {
         let (rules, offer) = match wrong_file::rules(&folder.path("rules.txt")) {
             Ok(earlier) => {
                 let time = earlier.embargo().filter(|_| rules.embargo().is_none());
-                let kept = time.and_then(|time| {
+                let with_earlier_time = time.and_then(|time| {
                     rules
                         .clone()
                         .with_first_results(time.clone())
                         .with_embargo()
                 });
-                let rules = safeguards::set(kept.unwrap_or(rules), earlier.has_safeguards());
+                let rules =
+                    safeguards::set(with_earlier_time.unwrap_or(rules), earlier.has_safeguards());
                 (rules, Offer::None)
             }
             Err(_) => (rules, offer.max(Offer::Optional)),
@@ -202,7 +203,7 @@ impl Setup {
 fn warn_of_lost_lines(earlier: &str, rules: &str) {
     let lost = earlier
         .lines()
-        .filter(|line| !line.is_empty() && rules.lines().all(|kept| kept != *line));
+        .filter(|line| !line.is_empty() && rules.lines().all(|it| it != *line));
     let lost = lost.collect::<Vec<_>>().join("\n  ");
     if !lost.is_empty() {
         warn(&format!(

@@ -32,7 +32,7 @@ impl Run<'_> {
             fingerprint: Fingerprint::of(*election.genesis()),
         };
         if let Some(hosting) = self.hosting()? {
-            return self.host(hosting, cluster, election.genesis());
+            return self.install_by_ssh(hosting, cluster, election.genesis());
         }
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
         if self.folder.is_done("headquarters") {
@@ -45,19 +45,21 @@ impl Run<'_> {
                 .once("pack", "", || self.pack_machines(cluster.fingerprint))?;
             return Ok(self.wait_for_machines(&cluster, None));
         }
-        let view = cluster.view_when(|_| true)?;
-        if view.seen().count() < view.nodes.len() {
+        let view = cluster.wait_for_view(|_| true)?;
+        if view.responding().count() < view.nodes.len() {
             return Ok(self.wait_for_machines(&cluster, Some(&view)));
         }
         let next = self.start_nodes(&cluster, &view)?;
-        Ok(next.unwrap_or_else(|| self.after_installation_by_hand(&cluster, &healthy(&cluster))))
+        Ok(next.unwrap_or_else(|| {
+            self.after_installation_by_hand(&cluster, &healthy_message(&cluster))
+        }))
     }
 
     /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
     pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<Next>> {
         Stage::Start.announce(self.output);
-        if view.seen().any(|node| node.says.tree_size == 0) {
-            let Some(step) = self.signed(
+        if view.responding().any(|node| node.status().tree_size == 0) {
+            let Some(step) = self.with_signers(
                 cluster.step("cluster init"),
                 Role::Admin,
                 1,
@@ -72,7 +74,7 @@ impl Run<'_> {
             };
             step.run(self.output)?;
         }
-        let problems = cluster.settle()?;
+        let problems = cluster.wait_until_healthy()?;
         if !problems.is_empty() {
             let advice = format!(
                 "`. {} && tally doctor` says how to fix it",
@@ -89,7 +91,7 @@ impl Run<'_> {
             .option("--paper", pdf::Paper::from(self.answers.paper).name())
             .option("--outbox", self.folder.path("outbox"))
             .option("--out", self.folder.path(HEADQUARTERS_CARDS));
-        let Some(step) = self.signed(
+        let Some(step) = self.with_signers(
             step,
             Role::Registrar,
             SIGNERS,
@@ -97,20 +99,20 @@ impl Run<'_> {
         )?
         else {
             return Ok(Some(self.wait_for_holders(
-                &healthy(cluster),
+                &healthy_message(cluster),
                 Role::Registrar,
                 SIGNERS,
             )));
         };
         self.folder.once("headquarters", "", || {
             self.folder.remove(HEADQUARTERS_CARDS)?;
-            step.run_aloud(self.output)
+            step.run_verbose(self.output)
         })?;
         Ok(None)
     }
 
     /// Gives a step the keys of `count` holders of a role; nothing if too few are here.
-    pub(super) fn signed(
+    pub(super) fn with_signers(
         &self,
         mut step: Step,
         role: Role,
@@ -146,11 +148,11 @@ impl Run<'_> {
                 .to_owned(),
         ];
         let mut hosts = Vec::new();
-        for (place, machine) in self.machines().take(cluster.nodes.len()).enumerate() {
-            match view.and_then(|view| view.nodes.get(place)) {
+        for (index, machine) in self.machines().take(cluster.nodes.len()).enumerate() {
+            match view.and_then(|view| view.nodes.get(index)) {
                 Some((_, Ok(_))) => continue,
-                Some((address, Err(trouble))) => {
-                    state.push(format!("{address} does not respond: {trouble}"));
+                Some((address, Err(error))) => {
+                    state.push(format!("{address} does not respond: {error}"));
                 }
                 None => {}
             }
@@ -166,12 +168,12 @@ impl Run<'_> {
             ),
             format!("  {}", self.command()),
         ]);
-        state.extend(self.unprinted());
+        state.extend(self.print_reminders());
         Next {
             state,
             stage: Stage::Machines,
             who: "the administrator, with the machines' passphrase".to_owned(),
-            place: format!("{}, from {HERE}", hosts.join(", ")),
+            location: format!("{}, from {HERE}", hosts.join(", ")),
             instructions,
         }
     }
@@ -181,13 +183,13 @@ impl Run<'_> {
             state: vec![state.to_owned()],
             stage: Stage::Start,
             who: format!("{count} of {}", names(&self.holders_of(role), ", ")),
-            place: HERE.to_owned(),
+            location: HERE.to_owned(),
             instructions: self.come_here_instructions().into(),
         }
     }
 
     /// A sentence for each file with secret cards that is still on the disk.
-    pub(super) fn unprinted(&self) -> impl Iterator<Item = String> {
+    pub(super) fn print_reminders(&self) -> impl Iterator<Item = String> {
         let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
             .into_iter()
             .filter(|file| self.folder.has(file));
@@ -212,7 +214,7 @@ impl Run<'_> {
                 "\n",
             ]);
         }
-        let state = std::iter::once(state.to_owned()).chain(self.unprinted());
+        let state = std::iter::once(state.to_owned()).chain(self.print_reminders());
         self.before_the_night(cluster, state.collect(), &advice)
     }
 
@@ -234,7 +236,7 @@ impl Run<'_> {
             state,
             stage: Stage::Done,
             who: "the administrator and the party".to_owned(),
-            place: HERE.to_owned(),
+            location: HERE.to_owned(),
             instructions: advice
                 .lines()
                 .chain(text.lines())
@@ -244,7 +246,7 @@ impl Run<'_> {
     }
 }
 
-fn healthy(cluster: &Cluster) -> String {
+fn healthy_message(cluster: &Cluster) -> String {
     format!(
         "The cluster of {} machines is healthy.",
         cluster.nodes.len()

@@ -9,11 +9,11 @@ use super::settings::Package;
 const OLDEST_DEBIAN: u32 = 12;
 
 /// A node signs nothing while its clock is a minute ahead. A synchronised clock is far closer than this.
-const CLOCK_SECONDS: u64 = 10;
+const MAX_SKEW_SECONDS: u64 = 10;
 
 /// The cores, the MiB of memory and the MiB of free disk without which a machine is refused. A machine that is sold
 /// with 2 GiB has less.
-const LEAST: [u64; 3] = [2, 1_700, 5_000];
+const MIN_SIZE: [u64; 3] = [2, 1_700, 5_000];
 
 /// The lines that `inspect.sh` prints.
 #[derive(Debug, Default, Deserialize)]
@@ -67,14 +67,14 @@ impl MachineFacts {
                 expected.package.processor
             ));
         }
-        if !self.has_firewall && self.is_below(LEAST) {
+        if !self.has_firewall && self.is_below(MIN_SIZE) {
             faults.push(format!(
                 "it has only {}; rent 4 cores, 4 GiB and a disk of 20 GiB",
                 self.size()
             ));
         }
         let skew = self.time.abs_diff(expected.time);
-        if skew > CLOCK_SECONDS {
+        if skew > MAX_SKEW_SECONDS {
             faults.push(format!("its clock differs by {skew} s from this computer's; install `chrony` on the one that is wrong"));
         }
         for port in &self.busy_ports {

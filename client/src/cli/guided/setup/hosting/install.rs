@@ -2,7 +2,7 @@
 
 use client_core::shell;
 
-use super::Hosted;
+use super::Installer;
 use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
 use super::survey::{Server, Survey};
@@ -15,26 +15,26 @@ const TERMS: &str = "https://letsencrypt.org/repository/";
 
 /// The part of a machine in the monitoring.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Watch {
+enum WatcherRole {
     /// Backups and alerts.
     Backups,
     /// Backups, alerts and the canary.
     Canary,
 }
 
-impl Hosted<'_> {
+impl Installer<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
     pub(super) fn install(&mut self, survey: &mut Survey, package: &Package) -> Outcome<()> {
-        let is_fit = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
+        let is_usable = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
         let new: Vec<&str> = survey
             .servers
             .iter()
-            .filter(|it| it.is_new() && is_fit(it))
+            .filter(|it| it.is_new() && is_usable(it))
             .map(Server::title)
             .collect();
         let passphrase = (!new.is_empty()).then(|| self.confirm(&new)).transpose()?;
         for index in 0..survey.servers.len() {
-            let Some(server) = survey.servers.get(index).filter(|it| is_fit(it)) else {
+            let Some(server) = survey.servers.get(index).filter(|it| is_usable(it)) else {
                 continue;
             };
             if server.is_new() {
@@ -44,10 +44,10 @@ impl Hosted<'_> {
                 ));
             }
             let mut files = self.common_files(server, survey)?;
-            let is_other = server
+            let is_other_version = server
                 .facts()
                 .is_some_and(|it| it.version != package.version);
-            if is_other && (server.is_new() || self.options().package.is_some()) {
+            if is_other_version && (server.is_new() || self.options().package.is_some()) {
                 files.push(self.file(PACKAGE, PACKAGE)?);
             }
             if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
@@ -68,7 +68,7 @@ impl Hosted<'_> {
             if let Some(server) = survey
                 .servers
                 .get(index)
-                .filter(|it| self.watch_of(it).is_some())
+                .filter(|it| self.watcher_role(it).is_some())
             {
                 let files = self.common_files(server, survey)?;
                 self.prepare(survey, index, &files)?;
@@ -80,7 +80,7 @@ impl Hosted<'_> {
     /// Asks before the first change. Returns the machines' passphrase.
     fn confirm(&mut self, new: &[&str]) -> Outcome<String> {
         let (run, output) = (self.run, self.run.output);
-        if !self.has_begun() {
+        if !self.has_started() {
             output.say(&format!(
                 "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
                 run.folder.quoted("staff.csv")
@@ -111,12 +111,15 @@ impl Hosted<'_> {
                 (true, "firewall"),
                 (server.id.is_some(), "node"),
                 (!certificate_names(server, survey).is_empty(), "certificate"),
-                (self.watch_of(server).is_some(), "backups, alerts"),
-                (self.watch_of(server) == Some(Watch::Canary), "canary"),
+                (self.watcher_role(server).is_some(), "backups, alerts"),
+                (
+                    self.watcher_role(server) == Some(WatcherRole::Canary),
+                    "canary",
+                ),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
-                .filter_map(|(is_there, part)| is_there.then_some(part))
+                .filter_map(|(is_installed, part)| is_installed.then_some(part))
                 .collect();
             self.run
                 .output
@@ -127,7 +130,7 @@ impl Hosted<'_> {
             return self.save();
         };
         let log = "/var/log/tally-prepare.log on that machine has the whole output";
-        if server.is_needed && !self.has_begun() {
+        if server.is_needed && !self.has_started() {
             let what = format!("{} could not be installed", server.title());
             return Err(Failure::new(Exit::Failed, what)
                 .why_each(error.to_string().lines())
@@ -140,15 +143,15 @@ impl Hosted<'_> {
         Ok(())
     }
 
-    fn watch_of(&self, server: &Server) -> Option<Watch> {
+    fn watcher_role(&self, server: &Server) -> Option<WatcherRole> {
         let mut watchers = self.hosting.watchers.iter();
         let index = watchers.position(|it| *it == server.name.text)?;
-        let watch = if index == 0 {
-            Watch::Canary
+        let role = if index == 0 {
+            WatcherRole::Canary
         } else {
-            Watch::Backups
+            WatcherRole::Backups
         };
-        self.has_begun().then_some(watch)
+        self.has_started().then_some(role)
     }
 
     fn file(&self, name: &str, path: &str) -> Outcome<SentFile> {
@@ -156,14 +159,14 @@ impl Hosted<'_> {
     }
 
     fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
-        let (folder, watch) = (&self.run.folder, self.watch_of(server));
+        let (folder, role) = (&self.run.folder, self.watcher_role(server));
         let mut names: Vec<String> = folder
             .list("bundle")
             .iter()
             .map(|it| format!("bundle/{it}"))
             .collect();
-        names.extend((watch == Some(Watch::Canary)).then(|| "canary.key".to_owned()));
-        names.extend((watch.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend((role == Some(WatcherRole::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = (
             "settings".to_owned(),
             self.settings(server, survey).into_bytes(),
@@ -182,9 +185,9 @@ impl Hosted<'_> {
             .iter()
             .map(|it| it.name.text.as_str())
             .collect();
-        let watch = self.watch_of(server).map_or("", |watch| match watch {
-            Watch::Backups => "backups",
-            Watch::Canary => "canary",
+        let role = self.watcher_role(server).map_or("", |role| match role {
+            WatcherRole::Backups => "backups",
+            WatcherRole::Canary => "canary",
         });
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
@@ -202,7 +205,7 @@ impl Hosted<'_> {
                 "CERTIFICATE_NAMES",
                 certificate_names(server, survey).join(" "),
             ),
-            ("WATCH", watch.to_owned()),
+            ("WATCH", role.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
         variables
@@ -239,7 +242,10 @@ fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str>
     if !is_known || server.id.is_none() {
         return Vec::new();
     }
-    let own_pages = survey.pages.iter().filter(|it| it.leads_like(&server.name));
+    let own_pages = survey
+        .pages
+        .iter()
+        .filter(|it| it.is_same_machine(&server.name));
     let names = own_pages.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

@@ -13,7 +13,7 @@ mod settings;
 mod ssh;
 mod survey;
 
-use admin::members::view::Seen;
+use admin::members::view::RespondingNode;
 use health::Comparison;
 use note::b64;
 use receipt::Fingerprint;
@@ -34,10 +34,10 @@ use crate::cli::shared::args::system_authorities;
 use crate::cli::shared::{Exit, Failure, Outcome, files, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
-const TRUSTED: &str = "ca/trusted.crt";
+const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 
 /// A run that installs the machines itself.
-struct Hosted<'r> {
+struct Installer<'r> {
     run: &'r Run<'r>,
     hosting: Hosting,
     cluster: Cluster,
@@ -79,8 +79,9 @@ impl Run<'_> {
             }
             return Ok(None);
         }
-        let asks = self.output.can_ask() && !self.options.list.yes && !self.folder.is_done("pack");
-        if options.ssh_user.is_some() || !asks {
+        let should_ask =
+            self.output.can_ask() && !self.options.list.yes && !self.folder.is_done("pack");
+        if options.ssh_user.is_some() || !should_ask {
             return Ok(options.ssh_user.clone());
         }
         let question = "Your user on the machines, such as admin (leave empty to install by hand)";
@@ -91,7 +92,7 @@ impl Run<'_> {
         })
     }
 
-    pub(super) fn host(
+    pub(super) fn install_by_ssh(
         &self,
         hosting: Hosting,
         cluster: Cluster,
@@ -104,28 +105,28 @@ impl Run<'_> {
                 .now("install the package `ca-certificates`")
         })?;
         self.folder.write(
-            TRUSTED,
+            TRUSTED_CA_FILE,
             [files::read(&cluster.ca)?, files::read(system.as_ref())?].concat(),
         )?;
         let cluster = Cluster {
-            ca: self.folder.path(TRUSTED),
+            ca: self.folder.path(TRUSTED_CA_FILE),
             ..cluster
         };
-        let mut hosted = Hosted {
+        let mut installer = Installer {
             run: self,
             hosting,
             cluster,
         };
-        hosted.list_nodes()?;
-        match (&hosted.options().recover, &hosted.options().new_node) {
-            (Some(copy), _) => hosted.recover(copy),
-            (None, Some(host)) => hosted.add_node(host),
-            (None, None) => hosted.serve(&b64::encode_hash(genesis)),
+        installer.list_nodes()?;
+        match (&installer.options().recover, &installer.options().new_node) {
+            (Some(copy), _) => installer.recover(copy),
+            (None, Some(host)) => installer.add_node(host),
+            (None, None) => installer.complete_machines(&b64::encode_hash(genesis)),
         }
     }
 }
 
-impl<'r> Hosted<'r> {
+impl<'r> Installer<'r> {
     const fn options(&self) -> &'r HostingOptions {
         &self.run.options.hosting
     }
@@ -135,13 +136,13 @@ impl<'r> Hosted<'r> {
     }
 
     /// From then on one machine's fault does not keep setup from serving the others.
-    fn has_begun(&self) -> bool {
+    fn has_started(&self) -> bool {
         self.run.folder.is_done("headquarters")
     }
 
-    fn serve(&mut self, whole_fingerprint: &str) -> Outcome<Next> {
+    fn complete_machines(&mut self, full_fingerprint: &str) -> Outcome<Next> {
         let (run, output) = (self.run, self.run.output);
-        if self.has_begun() {
+        if self.has_started() {
             self.follow_members()?;
             self.compare_log()?;
         } else {
@@ -156,13 +157,13 @@ impl<'r> Hosted<'r> {
                 self.hosting.ssh_user
             ),
         )?;
-        let package = Package::keep(self.options().package.as_deref(), &run.folder)?;
-        let mut survey = self.survey(&package, whole_fingerprint)?;
+        let package = Package::copy_into(self.options().package.as_deref(), &run.folder)?;
+        let mut survey = self.survey(&package, full_fingerprint)?;
         self.install(&mut survey, &package)?;
-        if !self.has_begun() {
+        if !self.has_started() {
             let view = self
                 .cluster
-                .view_when(|view| view.seen().count() == view.nodes.len())?;
+                .wait_for_view(|view| view.responding().count() == view.nodes.len())?;
             if let Some(next) = run.start_nodes(&self.cluster, &view)? {
                 return Ok(next);
             }
@@ -176,7 +177,7 @@ impl<'r> Hosted<'r> {
             .map(|it| format!("✗ {it}"))
             .collect();
         state.push(self.compare_log()?);
-        state.extend(run.unprinted());
+        state.extend(run.print_reminders());
         state.extend(readiness::verdict_lines(&list, &run.command()));
         let desks = match self.hosting.desk_networks.as_slice() {
             [] => {
@@ -204,7 +205,7 @@ impl<'r> Hosted<'r> {
             output,
         };
         let mut survey = surveyor.survey(self.servers()?, pages);
-        if self.has_begun() {
+        if self.has_started() {
             self.mark_lost_nodes(&mut survey);
         } else {
             let mut faults = survey.faults(|it| it.is_needed);
@@ -303,18 +304,23 @@ impl<'r> Hosted<'r> {
     /// Takes the list of nodes from the cluster, in which a node may have been replaced.
     fn follow_members(&mut self) -> Outcome<()> {
         // A node that was just added gets its vote within seconds.
-        let is_changing = |leader: Seen<'_>| {
-            let mut members = leader.says.members.iter();
-            leader.says.joint || members.any(|it| it.line == "node" && !it.voter)
+        let is_changing = |leader: RespondingNode<'_>| {
+            let mut members = leader.status().members.iter();
+            leader.status().joint || members.any(|it| it.line == "node" && !it.voter)
         };
         let view = self
             .cluster
-            .view_when(|view| !view.leader().is_ok_and(is_changing))?;
+            .wait_for_view(|view| !view.leader().is_ok_and(is_changing))?;
         let folder = &self.run.folder;
-        let Some(leader) = view.leader().ok().filter(|it| !it.says.joint) else {
+        let Some(leader) = view.leader().ok().filter(|it| !it.status().joint) else {
             return Ok(());
         };
-        let mut voters: Vec<_> = leader.says.members.iter().filter(|it| it.voter).collect();
+        let mut voters: Vec<_> = leader
+            .status()
+            .members
+            .iter()
+            .filter(|it| it.voter)
+            .collect();
         voters.sort_by_key(|it| it.ordinal);
         let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
         let known = folder.list(MACHINES);
@@ -347,17 +353,17 @@ impl<'r> Hosted<'r> {
             Ok(Box::pin(memory.check()).await)
         })?;
         match comparison {
-            Comparison::Same(says) => Ok(format!(
-                "The log was compared with this computer's checkpoint: {says}."
+            Comparison::Same(message) => Ok(format!(
+                "The log was compared with this computer's checkpoint: {message}."
             )),
             Comparison::Unknown(why) => Ok(format!(
                 "The log was not compared with this computer's checkpoint: {why}."
             )),
-            Comparison::Differs(how) => Err(Failure::new(
+            Comparison::Differs(difference) => Err(Failure::new(
                 Exit::Invalid,
                 "the log has lost entries that this computer has seen",
             )
-            .why(how)
+            .why(difference)
             .now("follow /usr/share/tally/runbooks/TallyLogLost.md")),
         }
     }

@@ -19,11 +19,11 @@ pub(super) struct PageServer<'s> {
 
 impl Name {
     pub(super) fn resolve(text: &str) -> Self {
-        let found = (text, 0).to_socket_addrs().into_iter().flatten();
-        Self::with(text, found.map(|it| it.ip()))
+        let resolved = (text, 0).to_socket_addrs().into_iter().flatten();
+        Self::from_addresses(text, resolved.map(|it| it.ip()))
     }
 
-    fn with(text: &str, addresses: impl Iterator<Item = IpAddr>) -> Self {
+    fn from_addresses(text: &str, addresses: impl Iterator<Item = IpAddr>) -> Self {
         let (mut ipv4, mut ipv6) = (Vec::new(), Vec::new());
         for address in addresses {
             match address {
@@ -45,7 +45,7 @@ impl Name {
     }
 
     /// Whether both lead to the same, single machine.
-    pub(super) fn leads_like(&self, other: &Self) -> bool {
+    pub(super) fn is_same_machine(&self, other: &Self) -> bool {
         self.address().is_some() && self.address() == other.address()
     }
 
@@ -67,8 +67,11 @@ impl Name {
     }
 
     /// Phones and Let's Encrypt prefer IPv6, so each such address must be the machine's.
-    pub(super) fn ipv6_fault(&self, own: &[Ipv6Addr]) -> Option<String> {
-        let foreign = self.ipv6.iter().find(|it| !own.contains(it))?;
+    pub(super) fn ipv6_fault(&self, machine_addresses: &[Ipv6Addr]) -> Option<String> {
+        let foreign = self
+            .ipv6
+            .iter()
+            .find(|it| !machine_addresses.contains(it))?;
         Some(format!(
             "{} has the AAAA record {foreign}, which is not its machine's address; correct or delete it",
             self.text
@@ -79,25 +82,27 @@ impl Name {
 /// The faults of the names on the cards, each with its cure.
 pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_free = |it: &&PageServer<'_>| {
-        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.leads_like(it.name))
+        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.is_same_machine(it.name))
     };
     let mut free = servers.iter().filter(is_free);
     let mut faults = Vec::new();
     for (index, page) in pages.iter().enumerate() {
-        let server = servers.iter().find(|it| page.leads_like(it.name));
+        let server = servers.iter().find(|it| page.is_same_machine(it.name));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
             None if page.ipv4.is_empty() => "leads nowhere".to_owned(),
             None if page.ipv4.len() > 1 => "leads to several machines".to_owned(),
             None => "leads to a machine that runs no node".to_owned(),
             Some((host, None)) => format!("leads to {}, which does not answer", host.text),
-            Some((host, Some(_))) if pages.iter().take(index).any(|it| it.leads_like(page)) => {
+            Some((host, Some(_)))
+                if pages.iter().take(index).any(|it| it.is_same_machine(page)) =>
+            {
                 format!(
                     "leads to {} like the cards' first name, so one failure would block both",
                     host.text
                 )
             }
-            Some((_, Some(own))) => {
-                faults.extend(page.ipv6_fault(own));
+            Some((_, Some(machine_addresses))) => {
+                faults.extend(page.ipv6_fault(machine_addresses));
                 continue;
             }
         };
@@ -115,7 +120,7 @@ mod tests {
     use super::*;
 
     fn name(text: &str, addresses: &str) -> Name {
-        Name::with(
+        Name::from_addresses(
             text,
             addresses
                 .split_terminator(' ')
@@ -126,8 +131,8 @@ mod tests {
     #[test]
     fn page_faults_names_a_free_machine_that_answers() {
         let hosts = [1, 2, 3].map(|n| name(&format!("n{n}"), &format!("192.0.2.{n}")));
-        let own = ["2001:db8::3".parse().unwrap()];
-        let addresses = [Some(&[][..]), None, Some(&own[..])];
+        let machine_addresses = ["2001:db8::3".parse().unwrap()];
+        let addresses = [Some(&[][..]), None, Some(&machine_addresses[..])];
         let servers: Vec<_> = hosts
             .iter()
             .zip(addresses)

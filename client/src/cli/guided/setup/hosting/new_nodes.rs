@@ -4,7 +4,7 @@ use std::path::Path;
 
 use note::Origin;
 
-use super::Hosted;
+use super::Installer;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::machines::{LogKey, Machine};
@@ -19,7 +19,7 @@ const RETIRED: &str = "retired";
 /// The unsigned version of a recovery.
 const RECOVERY: &str = "recovery";
 
-impl Hosted<'_> {
+impl Installer<'_> {
     pub(super) fn add_node(&mut self, host: &str) -> Outcome<Next> {
         let folder = &self.run.folder;
         self.follow_members()?;
@@ -36,21 +36,21 @@ impl Hosted<'_> {
         let line = self
             .run
             .write_machine(&machine, &log, &authority, &passphrase(&typed)?)?;
-        folder.write("machines.txt", self.present_lines()? + &line)?;
+        folder.write("machines.txt", self.current_lines()? + &line)?;
         self.run.pack_machine(&machine, self.cluster.fingerprint)?;
         let state = format!(
             "The node {} on {host} has its keys, and its line in machines.txt.",
             machine.id
         );
-        Ok(next(state, "Replace a lost node"))
+        Ok(next_step(state, "Replace a lost node"))
     }
 
     pub(super) fn recover(&mut self, copy: &Path) -> Outcome<Next> {
         let (run, folder) = (self.run, &self.run.folder);
-        if let Ok(leader) = self.cluster.view_when(|_| true)?.leader() {
+        if let Ok(leader) = self.cluster.wait_for_view(|_| true)?.leader() {
             let what = format!(
                 "the cluster still has a leader, {}; nothing was changed",
-                leader.says.node
+                leader.status().node
             );
             return Err(Failure::new(Exit::Usage, what).now(
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",
@@ -100,11 +100,11 @@ impl Hosted<'_> {
             self.hosting.nodes.join(", "),
             folder.quoted(RECOVERY)
         );
-        Ok(next(state, "Go on from a backup"))
+        Ok(next_step(state, "Go on from a backup"))
     }
 
     /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
-    fn present_lines(&self) -> Outcome<String> {
+    fn current_lines(&self) -> Outcome<String> {
         let folder = &self.run.folder;
         let election = trust::open_at(&folder.path("bundle"), None)?.election;
         let manifest = election.latest().manifest();
@@ -152,12 +152,12 @@ fn passphrase(typed: &str) -> Outcome<keyfile::Passphrase> {
         .or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 
-fn next(state: String, section: &str) -> Next {
+fn next_step(state: String, section: &str) -> Next {
     Next {
         state: vec![state],
         stage: Stage::Signatures,
         who: "two key holders".to_owned(),
-        place: HERE.to_owned(),
+        location: HERE.to_owned(),
         instructions: vec![format!(
             "Go on with \"{section}\" in recovery.md (in /usr/share/doc/tally)."
         )],

@@ -6,18 +6,18 @@ use client_core::clock::{Clock as _, SystemClock};
 use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
 
-use super::Hosted;
+use super::Installer;
 use super::settings::NTFY;
 use super::ssh::Ssh;
 use super::survey::Survey;
-use crate::cli::administrator::doctor::{checklist, name_documents};
+use crate::cli::administrator::doctor::{checklist, with_document_paths};
 use crate::cli::guided::setup::questions::{answer, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.
-const STARTING: Duration = Duration::from_secs(150);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
 const PAUSE: Duration = Duration::from_secs(5);
 
 /// The freeze is offered from this long before the night.
@@ -35,7 +35,7 @@ struct Watcher<'w> {
 
 impl Watcher<'_> {
     /// Lets a doctor ask this machine. Without a tunnel, its items stay unchecked.
-    fn join(&self, doctor: Step) -> Step {
+    fn add_tunnels(&self, doctor: Step) -> Step {
         match (self.ssh.tunnel(9090), self.ssh.tunnel(9093)) {
             (Ok(prometheus), Ok(alertmanager)) => doctor
                 .option("--prometheus", prometheus.to_string())
@@ -49,10 +49,10 @@ impl Watcher<'_> {
     }
 }
 
-impl Hosted<'_> {
+impl Installer<'_> {
     pub(super) fn check_readiness(&mut self, survey: &Survey) -> Outcome<Readiness> {
-        let of_host = |host: &String| survey.servers.iter().find(|it| it.name.text == *host);
-        let watchers = self.hosting.watchers.iter().filter_map(of_host);
+        let server_of = |host: &String| survey.servers.iter().find(|it| it.name.text == *host);
+        let watchers = self.hosting.watchers.iter().filter_map(server_of);
         let watchers: Vec<Watcher<'_>> = watchers
             .filter_map(|it| {
                 Some(Watcher {
@@ -61,11 +61,11 @@ impl Hosted<'_> {
                 })
             })
             .collect();
-        let view = self.cluster.view_when(|_| true)?;
+        let view = self.cluster.wait_for_view(|_| true)?;
         let frozen = view
             .leader()
             .ok()
-            .map(|it| !it.says.allowed_builds.is_empty());
+            .map(|it| !it.status().allowed_builds.is_empty());
         let mut list = self.checklist(&watchers, self.doctor())?;
         if frozen.is_some() && survey.faults(|it| it.is_needed).is_empty() {
             list = self.wait_for_services(&watchers, list)?;
@@ -75,7 +75,7 @@ impl Hosted<'_> {
             if frozen == Some(false) {
                 self.offer_freeze()?;
             }
-            list = self.checklist(&watchers, self.last_doctor()?)?;
+            list = self.checklist(&watchers, self.final_doctor()?)?;
         }
         watchers.iter().try_for_each(|it| self.fetch_backup(it))?;
         Ok(list)
@@ -89,30 +89,30 @@ impl Hosted<'_> {
     }
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
-    fn last_doctor(&self) -> Outcome<Step> {
+    fn final_doctor(&self) -> Outcome<Step> {
         if self.hosting.desk_networks.is_empty() {
             return Ok(self.doctor());
         }
-        let signed = self
-            .run
-            .signed(self.doctor(), Role::Admin, 1, "to read the nodes' checks")?;
+        let signed =
+            self.run
+                .with_signers(self.doctor(), Role::Admin, 1, "to read the nodes' checks")?;
         Ok(signed.unwrap_or_else(|| self.doctor()))
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
     fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
         let Some((first, others)) = watchers.split_first() else {
-            return self.ask(doctor);
+            return self.run_doctor(doctor);
         };
         let with_code = |step: Step| {
-            let is_joined = step.has_option("--prometheus");
-            let codes = self.hosting.alert_codes.iter().filter(|_| is_joined);
+            let has_tunnel = step.has_option("--prometheus");
+            let codes = self.hosting.alert_codes.iter().filter(|_| has_tunnel);
             step.options("--alert-code", codes.map(u32::to_string))
         };
-        let mut list = self.ask(with_code(first.join(doctor)))?;
+        let mut list = self.run_doctor(with_code(first.add_tunnels(doctor)))?;
         for watcher in others {
-            let own = self
-                .ask(with_code(watcher.join(self.doctor())))?
+            let checks = self
+                .run_doctor(with_code(watcher.add_tunnels(self.doctor())))?
                 .checks
                 .into_iter();
             let is_worse = |it: &Check| {
@@ -120,13 +120,13 @@ impl Hosted<'_> {
                     && it.state != State::Proven
                     && state_of(&list, it.topic) != Some(State::Missing)
             };
-            let worse: Vec<Check> = own.filter(is_worse).collect();
+            let worse: Vec<Check> = checks.filter(is_worse).collect();
             list = list.with(worse);
         }
         Ok(list)
     }
 
-    fn ask(&self, doctor: Step) -> Outcome<Readiness> {
+    fn run_doctor(&self, doctor: Step) -> Outcome<Readiness> {
         let doctor = doctor.into_doctor()?;
         on_network(Box::pin(doctor.readiness(self.run.output)))
     }
@@ -143,11 +143,11 @@ impl Hosted<'_> {
                 .any(|it| state_of(list, *it) == Some(State::Missing))
                 || state_of(list, Topic::Backup) != Some(State::Proven)
         };
-        let began = Instant::now();
+        let started_at = Instant::now();
         if is_starting(&list) {
             self.run.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
         }
-        while is_starting(&list) && began.elapsed() < STARTING {
+        while is_starting(&list) && started_at.elapsed() < STARTUP_TIMEOUT {
             std::thread::sleep(PAUSE);
             list = self.checklist(watchers, self.doctor())?;
         }
@@ -176,7 +176,7 @@ impl Hosted<'_> {
             return Ok(());
         }
         for watcher in watchers {
-            let list = self.ask(watcher.join(self.doctor()).flag("--test-alert"))?;
+            let list = self.run_doctor(watcher.add_tunnels(self.doctor()).flag("--test-alert"))?;
             let alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);
             alerts.for_each(|it| output.say(&format!("{}: {}", watcher.title, it.says)));
         }
@@ -216,7 +216,7 @@ impl Hosted<'_> {
         if !is_eve || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
             return Ok(());
         }
-        let step = run.signed(
+        let step = run.with_signers(
             self.cluster.step("cluster freeze"),
             Role::Admin,
             1,
@@ -256,15 +256,15 @@ fn state_of(list: &Readiness, topic: Topic) -> Option<State> {
 
 /// The verdict, and each item that is not proven with its remedy. `command` runs setup again.
 pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
-    let word = if list.verdict == Verdict::Ready {
+    let verdict = if list.verdict == Verdict::Ready {
         "READY"
     } else {
         "NOT READY"
     };
     let (proven, all) = (list.count(State::Proven), list.checks.len());
-    let mut lines = vec![format!("{word}: {proven} of {all} items are proven.")];
+    let mut lines = vec![format!("{verdict}: {proven} of {all} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
-    let manual = name_documents("docs/monitoring.md", &program);
+    let manual = with_document_paths("docs/monitoring.md", &program);
     for check in list.checks.iter().filter(|it| it.state != State::Proven) {
         let remedy = match (check.topic, check.state) {
             (Topic::Build, State::Missing) => {

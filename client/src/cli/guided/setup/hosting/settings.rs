@@ -141,13 +141,13 @@ pub(super) struct Package {
 
 impl Package {
     /// Copies a given or found package into the election's folder, and describes the one that is there.
-    pub(super) fn keep(given: Option<&Path>, folder: &Folder) -> Outcome<Self> {
-        let here = Folder::at(".").list("").into_iter();
-        let mut found = here.filter(|it| {
+    pub(super) fn copy_into(file_option: Option<&Path>, folder: &Folder) -> Outcome<Self> {
+        let names = Folder::at(".").list("").into_iter();
+        let mut local_package = names.filter(|it| {
             it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
         });
-        let found = found.next_back().filter(|_| !folder.has(PACKAGE));
-        match given.or_else(|| found.as_deref().map(Path::new)) {
+        let local_package = local_package.next_back().filter(|_| !folder.has(PACKAGE));
+        match file_option.or_else(|| local_package.as_deref().map(Path::new)) {
             Some(file) => {
                 let package = Self::read(file)?;
                 folder.write(PACKAGE, files::read(file)?).map(|()| package)
@@ -162,7 +162,7 @@ impl Package {
 
     fn read(file: &Path) -> Outcome<Self> {
         let failed = format!("`{}` is not Tally's Debian package", file.display());
-        let read = Command::new("dpkg-deb")
+        let result = Command::new("dpkg-deb")
             .args([
                 "--showformat=${Package} ${Version} ${Architecture}",
                 "--show",
@@ -170,11 +170,11 @@ impl Package {
             ])
             .arg(file)
             .output();
-        let read = read.or_fail(
+        let result = result.or_fail(
             Exit::Failed,
             "cannot run `dpkg-deb`, which every Debian computer has",
         )?;
-        match String::from_utf8_lossy(&read.stdout)
+        match String::from_utf8_lossy(&result.stdout)
             .split(' ')
             .collect::<Vec<_>>()[..]
         {
@@ -183,13 +183,13 @@ impl Package {
                 processor: processor.to_owned(),
             }),
             _ => Err(Failure::new(Exit::Usage, failed)
-                .why_each(String::from_utf8_lossy(&read.stderr).lines())),
+                .why_each(String::from_utf8_lossy(&result.stderr).lines())),
         }
     }
 }
 
 pub(super) fn user(text: &str) -> Result<String, String> {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
+    let is_plain = |c: char| c.is_ascii_alphanumeric() || "._-".contains(c);
     let is_name = !text.is_empty() && !text.starts_with('-') && text.chars().all(is_plain);
     is_name
         .then(|| text.to_owned())

@@ -93,10 +93,10 @@ impl Ssh {
     pub(super) fn tunnel(&self, port: u16) -> Result<SocketAddr, SshError> {
         // The shared connection may have ended during a question.
         self.run("true")?;
-        let own = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
-        let ports = format!("{own}:127.0.0.1:{port}");
+        let local = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
+        let ports = format!("{local}:127.0.0.1:{port}");
         finish(self.command(&["-O", "forward", "-L", &ports]).spawn()?)?;
-        Ok(own)
+        Ok(local)
     }
 
     fn start(&self, script: &str) -> io::Result<Child> {

@@ -18,7 +18,7 @@ const PUBLIC_PORTS: [u16; 2] = [80, 443];
 /// The ports for consensus and for metrics.
 const PRIVATE_PORTS: [u16; 2] = [7101, 7102];
 
-const CONNECT: Duration = Duration::from_secs(3);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A round trip is the shortest of so many, because a busy machine adds its own delay.
 const TRIES: usize = 5;
@@ -90,17 +90,19 @@ pub(super) struct Surveyor<'s> {
 impl Surveyor<'_> {
     pub(super) fn survey(&self, mut servers: Vec<Server>, pages: Vec<Name>) -> Survey {
         let mut probers: Vec<Option<Prober>> = Vec::new();
-        let mut taken: Vec<Name> = Vec::new();
+        let mut names: Vec<Name> = Vec::new();
         for server in &mut servers {
-            let twin = taken.iter().find(|it| it.leads_like(&server.name));
-            let twin = twin.map(|it| {
+            let duplicate = names.iter().find(|it| it.is_same_machine(&server.name));
+            let duplicate = duplicate.map(|it| {
                 format!(
                     "{} leads to the same machine as {}; correct its A record",
                     server.name.text, it.text
                 )
             });
-            server.faults.extend(server.name.fault_as_host().or(twin));
-            taken.push(server.name.clone());
+            server
+                .faults
+                .extend(server.name.fault_as_host().or(duplicate));
+            names.push(server.name.clone());
             probers.push(
                 server
                     .faults
@@ -114,7 +116,7 @@ impl Surveyor<'_> {
             check_public_ports(server);
             let others = probers
                 .iter_mut()
-                .zip(&taken)
+                .zip(&names)
                 .enumerate()
                 .filter(|(other, _)| *other != index);
             for (_, (prober, source)) in others {
@@ -133,14 +135,14 @@ impl Surveyor<'_> {
 
     fn inspect(&self, server: &mut Server) -> Option<Prober> {
         let (user, host) = (&self.hosting.ssh_user, &server.name.text);
-        let answered = Ssh::new(user, host, self.output.can_ask()).and_then(|ssh| {
+        let login = Ssh::new(user, host, self.output.can_ask()).and_then(|ssh| {
             let (text, prober) = ssh.inspect()?;
             let facts =
                 toml::from_str(&text).map_err(|error| SshError::Command(error.to_string()))?;
             Ok((ssh, facts, prober))
         });
-        let (ssh, facts, prober): (Ssh, MachineFacts, Prober) = match answered {
-            Ok(answered) => answered,
+        let (ssh, facts, prober): (Ssh, MachineFacts, Prober) = match login {
+            Ok(login) => login,
             Err(error) => {
                 server.faults.push(login_fault(&error, user, host));
                 return None;
@@ -165,7 +167,7 @@ impl Survey {
     /// The faults of the machines that `is_wanted` accepts, and of the names on the cards.
     pub(super) fn faults(&self, is_wanted: impl Fn(&Server) -> bool) -> Vec<String> {
         let servers = self.servers.iter().filter(|it| is_wanted(it));
-        let own = servers.flat_map(|it| {
+        let server_faults = servers.flat_map(|it| {
             it.faults
                 .iter()
                 .map(|fault| format!("{}: {fault}", it.title()))
@@ -178,7 +180,8 @@ impl Survey {
             name: &it.name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),
         });
-        own.chain(page_faults(&self.pages, &nodes.collect::<Vec<_>>()))
+        server_faults
+            .chain(page_faults(&self.pages, &nodes.collect::<Vec<_>>()))
             .collect()
     }
 }
@@ -218,7 +221,8 @@ fn check_public_ports(server: &mut Server) {
         return;
     };
     for port in listening(server, PUBLIC_PORTS) {
-        if TcpStream::connect_timeout(&SocketAddr::from((address, port)), CONNECT).is_err() {
+        if TcpStream::connect_timeout(&SocketAddr::from((address, port)), CONNECT_TIMEOUT).is_err()
+        {
             server.faults.push(format!(
                 "port {port} is closed; open it to everybody in your provider's firewall"
             ));

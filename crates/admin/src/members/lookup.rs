@@ -5,20 +5,24 @@
 use client_core::bundle;
 use receipt::{Election, NodeLine};
 
-use super::view::{Seen, View};
+use super::view::{RespondingNode, View};
 use super::{Controls, Error};
 
 impl Controls<'_> {
     /// The node that reports this id and the ordinal that the manifest gives it.
-    pub(super) async fn node<'v>(&self, view: &'v View, id: &str) -> Result<Seen<'v>, Error> {
+    pub(super) async fn node<'v>(
+        &self,
+        view: &'v View,
+        id: &str,
+    ) -> Result<RespondingNode<'v>, Error> {
         let ordinal = self.ordinal(id).await?;
-        let seen = view.node(id)?;
-        if seen.says.ordinal == ordinal {
-            return Ok(seen);
+        let node = view.node(id)?;
+        if node.status().ordinal == ordinal {
+            return Ok(node);
         }
-        let (address, says) = (seen.address, seen.says.ordinal);
+        let (address, claimed) = (node.address, node.status().ordinal);
         Err(Error::FalseNode(format!(
-            "the node at {address} says that it is `{id}` with ordinal {says}; the manifest gives `{id}` ordinal {ordinal}"
+            "the node at {address} says that it is `{id}` with ordinal {claimed}; the manifest gives `{id}` ordinal {ordinal}"
         )))
     }
 

@@ -11,7 +11,7 @@ pub(crate) fn counted(number: u64, noun: &str) -> String {
 }
 
 /// A duration in its largest unit of which it has at least two.
-pub(crate) fn span(seconds: u64) -> String {
+pub(crate) fn duration_text(seconds: u64) -> String {
     let mut units = [(86_400, "day"), (3_600, "hour"), (60, "minute")].into_iter();
     let found = units.find(|(length, _)| seconds / length >= 2);
     let (length, unit) = found.unwrap_or((1, "second"));
@@ -27,12 +27,12 @@ pub(crate) fn time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
 /// Adds a capital letter and a full stop. An id such as `n1` keeps its case.
 pub(crate) fn sentence(text: &str) -> String {
     let (first, _) = text.split_once(' ').unwrap_or_default();
-    let mut letters = text.trim_end_matches(['.', '\n']).chars();
+    let mut chars = text.trim_end_matches(['.', '\n']).chars();
     if !first.chars().all(char::is_alphabetic) {
-        return format!("{}.", letters.as_str());
+        return format!("{}.", chars.as_str());
     }
-    let capital = letters.next().into_iter().flat_map(char::to_uppercase);
-    capital.chain(letters).chain(['.']).collect()
+    let capital = chars.next().into_iter().flat_map(char::to_uppercase);
+    capital.chain(chars).chain(['.']).collect()
 }
 
 /// Rewords the usual errors of a connection.

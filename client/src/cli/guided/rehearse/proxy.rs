@@ -17,44 +17,43 @@ use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 
 /// Further connections wait. Each takes two of the 1,024 file descriptors that a process usually has.
-const MOST_CONNECTIONS: usize = 480;
+const MAX_CONNECTIONS: usize = 480;
 
 /// The pause after a connection could not be accepted.
 const PAUSE: Duration = Duration::from_millis(50);
 
 /// The pause between two requests to each node, and the time after which a node without an answer counts as frozen.
-const PROBES: Duration = Duration::from_millis(500);
-const FROZEN: Duration = Duration::from_secs(2);
+const PROBE_INTERVAL: Duration = Duration::from_millis(500);
+const FROZEN_AFTER: Duration = Duration::from_secs(2);
 
-const NAME_THE_ADDRESS: &str =
+const LAN_ADVICE: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
 
 /// This computer's address in the private network through which it reaches others.
 pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
     // Connecting a UDP socket chooses a route and sends nothing. RFC 5737 reserves the address for examples.
     let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0));
-    let own = socket.and_then(|socket| {
+    let local = socket.and_then(|socket| {
         socket.connect((Ipv4Addr::new(192, 0, 2, 1), 9))?;
         socket.local_addr()
     });
-    match own.map(|own| own.ip()) {
+    match local.map(|local| local.ip()) {
         Ok(IpAddr::V4(address)) if address.is_private() => Ok(address),
-        Ok(_) | Err(_) => Err(
-            Failure::new(Exit::Usage, "no private network was found for --lan")
-                .now(NAME_THE_ADDRESS),
-        ),
+        Ok(_) | Err(_) => {
+            Err(Failure::new(Exit::Usage, "no private network was found for --lan").now(LAN_ADVICE))
+        }
     }
 }
 
 /// The listeners for browsers.
 #[derive(Debug)]
-pub(super) struct Front {
+pub(super) struct Proxy {
     listeners: Vec<TcpListener>,
     ports: Ports,
     lan: Option<Ipv4Addr>,
 }
 
-impl Front {
+impl Proxy {
     pub(super) async fn open(ports: Ports, lan: Option<Ipv4Addr>) -> Outcome<Self> {
         let listen = async |address: SocketAddr| {
             TcpListener::bind(address)
@@ -62,11 +61,11 @@ impl Front {
                 .or_fail(Exit::Usage, format!("cannot listen on {address}"))
         };
         let mut listeners = Vec::new();
-        for front in ports.fronts() {
-            listeners.push(listen(front).await?);
+        for address in ports.proxy_addresses() {
+            listeners.push(listen(address).await?);
             if let Some(lan) = lan {
-                let listener = listen((lan, front.port()).into()).await;
-                listeners.push(listener.now(NAME_THE_ADDRESS)?);
+                let listener = listen((lan, address.port()).into()).await;
+                listeners.push(listener.now(LAN_ADVICE)?);
             }
         }
         Ok(Self {
@@ -83,7 +82,7 @@ impl Front {
     pub(super) fn addresses_on_cards(&self) -> CardAddresses {
         let [first, second] = self
             .ports
-            .fronts()
+            .proxy_addresses()
             .map(|it| format!("http://{}", self.public(it)));
         CardAddresses {
             first,
@@ -109,7 +108,7 @@ impl Front {
             }))
         });
         let forward = async |caller| drop(forward_one(caller, &nodes).await);
-        let forwarding = select_all(accepted).for_each_concurrent(MOST_CONNECTIONS, forward);
+        let forwarding = select_all(accepted).for_each_concurrent(MAX_CONNECTIONS, forward);
         tokio::join!(forwarding, join_all(nodes.iter().map(Node::watch)));
     }
 }
@@ -122,15 +121,15 @@ struct Node {
 impl Node {
     /// A frozen node still accepts connections, so it must answer a request.
     async fn watch(&self) {
-        let ask = async || {
+        let probe = async || {
             let mut stream = TcpStream::connect(self.address).await?;
             stream.write_all(b"GET /livez HTTP/1.0\r\n\r\n").await?;
             stream.read_to_end(&mut Vec::new()).await
         };
         loop {
-            let answer = tokio::time::timeout(FROZEN, ask()).await;
+            let answer = tokio::time::timeout(FROZEN_AFTER, probe()).await;
             self.is_frozen.send_replace(answer.is_err());
-            tokio::time::sleep(PROBES).await;
+            tokio::time::sleep(PROBE_INTERVAL).await;
         }
     }
 }

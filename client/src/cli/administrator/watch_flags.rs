@@ -11,7 +11,7 @@ use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output, files, listener
 /// What to watch beside the nodes. Parts that are left out are shown as not checked.
 #[derive(Debug, Args)]
 #[command(next_help_heading = "The health page")]
-pub(crate) struct Watched {
+pub(crate) struct WatchFlags {
     /// The first address on the cards. The chairs' page is loaded from every machine behind it.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
     pages: Option<Site>,
@@ -49,7 +49,7 @@ pub(crate) struct Watched {
     pub(super) listen: Option<SocketAddr>,
 }
 
-impl Watched {
+impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
     pub(super) async fn observer(&self, output: Output, network: &Network) -> Outcome<Observer> {
         let observer = Observer::new(Targets {
@@ -61,7 +61,7 @@ impl Watched {
         });
         let observer = observer.or_fail(Exit::Usage, "cannot set up the connections")?;
         if let Some(address) = self.listen {
-            listener::serve(address, observer.newest().routes()).await?;
+            listener::serve(address, observer.latest().routes()).await?;
             output.say(&format!("the health page is at http://{address}/"));
         }
         Ok(observer)

@@ -12,27 +12,30 @@ use futures::future::join_all;
 use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
-use crate::look::{AddressLook, MachineLook};
 use crate::site::Site;
-use crate::words;
+use crate::snapshot::{AddressProbe, MachineProbe};
+use crate::wording;
 
 /// How long a machine may take to send a page.
-const PATIENCE: Duration = Duration::from_secs(4);
+const TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The limit of the alert `TallyResultsStale`. Pages warn their readers after the same time.
 pub(crate) const STALE_SECONDS: u64 = 30;
 
 /// Checks that readers get current results at this address. The error says what they get instead.
 pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> {
-    match Web::new(authority).results_age(site).await {
-        Ok(age) if age > STALE_SECONDS => Err(format!("the results are {} old", words::span(age))),
+    match Browser::new(authority).results_age(site).await {
+        Ok(age) if age > STALE_SECONDS => Err(format!(
+            "the results are {} old",
+            wording::duration_text(age)
+        )),
         other => other.map(drop),
     }
 }
 
 /// A browser without a cache, which opens a new connection each time.
 #[derive(Debug)]
-pub(crate) struct Web {
+pub(crate) struct Browser {
     /// Trusted beside this machine's authorities.
     authorities: Vec<Certificate>,
     certificates: CertificateReader,
@@ -42,7 +45,7 @@ pub(crate) struct Web {
     nodes: Mutex<BTreeMap<SocketAddr, String>>,
 }
 
-impl Web {
+impl Browser {
     pub(crate) fn new(authority: &[u8]) -> Self {
         Self {
             authorities: Certificate::from_pem_bundle(authority).unwrap_or_default(),
@@ -59,30 +62,32 @@ impl Web {
         }
     }
 
-    pub(crate) async fn try_address(&self, site: &Site) -> AddressLook {
+    pub(crate) async fn probe_address(&self, site: &Site) -> AddressProbe {
         let machines = match resolve(site).await {
-            Ok(found) => Ok(join_all(found.into_iter().map(|it| self.try_machine(site, it))).await),
+            Ok(addresses) => {
+                Ok(join_all(addresses.into_iter().map(|it| self.probe_machine(site, it))).await)
+            }
             Err(cause) => Err(cause),
         };
-        AddressLook {
+        AddressProbe {
             site: site.clone(),
             machines,
         }
     }
 
     /// Reads only the certificates of the machines behind an address.
-    pub(crate) async fn certificates_at(&self, site: &Site) -> AddressLook {
-        let look = async |address| MachineLook {
+    pub(crate) async fn certificates_at(&self, site: &Site) -> AddressProbe {
+        let probe = async |address| MachineProbe {
             address,
             node: None,
             fault: None,
-            certificate_ends: self.certificate_end(site, address).await,
+            certificate_expiry: self.certificate_end(site, address).await,
         };
         let machines = match resolve(site).await {
-            Ok(found) => Ok(join_all(found.into_iter().map(look)).await),
+            Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
             Err(cause) => Err(cause),
         };
-        AddressLook {
+        AddressProbe {
             site: site.clone(),
             machines,
         }
@@ -93,18 +98,18 @@ impl Web {
         Some(self.certificates.ends(host, address).await?.get())
     }
 
-    async fn try_machine(&self, site: &Site, address: SocketAddr) -> MachineLook {
-        let page = within(|| self.load_page(site, address));
-        let ends = self.certificate_end(site, address);
-        let (loaded, node, ends) =
-            futures::join!(page, within(|| self.node_at(site, address)), ends);
+    async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {
+        let page = with_retry(|| self.load_page(site, address));
+        let expiry = self.certificate_end(site, address);
+        let (loaded, node, expiry) =
+            futures::join!(page, with_retry(|| self.node_at(site, address)), expiry);
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         nodes.extend(node.map(|node| (address, node)));
-        MachineLook {
+        MachineProbe {
             address,
             node: nodes.get(&address).cloned(),
             fault: loaded.err(),
-            certificate_ends: ends,
+            certificate_expiry: expiry,
         }
     }
 
@@ -124,7 +129,7 @@ impl Web {
 
     /// A cache keeps the header with the time at which a leader last confirmed the results.
     pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
-        let answer = within(|| self.get(site, None, "/v1/page/totals")).await?;
+        let answer = with_retry(|| self.get(site, None, "/v1/page/totals")).await?;
         let as_of = answer.headers().get("tally-as-of");
         let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
         let as_of = as_of.ok_or("the answer lacks the header `tally-as-of`")?;
@@ -133,7 +138,7 @@ impl Web {
 
     async fn text(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<String, String> {
         let answer = self.get(site, Some(machine), path).await?;
-        answer.text().await.map_err(cause_of)
+        answer.text().await.map_err(describe_error)
     }
 
     async fn get(
@@ -143,7 +148,7 @@ impl Web {
         path: &str,
     ) -> Result<Response, String> {
         let request = self.client(site, machine)?.get(format!("{site}{path}"));
-        let answer = request.send().await.map_err(cause_of)?;
+        let answer = request.send().await.map_err(describe_error)?;
         if answer.status().is_success() {
             return Ok(answer);
         }
@@ -158,7 +163,7 @@ impl Web {
             return Ok(client.clone());
         }
         let builder = self.builder(site, machine).pool_max_idle_per_host(0);
-        let client = builder.build().map_err(cause_of)?;
+        let client = builder.build().map_err(describe_error)?;
         Ok(clients.entry(key).or_insert(client).clone())
     }
 
@@ -186,7 +191,7 @@ pub(crate) async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
 }
 
 /// Repeats a failed request once, as browsers do. A proxy ends its connections when it turns to another node.
-pub(crate) async fn within<T, F>(request: impl Fn() -> F) -> Result<T, String>
+pub(crate) async fn with_retry<T, F>(request: impl Fn() -> F) -> Result<T, String>
 where
     F: Future<Output = Result<T, String>>,
 {
@@ -197,11 +202,11 @@ where
         }
     };
     let late = || Err("it does not answer in time".to_owned());
-    timeout(PATIENCE, twice).await.unwrap_or_else(|_| late())
+    timeout(TIMEOUT, twice).await.unwrap_or_else(|_| late())
 }
 
-pub(crate) fn cause_of(error: reqwest::Error) -> String {
-    words::plain_cause(&cause::of(&error.without_url()))
+pub(crate) fn describe_error(error: reqwest::Error) -> String {
+    wording::plain_cause(&cause::of(&error.without_url()))
 }
 
 fn between<'t>(text: &'t str, start: &str, end: char) -> Option<&'t str> {

@@ -10,13 +10,13 @@ use crate::site::Site;
 
 /// All answers at one time.
 #[derive(Debug)]
-pub(crate) struct Look {
+pub(crate) struct Snapshot {
     /// In Unix seconds, by this machine's clock.
     pub(crate) now: u64,
     pub(crate) view: View,
     /// In the order of the view.
-    pub(crate) nodes: Vec<NodeLook>,
-    pub(crate) outside: Outside,
+    pub(crate) nodes: Vec<NodeSnapshot>,
+    pub(crate) external: ExternalChecks,
     pub(crate) canary: Option<TestReports>,
     pub(crate) comparisons: Comparisons,
 }
@@ -49,7 +49,7 @@ impl Comparison {
 }
 
 #[derive(Debug)]
-pub(crate) struct NodeLook {
+pub(crate) struct NodeSnapshot {
     /// Its id, or its address if no node has told the id.
     pub(crate) name: String,
     /// Nodes of earlier releases send none.
@@ -58,20 +58,20 @@ pub(crate) struct NodeLook {
 
 /// The answers from outside the nodes. Each is `None` if it was not asked for.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Outside {
+pub(crate) struct ExternalChecks {
     /// The first and the second address on the cards.
-    pub(crate) addresses: [Option<AddressLook>; 2],
+    pub(crate) addresses: [Option<AddressProbe>; 2],
     pub(crate) readers: String,
     /// The certificates behind the readers' address.
-    pub(crate) readers_certificates: Option<AddressLook>,
+    pub(crate) readers_certificates: Option<AddressProbe>,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results: Option<Result<u64, String>>,
     pub(crate) backup: Option<Backup>,
 }
 
-impl Outside {
+impl ExternalChecks {
     /// The addresses whose certificates are watched.
-    pub(crate) fn with_certificates(&self) -> impl Iterator<Item = &AddressLook> {
+    pub(crate) fn with_certificates(&self) -> impl Iterator<Item = &AddressProbe> {
         self.addresses
             .iter()
             .chain([&self.readers_certificates])
@@ -80,21 +80,21 @@ impl Outside {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct AddressLook {
+pub(crate) struct AddressProbe {
     pub(crate) site: Site,
     /// The machines behind its name, or why the name leads to none.
-    pub(crate) machines: Result<Vec<MachineLook>, String>,
+    pub(crate) machines: Result<Vec<MachineProbe>, String>,
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct MachineLook {
+pub(crate) struct MachineProbe {
     pub(crate) address: SocketAddr,
     /// The node that last served the page there.
     pub(crate) node: Option<String>,
     /// Why the chairs' page does not load.
     pub(crate) fault: Option<String>,
     /// The last second in which its certificate is valid; `None` if it has shown no valid one.
-    pub(crate) certificate_ends: Option<u64>,
+    pub(crate) certificate_expiry: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -115,11 +115,16 @@ pub struct TestReports {
     pub failed: u64,
 }
 
-impl Look {
+impl Snapshot {
     /// The nodes that have sent both their status and their activity.
     pub(crate) fn activities(&self) -> impl Iterator<Item = (&NodeStatus, &NodeActivity)> {
-        let both = self.view.seen();
-        both.filter_map(|seen| Some((seen.says, self.nodes.get(seen.index)?.activity.as_ref()?)))
+        let nodes = self.view.responding();
+        nodes.filter_map(|node| {
+            Some((
+                node.status(),
+                self.nodes.get(node.index)?.activity.as_ref()?,
+            ))
+        })
     }
 
     /// The activity of the node with the newest state. The leader is preferred, because only it calls the witnesses.
@@ -131,10 +136,10 @@ impl Look {
     }
 
     /// The answers of all nodes in the last minute, if any node has told them.
-    pub(crate) fn last_minute(&self) -> Option<Answers> {
+    pub(crate) fn last_minute(&self) -> Option<AnswerCounts> {
         let minutes = self.activities();
         let minutes = minutes.filter_map(|(_, activity)| activity.last_minute.as_ref());
-        minutes.fold(None, |sum: Option<Answers>, minute| {
+        minutes.fold(None, |sum: Option<AnswerCounts>, minute| {
             let mut sum = sum.unwrap_or_default();
             sum.receipts = sum.receipts.saturating_add(minute.receipts);
             sum.unanswered = sum.unanswered.saturating_add(minute.unanswered);
@@ -150,7 +155,7 @@ impl Look {
 
 /// The nodes' answers to signed notes.
 #[derive(Debug, Default)]
-pub(crate) struct Answers {
+pub(crate) struct AnswerCounts {
     pub(crate) receipts: u64,
     pub(crate) longest_wait_ms: u64,
     pub(crate) unanswered: u64,
@@ -158,7 +163,7 @@ pub(crate) struct Answers {
     pub(crate) refusals: BTreeMap<String, u64>,
 }
 
-impl AddressLook {
+impl AddressProbe {
     /// Whether the page loads from at least one machine.
     pub(crate) fn opens(&self) -> bool {
         self.machines.iter().flatten().any(|it| it.fault.is_none())

@@ -10,16 +10,20 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Outcome, Output};
 
 /// Makes her keys, or signs if the folder has a manifest.
-pub(super) fn work(options: &Setup, output: Output, own: &Folder) -> Outcome<Next> {
-    let label: Label = own.read_toml(LABEL)?;
+pub(super) fn run_holder_step(
+    options: &Setup,
+    output: Output,
+    holder_folder: &Folder,
+) -> Outcome<Next> {
+    let label: Label = holder_folder.read_toml(LABEL)?;
     let Holder { name, id, .. } = &label.holder;
-    let (stage, file, text, state) = if own.has(manifest::CEREMONY) {
+    let (stage, file, text, state) = if holder_folder.has(manifest::CEREMONY) {
         let key = PresentKey {
-            file: own.path(&key_file(Role::Authority)),
+            file: holder_folder.path(&key_file(Role::Authority)),
             passphrase_files: options.expect_passphrase(output, id)?.files,
         };
-        manifest::sign(options, output, own, &label.holder, key)?;
-        let signatures = manifest::signatures(own, &label.holder)?;
+        manifest::sign(options, output, holder_folder, &label.holder, key)?;
+        let signatures = manifest::signatures(holder_folder, &label.holder)?;
         (
             Stage::Signatures,
             format!("signatures-{id}.txt"),
@@ -27,7 +31,7 @@ pub(super) fn work(options: &Setup, output: Output, own: &Folder) -> Outcome<Nex
             vec![format!("{name} has signed.")],
         )
     } else {
-        let keys = label.make_keys(options, output, own)?;
+        let keys = label.make_keys(options, output, holder_folder)?;
         let lines: Vec<String> = keys
             .iter()
             .map(|(role, key)| format!("key {role} {key}\n"))
@@ -42,16 +46,16 @@ pub(super) fn work(options: &Setup, output: Output, own: &Folder) -> Outcome<Nex
             ids.collect(),
         )
     };
-    own.write(&file, text)?;
+    holder_folder.write(&file, text)?;
     Ok(Next {
         state,
         stage,
         who: "the person who sent you this folder".to_owned(),
-        place: ELSEWHERE.to_owned(),
+        location: ELSEWHERE.to_owned(),
         instructions: vec![
             format!(
                 "Send back {}, which has no secret. Keep the rest. That person runs:",
-                own.quoted(&file)
+                holder_folder.quoted(&file)
             ),
             format!("  tally election setup FOLDER --hand-in {file}"),
         ],
