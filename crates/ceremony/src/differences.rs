@@ -15,15 +15,20 @@ pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
             recovered.origin, recovered.size
         ));
     }
-    fields(before, after, &mut lines);
-    lists(&before.keys, &after.keys, person, &mut lines);
-    machines(before, after, &mut lines);
-    lists(&before.witnesses, &after.witnesses, witness, &mut lines);
+    diff_fields(before, after, &mut lines);
+    diff_lists(&before.keys, &after.keys, describe_person, &mut lines);
+    diff_nodes(before, after, &mut lines);
+    diff_lists(
+        &before.witnesses,
+        &after.witnesses,
+        describe_witness,
+        &mut lines,
+    );
     lines
 }
 
-fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
-    let in_words = |manifest: &Manifest| {
+fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
+    let field_texts = |manifest: &Manifest| {
         let (all, receipt) = (manifest.nodes.len(), manifest.receipt_quorum());
         let quorums = format!(
             "{receipt} of {all} for a receipt, {} of {all} for final level",
@@ -38,7 +43,7 @@ fn fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
             ("quorums", quorums),
         ]
     };
-    for ((what, old), (_, new)) in in_words(before).into_iter().zip(in_words(after)) {
+    for ((what, old), (_, new)) in field_texts(before).into_iter().zip(field_texts(after)) {
         if old != new {
             lines.push(format!("{what}: {old} becomes {new}"));
         }
@@ -66,44 +71,49 @@ pub fn authority_words(manifest: &Manifest) -> String {
 }
 
 /// A spare that becomes a node is one line, and not a removal and an addition.
-fn machines(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
-    let named = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
+fn diff_nodes(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
+    let label = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
     for node in &after.nodes {
         if before.spares.contains(node) {
-            lines.push(format!("spare {} becomes a node", named(node)));
+            lines.push(format!("spare {} becomes a node", label(node)));
         } else if !before.nodes.contains(node) {
-            lines.push(format!("node {} is added", named(node)));
+            lines.push(format!("node {} is added", label(node)));
         }
     }
     for node in &before.nodes {
         if !after.nodes.contains(node) {
-            lines.push(format!("node {} is removed permanently", named(node)));
+            lines.push(format!("node {} is removed permanently", label(node)));
         }
     }
     for spare in &after.spares {
         if !before.spares.contains(spare) {
-            lines.push(format!("spare {} is added", named(spare)));
+            lines.push(format!("spare {} is added", label(spare)));
         }
     }
     for spare in &before.spares {
         if !after.spares.contains(spare) && !after.nodes.contains(spare) {
-            lines.push(format!("spare {} is removed permanently", named(spare)));
+            lines.push(format!("spare {} is removed permanently", label(spare)));
         }
     }
 }
 
-fn person(person: &PersonKey) -> String {
+fn describe_person(person: &PersonKey) -> String {
     let key = &person.key;
     format!("{} {} (key id {})", person.role, key.name(), key.id())
 }
 
-fn witness(witness: &WitnessLine) -> String {
+fn describe_witness(witness: &WitnessLine) -> String {
     format!("witness {} (key id {})", witness.id, witness.key.id())
 }
 
-fn lists<T: PartialEq>(before: &[T], after: &[T], say: fn(&T) -> String, lines: &mut Vec<String>) {
-    let gone = before.iter().filter(|old| !after.contains(old));
-    let come = after.iter().filter(|new| !before.contains(new));
-    lines.extend(gone.map(|old| format!("{} is removed", say(old))));
-    lines.extend(come.map(|new| format!("{} is added", say(new))));
+fn diff_lists<T: PartialEq>(
+    before: &[T],
+    after: &[T],
+    describe: fn(&T) -> String,
+    lines: &mut Vec<String>,
+) {
+    let removed = before.iter().filter(|old| !after.contains(old));
+    let added = after.iter().filter(|new| !before.contains(new));
+    lines.extend(removed.map(|old| format!("{} is removed", describe(old))));
+    lines.extend(added.map(|new| format!("{} is added", describe(new))));
 }

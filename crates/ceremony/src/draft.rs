@@ -101,7 +101,7 @@ pub fn draft(
 ) -> Result<Draft, Error> {
     check_fit(&parts.roster, &parts.rules)?;
     check_roll(parts)?;
-    let drafted = put_together(parts, before, id, now);
+    let drafted = build_draft(parts, before, id, now);
     let bytes = drafted.files.roster.len() + drafted.files.roll.len();
     check_bytes(parts.roster.unit_count(), bytes)?;
     check_text(&drafted.content)?;
@@ -123,7 +123,7 @@ pub(super) fn check_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
 }
 
 /// Makes the version and its files without checks, for parts that this program has made.
-pub(super) fn put_together(
+pub(super) fn build_draft(
     parts: &Parts,
     before: Option<Before<'_>>,
     id: [u8; 16],
@@ -166,7 +166,7 @@ pub(super) fn put_together(
         roster: counted(parts.roster.unit_count(), &roster),
         rules: hash(&rules),
     };
-    let [receipt_policy, final_policy] = name_policies(&mut content);
+    let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
     let files = Files {
         roster,
         rules,
@@ -179,7 +179,7 @@ pub(super) fn put_together(
 
 /// Names the policies that follow from a version's keys, and returns their files: receipt level, final
 /// level.
-pub(super) fn name_policies(content: &mut Manifest) -> [String; 2] {
+pub(super) fn set_policy_hashes(content: &mut Manifest) -> [String; 2] {
     let policies = [
         Policy::receipt_for(content).to_string(),
         Policy::final_file(content),
@@ -212,22 +212,22 @@ pub(super) fn check_text(content: &Manifest) -> Result<(), Error> {
 
 /// Checks what a version may not change. Programs that open a bundle would refuse such a version.
 fn check_step(before: &Manifest, content: &Manifest) -> Result<(), Error> {
-    let wrong = |what: &str| Err(Error::BadManifest(what.to_owned()));
+    let bad_manifest = |what: &str| Err(Error::BadManifest(what.to_owned()));
     if before.header.election != content.header.election {
-        return wrong("it names another election than the version before it");
+        return bad_manifest("it names another election than the version before it");
     }
     if before.kind != content.kind {
-        return wrong("a rehearsal cannot become a live election, or the reverse");
+        return bad_manifest("a rehearsal cannot become a live election, or the reverse");
     }
     if before.origin != content.origin {
-        return wrong("only a recovery changes the origin");
+        return bad_manifest("only a recovery changes the origin");
     }
     for old in before.nodes.iter().chain(&before.spares) {
         let mut lines = content.nodes.iter().chain(&content.spares);
         let reused =
             lines.find(|new| (new.ordinal == old.ordinal || new.id == old.id) && *new != old);
         if let Some(new) = reused {
-            return wrong(&format!(
+            return bad_manifest(&format!(
                 "node {} ({}) was a different node before; ordinals and ids are never used again",
                 new.ordinal, new.id
             ));
@@ -239,16 +239,16 @@ fn check_step(before: &Manifest, content: &Manifest) -> Result<(), Error> {
 /// Checks the roll. Every line must be for a unit of the roster, and every key must be valid, unique, and
 /// named for its unit and slot.
 fn check_roll(parts: &Parts) -> Result<(), Error> {
-    let mut seen = BTreeSet::new();
+    let mut keys_seen = BTreeSet::new();
     for (unit, slot, vkey) in parts.roll.keys() {
         let name = format!("{}/{unit}/{slot}", parts.election);
-        let wrong = |why: &str| Error::Roll(format!("unit `{unit}`, slot {slot}: {why}"));
-        let key = VerifierKey::parse(vkey).map_err(|error| wrong(&error.to_string()))?;
+        let roll_error = |why: &str| Error::Roll(format!("unit `{unit}`, slot {slot}: {why}"));
+        let key = VerifierKey::parse(vkey).map_err(|error| roll_error(&error.to_string()))?;
         if key.name().as_str() != name {
-            return Err(wrong(&format!("the key must be named `{name}`")));
+            return Err(roll_error(&format!("the key must be named `{name}`")));
         }
-        if !seen.insert(*key.public_bytes()) {
-            return Err(wrong("the key is listed twice"));
+        if !keys_seen.insert(*key.public_bytes()) {
+            return Err(roll_error("the key is listed twice"));
         }
     }
     let keys = parts.roll.keys().map(|(unit, ..)| unit);
@@ -292,32 +292,32 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
                 ))
             })
     };
-    let bad = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
+    let file_error = |what: &str, why: String| Error::File(format!("the {what} file: {why}"));
     if text("receipt policy", &manifest.receipt_policy)?
         != Policy::receipt_for(manifest).to_string()
     {
-        return Err(bad(
+        return Err(file_error(
             "receipt policy",
             "it is not the majority of the nodes".into(),
         ));
     }
     if !Policy::is_final_file(manifest, text("final policy", &manifest.final_policy)?) {
         let why = "it is not the strong quorum and an outside witness";
-        return Err(bad("final policy", why.into()));
+        return Err(file_error("final policy", why.into()));
     }
-    Rules::parse(text("rule", &manifest.rules)?).map_err(|e| bad("rule", e.to_string()))?;
+    Rules::parse(text("rule", &manifest.rules)?).map_err(|e| file_error("rule", e.to_string()))?;
     let roster = Roster::parse(text("roster", &manifest.roster.hash)?)
-        .map_err(|error| bad("roster", error.to_string()))?;
+        .map_err(|error| file_error("roster", error.to_string()))?;
     let roll = Roll::parse(text("roll", &manifest.roll.hash)?)
-        .map_err(|error| bad("roll", error.to_string()))?;
-    for (what, is, stated) in [
+        .map_err(|error| file_error("roll", error.to_string()))?;
+    for (what, actual, stated) in [
         ("roster", roster.unit_count(), manifest.roster.count),
         ("roll", roll.line_count(), manifest.roll.count),
     ] {
-        if count(is) != stated {
-            return Err(bad(
+        if count(actual) != stated {
+            return Err(file_error(
                 what,
-                format!("it has {is} lines, the manifest says {stated}"),
+                format!("it has {actual} lines, the manifest says {stated}"),
             ));
         }
     }

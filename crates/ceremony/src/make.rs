@@ -11,7 +11,7 @@ use receipt::{
     Bundle, BundledManifest, Fingerprint, Manifest, NodeId, NodeLine, PersonKey, VoucherCode,
 };
 
-use super::draft::{Draft, Files, Parts, check_fit, hash, put_together};
+use super::draft::{Draft, Files, Parts, build_draft, check_fit, hash};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_units;
@@ -97,17 +97,17 @@ pub struct Keys {
 pub type Names = BTreeMap<Role, Vec<String>>;
 
 /// As many people as a desk needs, named for their roles.
-fn desk_names() -> Names {
-    let called = |(role, many): (Role, u8)| {
-        let names = (1..=many).map(|number| format!("{role}-{number}"));
+fn default_names() -> Names {
+    let names_for_role = |(role, count): (Role, u8)| {
+        let names = (1..=count).map(|number| format!("{role}-{number}"));
         (role, names.collect())
     };
-    PEOPLE.into_iter().map(called).collect()
+    PEOPLE.into_iter().map(names_for_role).collect()
 }
 
 /// Makes an election. The same plan, random bytes and time give the same election.
 pub fn make(plan: Plan, random: &mut impl Random, now: UnixSeconds) -> Result<Made, Error> {
-    make_for(plan, &desk_names(), random, now)
+    make_for(plan, &default_names(), random, now)
 }
 
 /// Makes an election for these people; the authority's three are always named A1 to A3. It has a reader if it has an
@@ -157,7 +157,7 @@ pub fn assemble(
         rules: plan.rules.clone(),
         roll: make_roll(&units)?,
     };
-    let Draft { content, files } = put_together(&parts, None, random.id(), now);
+    let Draft { content, files } = build_draft(&parts, None, random.id(), now);
     let text = content.text();
     let signers = people.get(&Role::Authority).into_iter().flatten();
     let lines = signers
@@ -214,8 +214,8 @@ fn make_people(
     } else {
         names.remove(&Role::Reader);
     }
-    for (role, called) in &names {
-        for name in called {
+    for (role, role_names) in &names {
+        for name in role_names {
             let key = signer(&format!("{}/hq/{name}", plan.election), random)?;
             people.entry(*role).or_default().push(key);
         }
@@ -305,14 +305,14 @@ pub fn make_roll(units: &BTreeMap<UnitId, UnitKeys>) -> Result<Roll, Error> {
     let mut roll = Roll::default();
     for (unit, keys) in units {
         let slots = [(Slot::A, &keys.a), (Slot::B, &keys.b), (Slot::S, &keys.s)];
-        let keys_of = slots.into_iter().map(|(slot, key)| RollKind::Key {
+        let key_entries = slots.into_iter().map(|(slot, key)| RollKind::Key {
             slot,
             vkey: key.verifier().to_string(),
         });
         let vouchers = keys.vouchers.iter().map(|voucher| RollKind::Voucher {
             hash: b64::encode_hash(&voucher.hash(unit)),
         });
-        for kind in keys_of.chain(vouchers) {
+        for kind in key_entries.chain(vouchers) {
             roll.insert(RollEntry {
                 unit: unit.clone(),
                 kind,

@@ -29,7 +29,7 @@ pub fn names_of(manifest: &Manifest) -> Names {
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
 pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
     let mut shared = BTreeSet::new();
-    let new = Identities::of(
+    let new = Identities::new(
         &live.content,
         &Roll::parse(&live.files.roll).unwrap_or_default(),
     );
@@ -44,7 +44,7 @@ pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
         if manifest.header.id == live.content.header.id || *version.hash() == live.genesis {
             shared.insert("the manifest itself".to_owned());
         }
-        let old = Identities::of(manifest, version.roll());
+        let old = Identities::new(manifest, version.roll());
         let keys = new
             .keys
             .iter()
@@ -65,7 +65,7 @@ struct Identities {
 }
 
 impl Identities {
-    fn of(manifest: &Manifest, roll: &Roll) -> Self {
+    fn new(manifest: &Manifest, roll: &Roll) -> Self {
         let people = manifest.keys.iter().map(|person| person.key.to_string());
         let machines = manifest.nodes.iter().chain(&manifest.spares);
         let machines = machines.flat_map(|node| [node.log.to_string(), node.cosigner.to_string()]);

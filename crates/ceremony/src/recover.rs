@@ -7,7 +7,7 @@ use note::{Origin, UnixSeconds};
 use receipt::leaf::{Enrol, Place};
 use receipt::{Effect, Election, Header, Leaf, Manifest, NodeLine, PersonKey, Recovered};
 
-use super::draft::name_policies;
+use super::draft::set_policy_hashes;
 
 /// A recovering version with the two policy files that follow from its keys.
 #[derive(Debug, Clone)]
@@ -60,8 +60,8 @@ pub fn recovering<L: AsRef<[u8]>>(
     let text = before.text();
     let size = frontier.size();
     let lost = |version: &&receipt::Version| {
-        let behind = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
-        behind && version.manifest().origin == before.origin
+        let is_after_leaves = version.leaf().is_some_and(|leaf| leaf.get() >= size.get());
+        is_after_leaves && version.manifest().origin == before.origin
     };
     let mut lost: Vec<_> = election
         .versions()
@@ -92,7 +92,7 @@ pub fn recovering<L: AsRef<[u8]>>(
         spares: Vec::new(),
         ..before
     };
-    let policies = name_policies(&mut manifest);
+    let policies = set_policy_hashes(&mut manifest);
     Ok(Recovering { manifest, policies })
 }
 
@@ -104,24 +104,24 @@ pub fn restored_keys<L: AsRef<[u8]>>(before: &Manifest, leaves: &[L]) -> Vec<Per
             Ok((Leaf::Enrol(enrol), _)) => Some(enrol),
             Ok(_) | Err(_) => None,
         });
-    people(before.keys.clone(), enrolments.collect())
+    apply_enrolments(before.keys.clone(), enrolments.collect())
 }
 
 /// The people of headquarters, including those who were enrolled after the last version. Each of these
 /// takes the place of the person whom they replaced. A revoked key may stay listed: that does not make it
 /// valid again, and each role needs enough people.
-fn people(listed: Vec<PersonKey>, let_in: Vec<Enrol>) -> Vec<PersonKey> {
+fn apply_enrolments(listed: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
     let mut people = listed;
-    for enrol in let_in {
+    for enrol in enrolments {
         let Place::Role(role) = enrol.place else {
             continue;
         };
         let (key, replaced) = (enrol.key, enrol.replaces);
         people.retain(|person| {
-            let named = replaced.as_ref().is_some_and(|replaced| {
+            let is_replaced = replaced.as_ref().is_some_and(|replaced| {
                 person.key.id() == replaced.id && *person.key.name() == replaced.name
             });
-            person.key.name() != key.name() && (!named || person.role != role)
+            person.key.name() != key.name() && (!is_replaced || person.role != role)
         });
         people.push(PersonKey { role, key });
     }
@@ -164,8 +164,8 @@ mod tests {
             reason: StatedReason::parse("lost").unwrap(),
         };
         let (again, other) = (admin("desk/hq/admin-1", 3), admin("desk/hq/admin-3", 4));
-        let let_in = vec![enrol(&again, None), enrol(&other, Some(&two))];
-        let people = people(vec![one, two], let_in);
+        let enrolments = vec![enrol(&again, None), enrol(&other, Some(&two))];
+        let people = apply_enrolments(vec![one, two], enrolments);
         assert_eq!(people, [again, other]);
     }
 }

@@ -63,13 +63,13 @@ fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
 }
 
 fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit, String> {
-    let place = usize::try_from(number).map_err(|error| error.to_string())?;
+    let index = usize::try_from(number).map_err(|error| error.to_string())?;
     let (county, name, ..) = COUNTIES
         .into_iter()
         .cycle()
-        .nth(place)
+        .nth(index)
         .ok_or("there are three counties")?;
-    let size = sizes.into_iter().cycle().nth(place);
+    let size = sizes.into_iter().cycle().nth(index);
     Ok(Unit {
         id: id(&format!("P-{number:04}"))?,
         kind: Kind::Precinct {

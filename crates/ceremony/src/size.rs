@@ -10,7 +10,7 @@ use super::error::Error;
 /// Bytes and lines of a note without its figures, at their longest: first line, election, genesis, id,
 /// time, unit, seq, supersedes, channel, voucher, and the signatures of two operators, `— <name> <base64
 /// of id and signature>`.
-const AROUND: (usize, usize) = {
+const NOTE_OVERHEAD: (usize, usize) = {
     const NUMBER: usize = 16;
     const TOKEN: usize = caucus::TOKEN_MAX;
     const HASH: usize = 44;
@@ -29,7 +29,7 @@ const AROUND: (usize, usize) = {
 
 /// The most bytes of roster and roll together. They travel in one entry of the log, of at most 15 MiB; the rest is room
 /// for the manifest, the rules and the policies.
-const MOST_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
+const MAX_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
 
 /// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
 pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
@@ -46,10 +46,10 @@ pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), 
 
 /// Refuses a roster and a roll with this many bytes.
 pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
-    if bytes <= MOST_BYTES {
+    if bytes <= MAX_BYTES {
         return Ok(());
     }
-    let fit = MOST_BYTES / bytes.div_ceil(units.max(1));
+    let fit = MAX_BYTES / bytes.div_ceil(units.max(1));
     Err(Error::File(format!(
         "this election has {units} precincts, and the limit with such ids and names is {fit}: with their keys they \
          must fit into 15 MiB. Use shorter ids, a shorter name for the election or fewer vouchers, or hold several elections"
@@ -57,10 +57,10 @@ pub(super) fn check_bytes(units: usize, bytes: usize) -> Result<(), Error> {
 }
 
 /// The greatest number that a cell can have.
-const ANY_COUNT: u64 = 1 << 53;
+const MAX_COUNT: u64 = 1 << 53;
 
 /// With contests, room is kept for this number in every cell. No precinct has more voters, and room for
-/// [`ANY_COUNT`] would cost a sheet a quarter of its cells.
+/// [`MAX_COUNT`] would cost a sheet a quarter of its cells.
 const PRECINCT_COUNT: u64 = 9_999_999;
 
 /// With contests, room is kept for sums of this many digits: a hundred times the people of the world.
@@ -73,13 +73,13 @@ pub fn check_size(rules: &Rules) -> Result<(), Error> {
     }
     let columns = rules.form().columns().len();
     let (bytes, lines) = longest_note(rules, columns);
-    if is_short((bytes, lines)) {
+    if fits_in_note((bytes, lines)) {
         return Ok(());
     }
     let groups = rules.groups().len();
     match (1..columns)
         .rev()
-        .find(|columns| is_short(longest_note(rules, *columns)))
+        .find(|columns| fits_in_note(longest_note(rules, *columns)))
     {
         Some(fit) if rules.award().is_none() => Err(Error::TooManyColumns {
             groups,
@@ -98,7 +98,7 @@ fn check_sheets(rules: &Rules) -> Result<(), Error> {
     let only = only.then(|| ("all contests".to_owned(), rules));
     for (sheet, rules) in named.chain(only) {
         let (bytes, lines) = longest_note(rules, rules.form().columns().len());
-        if !is_short((bytes, lines)) {
+        if !fits_in_note((bytes, lines)) {
             return Err(Error::ContestsTooLarge { sheet, bytes });
         }
     }
@@ -123,7 +123,7 @@ fn check_totals(rules: &Rules) -> Result<(), Error> {
     Err(Error::TotalsTooLarge { groups, bytes })
 }
 
-fn is_short((bytes, lines): (usize, usize)) -> bool {
+fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
     bytes <= Limits::NOTE.bytes && lines <= Limits::NOTE.lines
 }
 
@@ -134,7 +134,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let count = if rules.has_contests() {
         PRECINCT_COUNT
     } else {
-        ANY_COUNT
+        MAX_COUNT
     };
     let left_out: Vec<_> = rules
         .form()
@@ -149,7 +149,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {
         hash: merkle::sha256(b""),
         media_type,
-        bytes: ANY_COUNT,
+        bytes: MAX_COUNT,
     });
     let figures = Figures {
         worksheet: Worksheet::new(
@@ -163,7 +163,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
         evidence: evidence.into_iter().cycle().take(MAX_EVIDENCE).collect(),
     }
     .to_string();
-    let (bytes, lines) = AROUND;
+    let (bytes, lines) = NOTE_OVERHEAD;
     (bytes + figures.len(), lines + figures.lines().count())
 }
 

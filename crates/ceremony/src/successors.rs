@@ -9,7 +9,7 @@ use client_core::random::Random;
 use note::UnixSeconds;
 use receipt::{Effect, Manifest, NodeId, NodeLine};
 
-use super::draft::{Before, check_text, genesis, name_policies};
+use super::draft::{Before, check_text, genesis, set_policy_hashes};
 use super::error::Error;
 
 /// A version that is ready to be activated.
@@ -28,49 +28,52 @@ pub struct Successor {
 impl Successor {
     /// The name of its files: the version, then each node with its spare.
     pub fn name(&self) -> String {
-        let swaps = self.swaps.iter().map(|(out, by)| format!("-{out}-by-{by}"));
+        let swaps = self
+            .swaps
+            .iter()
+            .map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
         std::iter::once(self.content.version.to_string())
             .chain(swaps)
             .collect()
     }
 }
 
-/// Every successor of a version, with up to `deep` replacements in a row, in the order of the ordinals.
+/// Every successor of a version, with up to `depth` replacements in a row, in the order of the ordinals.
 pub fn successors(
     before: Before<'_>,
-    deep: u8,
+    depth: u8,
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<Vec<Successor>, Error> {
     let mut all = Vec::new();
-    follow(before, &[], deep, random, now, &mut all)?;
+    collect_successors(before, &[], depth, random, now, &mut all)?;
     Ok(all)
 }
 
-fn follow(
+fn collect_successors(
     before: Before<'_>,
     swaps: &[(NodeId, NodeId)],
-    deep: u8,
+    depth: u8,
     random: &mut impl Random,
     now: UnixSeconds,
     all: &mut Vec<Successor>,
 ) -> Result<(), Error> {
-    let Some(deeper) = deep.checked_sub(1) else {
+    let Some(remaining_depth) = depth.checked_sub(1) else {
         return Ok(());
     };
     let genesis = genesis(&before);
-    for out in &before.manifest.nodes {
-        for by in &before.manifest.spares {
-            let mut content = replaced(before.manifest, out, by);
+    for old_node in &before.manifest.nodes {
+        for spare in &before.manifest.spares {
+            let mut content = replaced(before.manifest, old_node, spare);
             content.header.genesis = Some(genesis);
             content.header.id = SubmissionId::from_bytes(random.id());
             content.header.time = now;
             content.version = before.manifest.version.saturating_add(1);
             content.previous = Some(before.hash);
             content.effect = Effect::OnceActivated;
-            let [receipt_policy, final_policy] = name_policies(&mut content);
+            let [receipt_policy, final_policy] = set_policy_hashes(&mut content);
             check_text(&content)?;
-            let swaps = [swaps, &[(out.id.clone(), by.id.clone())]].concat();
+            let swaps = [swaps, &[(old_node.id.clone(), spare.id.clone())]].concat();
             let next = Before {
                 manifest: &content,
                 hash: merkle::sha256(content.text().as_bytes()),
@@ -81,20 +84,20 @@ fn follow(
                 receipt_policy,
                 final_policy,
             });
-            follow(next, &swaps, deeper, random, now, all)?;
+            collect_successors(next, &swaps, remaining_depth, random, now, all)?;
         }
     }
     Ok(())
 }
 
 /// The manifest with one node removed and one spare in its place.
-fn replaced(manifest: &Manifest, out: &NodeLine, by: &NodeLine) -> Manifest {
+fn replaced(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Manifest {
     let mut content = manifest.clone();
     content.recovered = None;
     content.lost = Vec::new();
-    content.nodes.retain(|node| node != out);
-    content.nodes.push(by.clone());
+    content.nodes.retain(|node| node != old_node);
+    content.nodes.push(spare.clone());
     content.nodes.sort_by_key(|node| node.ordinal);
-    content.spares.retain(|spare| spare != by);
+    content.spares.retain(|other| other != spare);
     content
 }

@@ -65,13 +65,13 @@ pub enum WriteError {
 pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, WriteError> {
     make_empty(folder)?;
     write_files(&made.files, &made.genesis, folder)?;
-    put(&folder.join("manifest.note"), made.manifest.bytes())?;
+    write_file(&folder.join("manifest.note"), made.manifest.bytes())?;
     let bundle = folder.join("bundle");
-    bundle::write_folder(&made.bundle, &bundle).map_err(disk(&bundle))?;
+    bundle::write_folder(&made.bundle, &bundle).map_err(disk_error(&bundle))?;
     write_people(made, folder)?;
     write_chairs(&made.units, folder)?;
     let node_configs = write_nodes(made, folder, now)?;
-    put(&folder.join("tally.env"), environment(made, folder))?;
+    write_file(&folder.join("tally.env"), environment(made, folder))?;
     Ok(Written {
         folder: folder.to_owned(),
         node_configs,
@@ -96,10 +96,10 @@ pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(
 
 fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
     for config in &written.node_configs {
-        let mut text = std::fs::read_to_string(config).map_err(disk(config))?;
+        let mut text = std::fs::read_to_string(config).map_err(disk_error(config))?;
         // Writing to a string cannot fail.
         let _ = write!(text, "\n[publisher]\n{lines}");
-        put(config, text)?;
+        write_file(config, text)?;
     }
     Ok(())
 }
@@ -108,12 +108,12 @@ fn write_publisher(written: &Written, lines: &str) -> Result<(), WriteError> {
 pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
     make_empty(folder)?;
     write_files(&draft.files, &draft.content.genesis(), folder)?;
-    put(&folder.join("manifest.txt"), draft.content.text())
+    write_file(&folder.join("manifest.txt"), draft.content.text())
 }
 
 fn make_empty(folder: &Path) -> Result<(), WriteError> {
     make_folder(folder)?;
-    let mut entries = std::fs::read_dir(folder).map_err(disk(folder))?;
+    let mut entries = std::fs::read_dir(folder).map_err(disk_error(folder))?;
     match entries.next() {
         Some(_) => Err(WriteError::NotEmpty(folder.to_owned())),
         None => Ok(()),
@@ -125,9 +125,9 @@ fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), Write
     let fingerprint = Fingerprint::of(*genesis);
     let pinned = format!("{fingerprint}\n{}\n", b64::encode_hash(genesis));
     for (name, text) in files.named() {
-        put(&folder.join(name), text)?;
+        write_file(&folder.join(name), text)?;
     }
-    put(&folder.join("fingerprint.txt"), pinned)
+    write_file(&folder.join("fingerprint.txt"), pinned)
 }
 
 fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
@@ -137,7 +137,7 @@ fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
         for key in keys {
             let name = key.verifier().name().as_str();
             let last = name.rsplit('/').next().unwrap_or(name);
-            put_key(&folder.join(format!("{last}.key")), key)?;
+            write_key(&folder.join(format!("{last}.key")), key)?;
         }
     }
     Ok(())
@@ -149,22 +149,22 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
     make_folder(&folder)?;
     for (unit, keys) in units {
         let UnitKeys { a, b, s, vouchers } = keys;
-        put_key(&folder.join(format!("{unit}.key")), a)?;
-        put_key(&folder.join(format!("{unit}.b.key")), b)?;
-        put_key(&folder.join(format!("{unit}.s.key")), s)?;
+        write_key(&folder.join(format!("{unit}.key")), a)?;
+        write_key(&folder.join(format!("{unit}.b.key")), b)?;
+        write_key(&folder.join(format!("{unit}.s.key")), s)?;
         let codes = vouchers.iter().fold(String::new(), |mut text, voucher| {
             let _ = writeln!(text, "{voucher}");
             text
         });
-        put_secret(&folder.join(format!("{unit}.vouchers")), &codes)?;
+        write_secret_file(&folder.join(format!("{unit}.vouchers")), &codes)?;
     }
     Ok(())
 }
 
 fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathBuf>, WriteError> {
     let authority = Authority::new(&made.plan.election, now)?;
-    put(&folder.join("ca.crt"), &authority.pair().certificate)?;
-    put_secret(&folder.join("ca.key"), &authority.pair().key)?;
+    write_file(&folder.join("ca.crt"), &authority.pair().certificate)?;
+    write_secret_file(&folder.join("ca.key"), &authority.pair().key)?;
     let pairs = made.plan.nodes.iter().zip(&made.nodes);
     pairs
         .map(|(plan, keys)| {
@@ -207,8 +207,8 @@ pub fn write_node(
         ordinal: plan.ordinal,
     };
     make_folder(folder)?;
-    put_key(&folder.join("log.key"), &keys.log)?;
-    put_secret(
+    write_key(&folder.join("log.key"), &keys.log)?;
+    write_secret_file(
         &folder.join("cosigner.key"),
         &format!("{}\n", keys.cosigner.to_secret_text()),
     )?;
@@ -217,12 +217,12 @@ pub fn write_node(
         .api(&name, &[plan.api.ip().to_string()], now)?;
     let peer = desk.authority.peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
-        put(&folder.join(format!("{kind}.crt")), pair.certificate)?;
-        put_secret(&folder.join(format!("{kind}.key")), &pair.key)?;
+        write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
+        write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    put(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
+    write_file(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
     let config = folder.join("node.toml");
-    put(&config, node_config(plan, desk.genesis, desk.witnesses))?;
+    write_file(&config, node_config(plan, desk.genesis, desk.witnesses))?;
     Ok(config)
 }
 
@@ -236,11 +236,11 @@ pub fn node_config(plan: &NodePlan, genesis: &Hash, witnesses: &[WitnessPlan]) -
         ..
     } = plan;
     let fingerprint = b64::encode_hash(genesis);
-    let mut asked = String::new();
+    let mut witness_tables = String::new();
     for WitnessPlan { line, url } in witnesses {
         // Writing to a string cannot fail.
         let _ = write!(
-            asked,
+            witness_tables,
             "\n[[witnesses]]\nid = \"{}\"\nurl = \"{url}\"\n",
             line.id
         );
@@ -272,7 +272,7 @@ ca = "ca.crt"
 
 [operations]
 listen = "{operations}"
-{asked}"#
+{witness_tables}"#
     )
 }
 
@@ -303,22 +303,22 @@ fn quoted(text: &str) -> String {
 }
 
 fn make_folder(folder: &Path) -> Result<(), WriteError> {
-    std::fs::create_dir_all(folder).map_err(disk(folder))
+    std::fs::create_dir_all(folder).map_err(disk_error(folder))
 }
 
-fn put(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), WriteError> {
-    std::fs::write(path, bytes).map_err(disk(path))
+fn write_file(path: &Path, bytes: impl AsRef<[u8]>) -> Result<(), WriteError> {
+    std::fs::write(path, bytes).map_err(disk_error(path))
 }
 
-fn put_key(path: &Path, key: &SignerKey) -> Result<(), WriteError> {
-    put_secret(path, &format!("{}\n", key.to_secret_text()))
+fn write_key(path: &Path, key: &SignerKey) -> Result<(), WriteError> {
+    write_secret_file(path, &format!("{}\n", key.to_secret_text()))
 }
 
-fn put_secret(path: &Path, text: &str) -> Result<(), WriteError> {
-    write_secret(path, text).map_err(disk(path))
+fn write_secret_file(path: &Path, text: &str) -> Result<(), WriteError> {
+    write_secret(path, text).map_err(disk_error(path))
 }
 
-fn disk(path: &Path) -> impl Fn(io::Error) -> WriteError {
+fn disk_error(path: &Path) -> impl Fn(io::Error) -> WriteError {
     move |source| WriteError::Disk {
         path: path.to_owned(),
         source,

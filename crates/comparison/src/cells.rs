@@ -9,7 +9,7 @@ use super::headings::{Heading, Headings};
 use super::layout::Layout;
 use super::no_figure::is_no_figure;
 
-pub(super) const COMPUTED: &str = "totals and computed figures are on no sheet";
+pub(super) const COMPUTED_REASON: &str = "totals and computed figures are on no sheet";
 
 /// The words of the rows that official results have beside those of the candidates.
 const LINE_WORDS: &str = "ballots blank blanks cast in ins over overvotes registered spoiled total under \
@@ -17,7 +17,7 @@ const LINE_WORDS: &str = "ballots blank blanks cast in ins over overvotes regist
 
 /// Why a figure has no cell.
 #[derive(Clone)]
-pub(super) struct Miss {
+pub(super) struct NoCell {
     /// The cause, and the remedy if one is needed.
     pub(super) why: String,
     /// If the name is unknown, the write-ins of its contest: the sheet may count its votes there.
@@ -28,13 +28,13 @@ pub(super) struct Miss {
 pub(super) struct CellFinder<'a> {
     layout: &'a Layout<'a>,
     /// A long table repeats the same few names for each precinct.
-    found: BTreeMap<(usize, [&'a str; 4]), Result<Cell, Miss>>,
+    cache: BTreeMap<(usize, [&'a str; 4]), Result<Cell, NoCell>>,
 }
 
 impl<'a> CellFinder<'a> {
     pub(super) const fn new(layout: &'a Layout<'a>) -> Self {
-        let found = BTreeMap::new();
-        Self { layout, found }
+        let cache = BTreeMap::new();
+        Self { layout, cache }
     }
 
     /// The cell of the figure in the column with this index and heading.
@@ -43,16 +43,16 @@ impl<'a> CellFinder<'a> {
         row: Row<'a>,
         index: usize,
         heading: &Heading,
-    ) -> Result<Cell, Miss> {
+    ) -> Result<Cell, NoCell> {
         let layout = self.layout;
         let columns = [
-            layout.office_names,
-            layout.district_names,
-            layout.group_names,
-            layout.column_names,
+            layout.office_column,
+            layout.district_column,
+            layout.group_column,
+            layout.set_column,
         ];
         let texts = columns.map(|column| column.map_or("", |column| row.cell(column)));
-        let found = self.found.entry((index, texts)).or_insert_with(|| {
+        let cell = self.cache.entry((index, texts)).or_insert_with(|| {
             let [office, district, group, column] = texts;
             let labels = Labels {
                 layout,
@@ -63,7 +63,7 @@ impl<'a> CellFinder<'a> {
             };
             labels.cell_at(index, heading)
         });
-        found.clone()
+        cell.clone()
     }
 }
 
@@ -78,35 +78,36 @@ struct Labels<'a> {
 
 impl Labels<'_> {
     /// If the row names a contest, all names are read within that contest.
-    fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, Miss> {
+    fn cell_at(&self, index: usize, heading: &Heading) -> Result<Cell, NoCell> {
         let layout = self.layout;
         let names_no_group = is_no_figure(self.group)
             || self.group.eq_ignore_ascii_case("total")
             || self.group.eq_ignore_ascii_case(self.office);
-        if names_no_group && let Some(cell) = self.line(layout.headings, heading, self.office) {
+        if names_no_group && let Some(cell) = self.line_cell(layout.headings, heading, self.office)
+        {
             return Ok(cell);
         }
-        if layout.contest_names.is_none() {
+        if layout.contest_column.is_none() {
             return self.cell_of(layout.headings, heading);
         }
         let headings = self.contest()?;
         let name = layout.table.header().get(index);
         let heading = name.and_then(|name| headings.find(name)).ok_or_else(|| {
             let label = layout.label(index);
-            Miss::new(format!("`{label}` does not belong to the row's contest"))
+            NoCell::new(format!("`{label}` does not belong to the row's contest"))
         })?;
         self.cell_of(headings, heading)
     }
 
-    fn contest(&self) -> Result<&Headings, Miss> {
+    fn contest(&self) -> Result<&Headings, NoCell> {
         let (office, headings) = (self.office, self.layout.headings);
         if office.is_empty() {
             return Ok(headings);
         }
         let district = Some(self.district).filter(|it| !is_no_figure(it));
-        headings.within(office, district).ok_or_else(|| {
+        headings.for_named_contest(office, district).ok_or_else(|| {
             let district = district.map_or_else(String::new, |it| format!(" in district `{it}`"));
-            Miss::new(other_line(office).unwrap_or_else(|| {
+            NoCell::new(non_candidate_reason(office).unwrap_or_else(|| {
                 format!(
                     "`{office}`{district} does not name one contest; write the name as on the results page"
                 )
@@ -115,7 +116,7 @@ impl Labels<'_> {
     }
 
     /// The cell of a row such as `Ballots Cast`, which has its figure in the candidates' column.
-    fn line(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
+    fn line_cell(&self, headings: &Headings, heading: &Heading, name: &str) -> Option<Cell> {
         let is_possible = self.layout.has_one_column
             && self.column.is_empty()
             && matches!(heading, Heading::Column(_) | Heading::Figure);
@@ -125,7 +126,7 @@ impl Labels<'_> {
         }
     }
 
-    fn cell_of(&self, headings: &Headings, heading: &Heading) -> Result<Cell, Miss> {
+    fn cell_of(&self, headings: &Headings, heading: &Heading) -> Result<Cell, NoCell> {
         let group = match heading {
             Heading::Cell(cell) => return Ok(cell.clone()),
             Heading::Group(group) => Ok(group),
@@ -136,7 +137,7 @@ impl Labels<'_> {
             | Heading::ContestNames => self.group_of(headings),
         };
         if group.is_err()
-            && let Some(cell) = self.line(headings, heading, self.group)
+            && let Some(cell) = self.line_cell(headings, heading, self.group)
         {
             return Ok(cell);
         }
@@ -144,23 +145,23 @@ impl Labels<'_> {
             return Ok(Cell::of(*column, group?));
         }
         let name = self.column;
-        match (headings.find(name), self.layout.usual_column) {
+        match (headings.find(name), self.layout.default_column) {
             (Some(Heading::Column(column)), _) => Ok(Cell::of(*column, group?)),
             (Some(Heading::Cell(cell)), _) if group.is_err() => Ok(cell.clone()),
             (_, Some(column)) if name.is_empty() => Ok(Cell::of(column, group?)),
-            _ => Err(Miss::new(format!(
+            _ => Err(NoCell::new(format!(
                 "the sheet has no column `{name}`; write it as in the template"
             ))),
         }
     }
 
-    fn group_of<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, Miss> {
+    fn group_of<'h>(&self, headings: &'h Headings) -> Result<&'h GroupId, NoCell> {
         let name = self.group;
         headings.group(name).ok_or_else(|| {
             let is_blank = is_no_figure(name);
-            match other_line(if is_blank { self.office } else { name }) {
-                Some(why) => Miss::new(why),
-                None => Miss {
+            match non_candidate_reason(if is_blank { self.office } else { name }) {
+                Some(why) => NoCell::new(why),
+                None => NoCell {
                     why: format!(
                         "`{name}` does not name one candidate; write the name as on the results page"
                     ),
@@ -171,7 +172,7 @@ impl Labels<'_> {
     }
 }
 
-impl Miss {
+impl NoCell {
     pub(super) const fn new(why: String) -> Self {
         let write_ins = None;
         Self { why, write_ins }
@@ -180,11 +181,11 @@ impl Miss {
 
 /// The cause for a row such as `Total` or `Under Votes`, which is no mistake. Over and under votes are not the sheet's
 /// blank or rejected ballots: with several seats they count marks.
-fn other_line(name: &str) -> Option<String> {
+fn non_candidate_reason(name: &str) -> Option<String> {
     let words = text::words(name);
     let is_known = |word: &String| LINE_WORDS.split(' ').any(|known| known == word.as_str());
     if is_sum_label(&words, |_| false) {
-        Some(COMPUTED.to_owned())
+        Some(COMPUTED_REASON.to_owned())
     } else if !words.is_empty() && words.iter().all(is_known) {
         Some(format!("the sheet has no line `{name}`"))
     } else {

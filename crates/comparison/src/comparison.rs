@@ -52,7 +52,7 @@ impl<'a> Comparison<'a> {
             match published.sheets.get(&unit.id) {
                 Some(sheet) => {
                     sizes.push(cells.len());
-                    differing.extend(DifferingUnit::of(published, unit, sheet, cells)?);
+                    differing.extend(DifferingUnit::new(published, unit, sheet, cells)?);
                 }
                 None if published.withheld.contains(&unit.id) => withheld.push(unit),
                 None => unreported.push(unit),
@@ -68,7 +68,9 @@ impl<'a> Comparison<'a> {
                 it.cells.iter().map(distance).max(),
             ))
         });
-        let [lead, claimed_lead] = rankings.each_ref().map(|it| Lead::of(it.as_ref()));
+        let [lead, claimed_lead] = rankings
+            .each_ref()
+            .map(|it| Lead::from_ranking(it.as_ref()));
         Ok(Self {
             units: sizes.len(),
             cells: sizes.iter().sum(),
@@ -112,7 +114,7 @@ fn rankings(
 }
 
 impl<'a> DifferingUnit<'a> {
-    fn of(
+    fn new(
         published: &PublishedSheets,
         unit: &'a Unit,
         sheet: &Worksheet,
@@ -142,7 +144,7 @@ impl<'a> DifferingUnit<'a> {
         let claimed = sheet
             .clone()
             .with(cells.iter().map(|it| (it.cell.clone(), it.other)));
-        let effect = Effect::of(published, unit, sheet, claimed)?;
+        let effect = Effect::new(published, unit, sheet, claimed)?;
         Ok(Some(Self {
             unit,
             cells,

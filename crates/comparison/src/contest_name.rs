@@ -3,7 +3,7 @@
 
 use std::ops::RangeInclusive;
 
-use super::names::split_marks;
+use super::names::split_remarks;
 
 /// Words that only introduce a number.
 const FILLERS: [&str; 3] = ["district", "dist", "distrito"];
@@ -15,16 +15,16 @@ const NUMBERS: &str = "one two three four five six seven eight nine ten";
 
 /// The [`loose_key`] of a name, and that without its remarks in brackets. A number in brackets may be the district.
 pub(super) fn loose_keys(name: &str) -> [String; 2] {
-    let (plain, remarks) = split_marks(name);
-    let has_number = remarks.contains(|sign: char| sign.is_ascii_digit());
+    let (plain, remarks) = split_remarks(name);
+    let has_number = remarks.contains(|character: char| character.is_ascii_digit());
     [name, if has_number { name } else { plain.as_str() }].map(loose_key)
 }
 
 /// The words of a name without spaces, and then its numbers.
 pub(super) fn loose_key(name: &str) -> String {
     let mut words = text::words(&without_zero_decimals(name));
-    if let Some(marks) = marks(&words) {
-        words.drain(marks);
+    if let Some(vote_for_range) = vote_for_range(&words) {
+        words.drain(vote_for_range);
     }
     let (mut key, mut numbers) = (String::new(), Vec::new());
     for word in &words {
@@ -37,8 +37,8 @@ pub(super) fn loose_key(name: &str) -> String {
     format!("{key} {}", numbers.join(" "))
 }
 
-/// The places of words such as `vote for up to two`.
-fn marks(words: &[String]) -> Option<RangeInclusive<usize>> {
+/// The indexes of words such as `vote for up to two`.
+fn vote_for_range(words: &[String]) -> Option<RangeInclusive<usize>> {
     let start = words.windows(2).position(|it| it == ["vote", "for"])?;
     let mut after = words.iter().map(String::as_str).enumerate().skip(start + 2);
     let (end, word) = after.find(|(_, word)| !BEFORE_MARKS.contains(word))?;
@@ -56,7 +56,7 @@ fn without_zero_decimals(name: &str) -> String {
 
 /// `12` for `012` and `12th`, and `2a` for `02a`.
 fn number(word: &str) -> Option<&str> {
-    let letters = word.trim_start_matches(|sign: char| sign.is_ascii_digit());
+    let letters = word.trim_start_matches(|character: char| character.is_ascii_digit());
     let number = match letters {
         "st" | "nd" | "rd" | "th" => word.strip_suffix(letters)?,
         _ => word,

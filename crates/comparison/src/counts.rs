@@ -7,11 +7,11 @@ use lists::import::{RowSubject, UnitFinder};
 use serde::Serialize;
 use spreadsheet::Row;
 
-use super::cells::{COMPUTED, CellFinder, Miss};
+use super::cells::{COMPUTED_REASON, CellFinder, NoCell};
 use super::layout::Layout;
 use super::no_figure::is_no_figure;
 use super::splits::part;
-use super::statements::{AddedRows, Notes, Settlement, Statement, lines};
+use super::statements::{AddedRows, FigureResolver, Notes, Statement, lines};
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
@@ -32,7 +32,7 @@ pub struct LeftOut {
 }
 
 /// The index of a column of ways of voting, and the part that it names; `None` for the whole.
-type Way = (usize, Option<Vec<String>>);
+type Mode = (usize, Option<Vec<String>>);
 
 struct Reader<'a> {
     layout: &'a Layout<'a>,
@@ -41,7 +41,7 @@ struct Reader<'a> {
     units: BTreeMap<UnitId, BTreeMap<Cell, Vec<Statement<'a>>>>,
     /// The write-ins that may lack votes, because the unit has votes for an unknown name.
     incomplete: BTreeSet<(UnitId, GroupId)>,
-    /// The places that name a cell, and have no figure that can be read.
+    /// The rows and columns that name a cell, and have no figure that can be read.
     gaps: BTreeMap<(UnitId, Cell), Vec<(Row<'a>, usize)>>,
     notes: Notes,
 }
@@ -55,7 +55,7 @@ impl Counts {
 
     /// As [`Self::read`], with the rows that were added.
     pub fn read_with_sums(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
-        let mut finder = UnitFinder::new(layout.table, &layout.places, roster);
+        let mut finder = UnitFinder::new(layout.table, &layout.precinct_columns, roster);
         let mut reader = Reader {
             layout,
             roster,
@@ -79,7 +79,7 @@ impl Counts {
                 RowSubject::Unit(unit) if !unit.is_canary() => reader.read_row(&unit, row),
                 _ if is_empty => {}
                 RowSubject::Unit(_) => reader.leave_out(row, "the test line is no precinct"),
-                RowSubject::Sum => reader.leave_out(row, COMPUTED),
+                RowSubject::Sum => reader.leave_out(row, COMPUTED_REASON),
                 RowSubject::Unknown(why) => reader.leave_out(row, why),
             }
         }
@@ -90,25 +90,26 @@ impl Counts {
     /// contest of a unit that has figures, or else with the first on its sheet. `is_only` gives them to this contest.
     #[must_use]
     pub fn part(&self, rules: &Rules, roster: &Roster, part: &Rules, is_only: bool) -> Self {
-        let places: Vec<(Cell, Cell)> = part.cells().map(|it| (part.whole_cell(&it), it)).collect();
+        let cell_pairs: Vec<(Cell, Cell)> =
+            part.cells().map(|it| (part.whole_cell(&it), it)).collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
             let parts = rules.of_unit(roster.unit(id)?).parts();
             parts.clone().find(|it| it.contest() == part.contest())?;
             let has_figures = |part: &&Rules| {
-                let mut own = part.cells().map(|cell| part.whole_cell(&cell));
-                own.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
+                let mut part_cells = part.cells().map(|cell| part.whole_cell(&cell));
+                part_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };
             let is_first = || {
                 let first = parts.clone().find(has_figures);
                 let first = first.or_else(|| parts.clone().next());
                 first.is_some_and(|first| first.contest() == part.contest())
             };
-            let own = places.iter().filter_map(|(whole, cell)| {
+            let figures = cell_pairs.iter().filter_map(|(whole, cell)| {
                 let figure = *cells.get(whole)?;
                 (whole.group.is_some() || is_only || is_first()).then(|| (cell.clone(), figure))
             });
-            let own: BTreeMap<Cell, u64> = own.collect();
-            Some((id.clone(), own))
+            let figures: BTreeMap<Cell, u64> = figures.collect();
+            Some((id.clone(), figures))
         });
         Self {
             units: units.filter(|(_, cells)| !cells.is_empty()).collect(),
@@ -137,15 +138,15 @@ impl<'a> Reader<'a> {
                     let statements = cells.entry(cell).or_insert_with(|| Vec::with_capacity(1));
                     statements.push(Statement { row, index, figure });
                 }
-                (Err(Miss { why, write_ins }), figure) => {
+                (Err(NoCell { why, write_ins }), figure) => {
                     if let (Some(group), Ok(1..) | Err(_)) = (write_ins, figure) {
                         self.incomplete.insert((unit.clone(), group));
                     }
                     self.leave_out(row, why);
                 }
-                (Ok(_), Err(wrong)) => {
+                (Ok(_), Err(error)) => {
                     let label = self.layout.label(index);
-                    let why = format!("under `{label}`: {wrong}; write a whole number, or nothing");
+                    let why = format!("under `{label}`: {error}; write a whole number, or nothing");
                     self.leave_out(row, why);
                 }
             }
@@ -153,7 +154,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Refuses the cell of a contest that the unit does not have.
-    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, Miss> {
+    fn on_sheet(&self, unit: &UnitId, cell: Cell) -> Result<Cell, NoCell> {
         let sheet = self
             .layout
             .headings
@@ -163,7 +164,7 @@ impl<'a> Reader<'a> {
         match (sheet, &cell.group) {
             (Some((rules, unit)), Some(row)) if rules.of_unit(unit).row_name(row).is_none() => {
                 let why = "figures of a contest that is not on the precinct's sheet";
-                Err(Miss::new(why.to_owned()))
+                Err(NoCell::new(why.to_owned()))
             }
             _ => Ok(cell),
         }
@@ -188,12 +189,12 @@ impl<'a> Reader<'a> {
             let Some((first, others)) = statements.split_first() else {
                 continue;
             };
-            let has_parts = |way: &usize| {
+            let has_parts = |mode: &usize| {
                 let differs =
-                    |it: &Statement<'_>| part(it.row.cell(*way)) != part(first.row.cell(*way));
+                    |it: &Statement<'_>| part(it.row.cell(*mode)) != part(first.row.cell(*mode));
                 others.iter().any(differs)
             };
-            if self.is_shared(cell) && self.layout.splits.ways.iter().any(has_parts) {
+            if self.is_shared(cell) && self.layout.splits.modes.iter().any(has_parts) {
                 let balance = balances.entry(cell.column).or_default();
                 if others.iter().any(|it| it.figure != first.figure) {
                     *balance += 1;
@@ -207,8 +208,8 @@ impl<'a> Reader<'a> {
     }
 
     /// The ways of voting that at least half of the candidates' figures have, each with its column.
-    fn usual_ways(&self) -> BTreeSet<Way> {
-        let mut counts: BTreeMap<Way, usize> = BTreeMap::new();
+    fn usual_modes(&self) -> BTreeSet<Mode> {
+        let mut counts: BTreeMap<Mode, usize> = BTreeMap::new();
         let mut all = 0;
         for (_, statements) in self
             .units
@@ -217,32 +218,32 @@ impl<'a> Reader<'a> {
             .filter(|(cell, _)| !self.is_shared(cell))
         {
             all += 1;
-            for way in self.ways_of(statements) {
-                *counts.entry(way).or_default() += 1;
+            for mode in self.modes_of(statements) {
+                *counts.entry(mode).or_default() += 1;
             }
         }
         counts.retain(|(_, name), count| name.is_some() && *count * 2 >= all);
         counts.into_keys().collect()
     }
 
-    fn ways_of(&self, statements: &[Statement<'_>]) -> BTreeSet<Way> {
-        let columns = self.layout.splits.ways.iter();
-        let ways = columns.flat_map(|&column| {
+    fn modes_of(&self, statements: &[Statement<'_>]) -> BTreeSet<Mode> {
+        let columns = self.layout.splits.modes.iter();
+        let modes = columns.flat_map(|&column| {
             statements
                 .iter()
                 .map(move |it| (column, part(it.row.cell(column))))
         });
-        ways.collect()
+        modes.collect()
     }
 
     /// Leaves out the figures that have no total and lack a usual part, because their sum would be too small.
     fn drop_partial_figures(&mut self) {
-        let usual = self.usual_ways();
+        let usual = self.usual_modes();
         let mut units = std::mem::take(&mut self.units);
         for cells in units.values_mut() {
             cells.retain(|cell, statements| {
-                let own = self.ways_of(statements);
-                let mut missing = usual.difference(&own).filter(|(column, _)| !own.contains(&(*column, None)));
+                let present = self.modes_of(statements);
+                let mut missing = usual.difference(&present).filter(|(column, _)| !present.contains(&(*column, None)));
                 let Some((_, Some(name))) = missing.next().filter(|_| !self.is_shared(cell)) else {
                     return true;
                 };
@@ -267,7 +268,7 @@ impl<'a> Reader<'a> {
     ) -> bool {
         let splits = &self.layout.splits;
         let columns = if is_shared {
-            splits.ways.clone()
+            splits.modes.clone()
         } else {
             splits.columns()
         };
@@ -277,31 +278,31 @@ impl<'a> Reader<'a> {
                 .map(|it| part(row.cell(*it)))
                 .collect::<Vec<_>>()
         };
-        let (own, text) = (parts(row), row.cell(index));
+        let (own_parts, text) = (parts(row), row.cell(index));
         let covers = |it: &Statement<'_>| {
             let other = parts(it.row);
-            if other != own {
+            if other != own_parts {
                 return other
                     .iter()
-                    .zip(&own)
-                    .all(|(other, own)| other.is_none() || other == own);
+                    .zip(&own_parts)
+                    .all(|(other, own_parts)| other.is_none() || other == own_parts);
             }
             let mut labels = splits
                 .unclear
                 .iter()
-                .chain(&self.layout.group_names)
+                .chain(&self.layout.group_column)
                 .filter(|_| !is_shared);
             is_no_figure(text)
                 && (text.is_empty() || it.index == index)
-                && labels.all(|at| it.row.cell(*at) == row.cell(*at))
+                && labels.all(|column| it.row.cell(*column) == row.cell(*column))
         };
-        let is_total =
-            own.iter().all(Option::is_none) && statements.iter().all(|it| parts(it.row) != own);
+        let is_total = own_parts.iter().all(Option::is_none)
+            && statements.iter().all(|it| parts(it.row) != own_parts);
         !is_total && !statements.iter().any(covers)
     }
 
     /// The one figure of each of a unit's cells.
-    fn settle(
+    fn resolve_figures(
         &mut self,
         unit: &UnitId,
         cells: BTreeMap<Cell, Vec<Statement<'a>>>,
@@ -335,16 +336,16 @@ impl<'a> Reader<'a> {
             // A party beside a shared number is that of the row's candidate, or has its own primary.
             let columns: &[usize] = match (is_shared, split_numbers.contains(&cell.column)) {
                 (false, _) => &splitting,
-                (true, true) => &layout.splits.ways,
+                (true, true) => &layout.splits.modes,
                 (true, false) => &[],
             };
-            let settlement = Settlement {
+            let resolver = FigureResolver {
                 layout,
                 unit,
                 may_repeat: is_shared && layout.has_several_rows_for_unit(),
                 notes: &mut self.notes,
             };
-            if let Some(figure) = settlement.figure(&statements, columns) {
+            if let Some(figure) = resolver.figure(&statements, columns) {
                 figures.insert(cell, figure);
             }
         }
@@ -356,7 +357,7 @@ impl<'a> Reader<'a> {
         let split_numbers = self.split_numbers();
         let mut units = BTreeMap::new();
         for (unit, cells) in std::mem::take(&mut self.units) {
-            let figures = self.settle(&unit, cells, &split_numbers);
+            let figures = self.resolve_figures(&unit, cells, &split_numbers);
             if !figures.is_empty() {
                 units.insert(unit, figures);
             }

@@ -49,16 +49,17 @@ type GroupTotals = BTreeMap<GroupId, Sde>;
 impl Effect {
     /// The changes of these candidates' totals, added up.
     pub(super) fn size_between(&self, lines: &[Line]) -> Sde {
-        let own = self
+        let shifts = self
             .shifts
             .iter()
             .filter(|(id, _)| lines.iter().any(|it| it.group == *id));
-        own.map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone())
+        shifts
+            .map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone())
             .sum()
     }
 
     /// The effect if `claimed` replaced the unit's published sheet `current`.
-    pub(super) fn of(
+    pub(super) fn new(
         published: &PublishedSheets,
         unit: &Unit,
         current: &Worksheet,
@@ -66,18 +67,18 @@ impl Effect {
     ) -> Result<Self, TotalsError> {
         let (sheet, undecided) = with_award(&published.rules, unit, current, claimed);
         let (before, after) = (
-            worth(published, unit, current)?,
-            worth(published, unit, &sheet)?,
+            affected_totals(published, unit, current)?,
+            affected_totals(published, unit, &sheet)?,
         );
         let (mut shifts, mut gain, mut loss) = (Vec::new(), Sde::zero(), Sde::zero());
         let pairs = before.into_iter().zip(after.into_values());
         for ((group, before), after) in pairs.filter(|((_, before), after)| before != after) {
-            if let Some(more) = after.minus(&before) {
-                gain = gain.max(more.clone());
-                shifts.push((group, Shift::Gain(more)));
-            } else if let Some(less) = before.minus(&after) {
-                loss = loss.max(less.clone());
-                shifts.push((group, Shift::Loss(less)));
+            if let Some(increase) = after.minus(&before) {
+                gain = gain.max(increase.clone());
+                shifts.push((group, Shift::Gain(increase)));
+            } else if let Some(decrease) = before.minus(&after) {
+                loss = loss.max(decrease.clone());
+                shifts.push((group, Shift::Loss(decrease)));
             }
         }
         let result = published.rules.form().result();
@@ -137,7 +138,7 @@ fn with_award(
 }
 
 /// The totals that depend on a unit's sheet. A satellite's attendance changes the worth of its whole pool.
-fn worth(
+fn affected_totals(
     published: &PublishedSheets,
     unit: &Unit,
     sheet: &Worksheet,
@@ -210,7 +211,7 @@ pub(super) fn ranking(
 }
 
 impl Lead {
-    pub(super) fn of(ranking: Option<&Ranking>) -> Self {
+    pub(super) fn from_ranking(ranking: Option<&Ranking>) -> Self {
         let (first, margin) = ranking.map(Ranking::first).unwrap_or_default();
         Self {
             leaders: first.iter().map(|line| line.group.clone()).collect(),

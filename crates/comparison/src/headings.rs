@@ -34,7 +34,7 @@ pub(super) enum Heading {
 
 impl Heading {
     /// The same heading of one contest, with the ids of reports.
-    fn whole(self, part: &Rules) -> Self {
+    fn with_whole_ids(self, part: &Rules) -> Self {
         match self {
             Self::Cell(cell) => Self::Cell(part.whole_cell(&cell)),
             Self::Group(group) => Self::Group(part.whole_group(&group)),
@@ -111,7 +111,7 @@ const SYNONYMS: [(&str, &str); 8] = [
 ];
 
 /// The headings of tables with one row for each candidate or figure.
-const GENERAL: [(&str, Heading); 3] = [
+const LONG_TABLE_HEADINGS: [(&str, Heading); 3] = [
     (
         "candidate, candidate name, group, preference group, choice, candidato",
         Heading::GroupNames,
@@ -129,18 +129,18 @@ impl Headings {
     /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `usual` contest.
     pub fn preferring(rules: &Rules, usual: Option<ContestId>) -> Self {
         if !rules.has_contests() {
-            return Self::of_count(rules);
+            return Self::for_single_count(rules);
         }
         let mut headings = Self::default();
         let mut contests = Vec::new();
         for (part, contest) in rules.parts().filter_map(|it| Some((it, it.contest()?))) {
             let keys = [key(contest.id.as_str()), key(&contest.name)];
-            let own = Self::of_contest(part, &keys);
+            let contest_headings = Self::for_contest(part, &keys);
             if usual == Some(contest.id) {
-                headings.names.clone_from(&own.names);
+                headings.names.clone_from(&contest_headings.names);
             }
             // Other contests may have the same short ids.
-            let candidates = own.candidates.iter().map(|it| Candidate {
+            let candidates = contest_headings.candidates.iter().map(|it| Candidate {
                 id: it.whole_id.clone(),
                 ..it.clone()
             });
@@ -148,7 +148,7 @@ impl Headings {
             contests.push(Contest {
                 keys,
                 loose_keys: loose_keys(&contest.name),
-                headings: own,
+                headings: contest_headings,
             });
         }
         headings.add_meanings(contests.iter().flat_map(|it| it.headings.names.clone()));
@@ -165,10 +165,10 @@ impl Headings {
     }
 
     /// The names of one contest: alone, and behind each of the contest's `keys`.
-    fn of_contest(part: &Rules, keys: &[String; 2]) -> Self {
-        let mut headings = Self::of_count(part);
+    fn for_contest(part: &Rules, keys: &[String; 2]) -> Self {
+        let mut headings = Self::for_single_count(part);
         for meaning in headings.names.values_mut() {
-            *meaning = meaning.take().map(|heading| heading.whole(part));
+            *meaning = meaning.take().map(|heading| heading.with_whole_ids(part));
         }
         for candidate in &mut headings.candidates {
             candidate.whole_id = part.whole_group(&candidate.id);
@@ -183,7 +183,7 @@ impl Headings {
         headings
     }
 
-    fn of_count(rules: &Rules) -> Self {
+    fn for_single_count(rules: &Rules) -> Self {
         let mut headings = Self::default();
         let form = rules.form();
         headings.add(
@@ -200,7 +200,7 @@ impl Headings {
             column_keys(column).map(move |key| (key, heading.clone()))
         }));
         let groups = || rules.groups().iter();
-        headings.add(groups().flat_map(|group| of_group(rules, group, &key(&group.name))));
+        headings.add(groups().flat_map(|group| group_headings(rules, group, &key(&group.name))));
         let short: Vec<(&Group, Vec<String>)> = groups().map(|it| (it, short_keys(it))).collect();
         // The id `ruiz` must not take the last name of another Ruiz.
         let is_shared = |group: &Group, id: &String| {
@@ -209,14 +209,19 @@ impl Headings {
         };
         let ids = groups().map(|group| (group, key(group.id.as_str())));
         let ids = ids.filter(|(group, id)| !is_shared(group, id));
-        headings.add(ids.flat_map(|(group, id)| of_group(rules, group, &id)));
-        headings.add(GENERAL.into_iter().flat_map(|(names, heading)| {
-            names
-                .split(", ")
-                .map(move |name| (key(name), heading.clone()))
-        }));
+        headings.add(ids.flat_map(|(group, id)| group_headings(rules, group, &id)));
+        headings.add(
+            LONG_TABLE_HEADINGS
+                .into_iter()
+                .flat_map(|(names, heading)| {
+                    names
+                        .split(", ")
+                        .map(move |name| (key(name), heading.clone()))
+                }),
+        );
         headings.add(short.iter().flat_map(|(group, keys)| {
-            keys.iter().flat_map(move |key| of_group(rules, group, key))
+            keys.iter()
+                .flat_map(move |key| group_headings(rules, group, key))
         }));
         let candidates = groups().map(|group| Candidate {
             whole_id: group.id.clone(),
@@ -255,15 +260,15 @@ impl Headings {
         let (all, written) = (|| self.candidates.iter(), Name::parse(name));
         let has_id = |it: &&Candidate| it.id.as_str() == name || it.whole_id.as_str() == name;
         let is_shared = matches!(meaning, Some(None));
-        let found = only(all().filter(has_id))
-            .or_else(|| only(all().filter(|it| !is_shared && written.fits(&it.name))));
-        found.map(|it| &it.whole_id)
+        let candidate = single(all().filter(has_id))
+            .or_else(|| single(all().filter(|it| !is_shared && written.fits(&it.name))));
+        candidate.map(|it| &it.whole_id)
     }
 
     /// The line for write-ins, if there is just one.
     pub(super) fn write_ins(&self) -> Option<&GroupId> {
         let lines = self.candidates.iter().filter(|it| it.id.is_write_ins());
-        only(lines).map(|it| &it.whole_id)
+        single(lines).map(|it| &it.whole_id)
     }
 
     /// What a name means in the first contest that has it.
@@ -274,17 +279,17 @@ impl Headings {
     }
 
     /// The headings within the one contest that has this id or name. The district may be the rest of its name.
-    pub(super) fn within(&self, office: &str, district: Option<&str>) -> Option<&Self> {
+    pub(super) fn for_named_contest(&self, office: &str, district: Option<&str>) -> Option<&Self> {
         let all = || self.contests.iter();
         let loosely = |name: &str| {
             let name = loose_key(name);
-            only(all().filter(|it| it.loose_keys.first() == Some(&name)))
-                .or_else(|| only(all().filter(|it| it.loose_keys.contains(&name))))
+            single(all().filter(|it| it.loose_keys.first() == Some(&name)))
+                .or_else(|| single(all().filter(|it| it.loose_keys.contains(&name))))
         };
         let exact = key(office);
         district
             .and_then(|district| loosely(&format!("{office} {district}")))
-            .or_else(|| only(all().filter(|it| it.keys.contains(&exact))))
+            .or_else(|| single(all().filter(|it| it.keys.contains(&exact))))
             .or_else(|| loosely(office))
             .map(|it| &it.headings)
     }
@@ -294,11 +299,11 @@ impl Headings {
         &self,
         file: &Path,
         sheet: Option<&str>,
-        places: &[Choice],
+        choices: &[Choice],
     ) -> Result<Table, TableError> {
         let table = Table::read_any(file, sheet, |cell| match self.find(cell) {
             Some(_) => Some(Likeness::Exact),
-            None => Columns::likeness(PLACE_KINDS, cell, places),
+            None => Columns::likeness(PLACE_KINDS, cell, choices),
         })?;
         if self.names_figures(&table) {
             return Ok(table);
@@ -308,12 +313,12 @@ impl Headings {
             |heading| matches!(heading, Heading::Column(_)),
         ];
         let joined = upper_rows.into_iter().filter_map(|is_upper| {
-            let judge = |cell: &str| {
+            let likeness = |cell: &str| {
                 self.find(cell)
                     .is_some_and(is_upper)
                     .then_some(Likeness::Exact)
             };
-            Table::read_any(file, sheet, judge).ok()
+            Table::read_any(file, sheet, likeness).ok()
         });
         let mut joined = joined.map(Table::with_two_header_rows);
         Ok(joined.find(|it| self.names_figures(it)).unwrap_or(table))
@@ -338,11 +343,11 @@ impl Headings {
 }
 
 /// Whether a column with this name has the row's contest.
-pub(super) fn names_contests(name: &str) -> bool {
+pub(super) fn is_contest_heading(name: &str) -> bool {
     CONTEST_NAMES.into_iter().any(|it| key(it) == key(name))
 }
 
-fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
+fn single<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     all.next().filter(|_| all.next().is_none())
 }
 
@@ -355,7 +360,7 @@ pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
 }
 
 /// One name of a candidate: alone, before each column and after it.
-fn of_group(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Heading)> {
+fn group_headings(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Heading)> {
     let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
     for column in rules.form().columns() {
         let both =
@@ -377,7 +382,7 @@ fn column_keys(column: &Column) -> impl Iterator<Item = String> {
 /// `Biden` and `Biden, Joe` for `Joe Biden (I)`, and `ruiz` for the id `01-ruiz`. A number alone is no name.
 fn short_keys(group: &Group) -> Vec<String> {
     let words = text::words(&group.name);
-    let halves = (1..words.len()).filter_map(|place| words.split_at_checked(place));
+    let halves = (1..words.len()).filter_map(|index| words.split_at_checked(index));
     let names = halves.flat_map(|(first, last)| [last.concat(), [last, first].concat().concat()]);
     let id = key(group.id.as_str().trim_start_matches(char::is_numeric));
     names
@@ -393,11 +398,11 @@ fn key(name: &str) -> String {
     let words = text::words(&name.replace('%', " percent "));
     let is_alone = words.len() == 1;
     let has_number = words.iter().any(|word| word == "1" || word == "2");
-    let kept = words.iter().map(|word| match word.as_str() {
+    let normalized = words.iter().map(|word| match word.as_str() {
         "1st" => "first",
         "alignment" | "align" | "alineacion" | "round" if is_alone || has_number => "round",
         "alignment" | "align" | "alineacion" | "round" | "withdrawn" => "",
         word => word,
     });
-    kept.collect()
+    normalized.collect()
 }

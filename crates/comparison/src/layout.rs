@@ -6,8 +6,8 @@ use caucus::{ColumnId, Rules};
 use lists::import::{Choice, ColumnKind, Columns};
 use spreadsheet::{Row, Table};
 
-use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, names_contests};
-use super::splits::{Splits, names_parts};
+use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_heading};
+use super::splits::{Splits, is_split_heading};
 
 /// Tally's own tables: headings that only they have, and the columns that name a precinct.
 const EXPORTS: [([&str; 2], [&str; 3]); 3] = [
@@ -36,18 +36,18 @@ pub struct Choices {
 pub struct Layout<'a> {
     pub(super) table: &'a Table,
     pub(super) headings: &'a Headings,
-    pub(super) places: Columns,
+    pub(super) precinct_columns: Columns,
     /// The columns with figures, each with its index.
     pub(super) figures: Vec<(usize, &'a Heading)>,
-    pub(super) group_names: Option<usize>,
-    pub(super) column_names: Option<usize>,
-    pub(super) contest_names: Option<usize>,
+    pub(super) group_column: Option<usize>,
+    pub(super) set_column: Option<usize>,
+    pub(super) contest_column: Option<usize>,
     /// The same column, which a table may also have if the election has no contests.
-    pub(super) office_names: Option<usize>,
-    pub(super) district_names: Option<usize>,
+    pub(super) office_column: Option<usize>,
+    pub(super) district_column: Option<usize>,
     pub(super) splits: Splits,
     /// The sheet's column if neither heading nor row names one.
-    pub(super) usual_column: Option<ColumnId>,
+    pub(super) default_column: Option<ColumnId>,
     /// Whether the sheet has one figure for each candidate.
     pub(super) has_one_column: bool,
     is_export: bool,
@@ -63,16 +63,16 @@ impl<'a> Layout<'a> {
         rules: &Rules,
         choices: &Choices,
     ) -> Result<Self, String> {
-        let has = |name: &&str| table.header().iter().any(|own| own == name);
+        let has = |name: &&str| table.header().iter().any(|heading| heading == name);
         let export = EXPORTS.iter().find(|(marks, _)| marks.iter().all(has));
-        let known = export.iter().flat_map(|(_, places)| places);
+        let known = export.iter().flat_map(|(_, defaults)| defaults);
         let known = known.filter_map(|choice| Choice::among(PLACE_KINDS, choice).ok());
         let chosen: Vec<Choice> = known.chain(choices.places.iter().cloned()).collect();
-        let places = place_columns(table, headings, &chosen)?;
-        if places.place(places.key()).is_none() {
+        let precinct_columns = place_columns(table, headings, &chosen)?;
+        if precinct_columns.place(precinct_columns.key()).is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
         }
-        let named = known_columns(table, headings, &places);
+        let named = known_columns(table, headings, &precinct_columns);
         let index_of = |wanted: Heading| {
             named
                 .iter()
@@ -82,15 +82,15 @@ impl<'a> Layout<'a> {
         let mut layout = Self {
             table,
             headings,
-            places,
+            precinct_columns,
             figures: Vec::new(),
-            group_names: index_of(Heading::GroupNames),
-            column_names: index_of(Heading::ColumnNames),
-            contest_names: index_of(Heading::ContestNames),
-            office_names: None,
-            district_names: None,
+            group_column: index_of(Heading::GroupNames),
+            set_column: index_of(Heading::ColumnNames),
+            contest_column: index_of(Heading::ContestNames),
+            office_column: None,
+            district_column: None,
             splits: Splits::default(),
-            usual_column: usual_column(headings, rules, choices)?,
+            default_column: default_column(headings, rules, choices)?,
             has_one_column: rules.form().columns().len() == 1,
             is_export: export.is_some(),
             labels: labels(table),
@@ -109,29 +109,33 @@ impl<'a> Layout<'a> {
     fn find_other_columns(&mut self) {
         let header = self.table.header();
         let other = self.other_columns();
-        let called = |fits: fn(&str) -> bool| {
+        let find_heading = |fits: fn(&str) -> bool| {
             let mut indexes = other.iter().copied();
             indexes.find(|index| header.get(*index).is_some_and(|name| fits(name)))
         };
-        self.office_names = self.contest_names.or_else(|| called(names_contests));
-        self.district_names = self.contest_names.and_then(|_| called(names_districts));
+        self.office_column = self
+            .contest_column
+            .or_else(|| find_heading(is_contest_heading));
+        self.district_column = self
+            .contest_column
+            .and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
-            self.splits = Splits::of(self.table, self.other_columns().into_iter());
+            self.splits = Splits::new(self.table, self.other_columns().into_iter());
         }
     }
 
     /// The indexes of the columns that have values and no known meaning.
     fn other_columns(&self) -> Vec<usize> {
         let names = [
-            self.group_names,
-            self.column_names,
-            self.contest_names,
-            self.district_names,
+            self.group_column,
+            self.set_column,
+            self.contest_column,
+            self.district_column,
         ];
         let mut read: BTreeSet<usize> = names.into_iter().flatten().collect();
         read.extend(self.figures.iter().map(|(index, _)| *index));
         read.extend(self.splits.columns());
-        let is_read = |index: usize| self.places.uses(index) || read.contains(&index);
+        let is_read = |index: usize| self.precinct_columns.uses(index) || read.contains(&index);
         let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
         let indexes = 0..self.table.header().len();
         indexes
@@ -142,20 +146,20 @@ impl<'a> Layout<'a> {
     /// Whether a unit is expected to have several rows, which then repeat the numbers of the room or of a contest.
     pub(super) fn has_several_rows_for_unit(&self) -> bool {
         let names = self
-            .group_names
-            .or(self.column_names)
-            .or(self.contest_names);
-        names.is_some() || !self.splits.ways.is_empty()
+            .group_column
+            .or(self.set_column)
+            .or(self.contest_column);
+        names.is_some() || !self.splits.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
     fn completes(&self, heading: &Heading) -> bool {
-        let has_column = self.column_names.is_some() || self.usual_column.is_some();
+        let has_column = self.set_column.is_some() || self.default_column.is_some();
         match heading {
             Heading::Cell(_) => true,
             Heading::Group(_) => has_column,
-            Heading::Column(_) => self.group_names.is_some(),
-            Heading::Figure => has_column && self.group_names.is_some(),
+            Heading::Column(_) => self.group_column.is_some(),
+            Heading::Figure => has_column && self.group_column.is_some(),
             Heading::GroupNames | Heading::ColumnNames | Heading::ContestNames => false,
         }
     }
@@ -163,7 +167,7 @@ impl<'a> Layout<'a> {
     fn check(&self, rules: &Rules, named: &[(usize, &Heading)]) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
             let has_group = matches!(
-                (heading, self.group_names),
+                (heading, self.group_column),
                 (Heading::Group(_), _) | (Heading::Figure, Some(_))
             );
             has_group && !self.completes(heading)
@@ -176,7 +180,7 @@ impl<'a> Layout<'a> {
             let label = self.label(*index);
             return Err(format!(
                 "`{label}` does not say which column of the sheet it has; {}",
-                choose_figures(rules)
+                figures_advice(rules)
             ));
         }
         match rules.cells().find(|cell| cell.group.is_some()) {
@@ -206,7 +210,7 @@ impl<'a> Layout<'a> {
     pub fn place_columns(&self) -> Vec<String> {
         let indexes = PLACE_KINDS
             .iter()
-            .flat_map(|kind| self.places.places(*kind));
+            .flat_map(|kind| self.precinct_columns.places(*kind));
         indexes.map(|index| self.label(*index)).collect()
     }
 
@@ -221,10 +225,10 @@ impl<'a> Layout<'a> {
 fn known_columns<'a>(
     table: &Table,
     headings: &'a Headings,
-    places: &Columns,
+    precinct_columns: &Columns,
 ) -> Vec<(usize, &'a Heading)> {
     let named = table.header().iter().enumerate();
-    let named = named.filter(|(index, _)| !places.uses(*index));
+    let named = named.filter(|(index, _)| !precinct_columns.uses(*index));
     let mut meanings = named.clone().filter_map(|(_, name)| headings.find(name));
     let has_contests = meanings.any(|it| *it == Heading::ContestNames);
     // If each row names its contest, a heading that several contests have is clear.
@@ -234,16 +238,16 @@ fn known_columns<'a>(
         .collect()
 }
 
-fn names_districts(name: &str) -> bool {
+fn is_district_heading(name: &str) -> bool {
     DISTRICT_NAMES.contains(&text::words(name).join(" ").as_str())
 }
 
 /// [`Columns::label`] of each column, without comparing each name with all before it.
 fn labels(table: &Table) -> Vec<String> {
-    let mut seen = BTreeSet::new();
+    let mut names_seen = BTreeSet::new();
     let mut labels = Vec::new();
     for (index, name) in table.header().iter().enumerate() {
-        labels.push(if !name.is_empty() && seen.insert(name) {
+        labels.push(if !name.is_empty() && names_seen.insert(name) {
             name.clone()
         } else {
             Columns::label(table, index)
@@ -266,21 +270,21 @@ fn place_columns(table: &Table, headings: &Headings, chosen: &[Choice]) -> Resul
     // In a table that is sorted by way of voting, that column has blocks as counties do.
     let county = guessed.place(ColumnKind::County);
     let county = county.and_then(|index| table.header().get(index));
-    let has_parts = county.is_some_and(|name| names_parts(name));
-    let wrong = PLACE_KINDS.iter().filter(|kind| {
+    let has_parts = county.is_some_and(|name| is_split_heading(name));
+    let misread = PLACE_KINDS.iter().filter(|kind| {
         guessed.places(**kind).iter().any(has_figures)
             || (has_parts && **kind == ColumnKind::County)
     });
-    let none: Vec<Choice> = wrong
+    let declined: Vec<Choice> = misread
         .filter_map(|kind| Choice::among(PLACE_KINDS, &format!("{kind}=")).ok())
         .collect();
-    if none.is_empty() {
+    if declined.is_empty() {
         return Ok(guessed);
     }
-    Columns::among(PLACE_KINDS, table, &[&none, chosen].concat())
+    Columns::among(PLACE_KINDS, table, &[&declined, chosen].concat())
 }
 
-fn usual_column(
+fn default_column(
     headings: &Headings,
     rules: &Rules,
     choices: &Choices,
@@ -290,7 +294,7 @@ fn usual_column(
             Some(Heading::Column(id)) => Ok(Some(*id)),
             _ => Err(format!(
                 "the sheet has no column `{name}`; {}",
-                choose_figures(rules)
+                figures_advice(rules)
             )),
         },
         (None, [only]) => Ok(Some(only.id)),
@@ -298,7 +302,7 @@ fn usual_column(
     }
 }
 
-fn choose_figures(rules: &Rules) -> String {
+fn figures_advice(rules: &Rules) -> String {
     let ids: Vec<&str> = rules
         .form()
         .columns()

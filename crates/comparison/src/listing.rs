@@ -17,8 +17,8 @@ use crate::published::PublishedSheets;
 use crate::statements::AddedRows;
 
 /// How many causes or precincts the text names in one list, and how many lines for one cause.
-const MOST_NAMED: usize = 30;
-const MOST_LINES: usize = 5;
+const MAX_LISTED: usize = 30;
+const MAX_LINES: usize = 5;
 
 /// Everything that `tally compare` shows.
 #[derive(Debug)]
@@ -49,7 +49,7 @@ impl Serialize for Listing<'_> {
         let mut map = serializer.serialize_map(None)?;
         map.serialize_entry("tree_size", &self.tree_size)?;
         if let [only] = self.parts.as_slice() {
-            for (name, value) in only.facts() {
+            for (name, value) in only.json_fields() {
                 map.serialize_entry(name, &value)?;
             }
         }
@@ -66,7 +66,7 @@ impl Serialize for Listing<'_> {
 
 impl Serialize for PartListing<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(self.facts())
+        serializer.collect_map(self.json_fields())
     }
 }
 
@@ -74,15 +74,15 @@ impl<'a> Listing<'a> {
     /// The listed differences of each unit in all its contests, with the cells of its report.
     pub fn differences(&self) -> Vec<(&'a Unit, Vec<Difference>)> {
         let mut units: Vec<(&Unit, Vec<Difference>)> = Vec::new();
-        let mut places: BTreeMap<&UnitId, usize> = BTreeMap::new();
+        let mut indexes: BTreeMap<&UnitId, usize> = BTreeMap::new();
         for part in &self.parts {
             for DifferingUnit { unit, cells, .. } in part.listed {
                 let cells = cells.iter().map(|it| Difference {
                     cell: part.rules().whole_cell(&it.cell),
                     ..*it
                 });
-                let place = *places.entry(&unit.id).or_insert(units.len());
-                match units.get_mut(place) {
+                let index = *indexes.entry(&unit.id).or_insert(units.len());
+                match units.get_mut(index) {
                     Some((_, known)) => known.extend(cells),
                     None => units.push((unit, cells.collect())),
                 }
@@ -106,10 +106,10 @@ impl<'a> Listing<'a> {
     pub fn words(&self) -> String {
         let units = self.parts.iter();
         let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
-        let places = self.layout.place_columns().join("`, `");
+        let key_columns = self.layout.place_columns().join("`, `");
         let parts = units
             .chain([self.additions(), self.omissions()])
-            .chain(self.parts.iter().map(|part| part.summary(&places)))
+            .chain(self.parts.iter().map(|part| part.summary(&key_columns)))
             .filter(|lines| !lines.is_empty());
         parts
             .map(|lines| lines.join("\n"))
@@ -143,7 +143,7 @@ impl<'a> Listing<'a> {
                 lines.push(format!(
                     "{} {state}: {}",
                     counted(units.len(), "precinct"),
-                    first(names, MOST_NAMED).join(", ")
+                    truncate_list(names, MAX_LISTED).join(", ")
                 ));
             }
         }
@@ -186,7 +186,7 @@ impl<'a> PartListing<'a> {
         }
     }
 
-    fn facts(&self) -> impl Iterator<Item = (&'static str, Value)> {
+    fn json_fields(&self) -> impl Iterator<Item = (&'static str, Value)> {
         let contest = self.rules().contest().into_iter();
         let contest = contest.flat_map(|it| {
             [
@@ -200,7 +200,7 @@ impl<'a> PartListing<'a> {
             let leaders: Vec<&str> = lead.leaders.iter().map(GroupId::as_str).collect();
             json!({ "leaders": leaders, "margin": self.amount(&lead.margin) })
         };
-        let differences = self.listed.iter().map(|it| self.unit_facts(it));
+        let differences = self.listed.iter().map(|it| self.unit_json(it));
         contest.chain([
             ("units_compared", json!(comparison.units)),
             ("cells_compared", json!(comparison.cells)),
@@ -214,7 +214,7 @@ impl<'a> PartListing<'a> {
         ])
     }
 
-    fn unit_facts(&self, differing: &DifferingUnit<'_>) -> Value {
+    fn unit_json(&self, differing: &DifferingUnit<'_>) -> Value {
         let (unit, effect) = (differing.unit, &differing.effect);
         let cells = differing.cells.iter().map(|Difference { cell, head, other }| {
             let group = cell.group.as_ref().map(GroupId::as_str);
@@ -284,16 +284,19 @@ impl<'a> PartListing<'a> {
         }
     }
 
-    /// `places` names the columns by which precincts were found.
-    fn summary(&self, places: &str) -> Vec<String> {
+    /// `key_columns` names the columns by which precincts were found.
+    fn summary(&self, key_columns: &str) -> Vec<String> {
         let heading = self
             .rules()
             .contest()
             .map(|it| format!("{} ({})", it.name, it.id));
-        heading.into_iter().chain(self.sentences(places)).collect()
+        heading
+            .into_iter()
+            .chain(self.sentences(key_columns))
+            .collect()
     }
 
-    fn sentences(&self, places: &str) -> Vec<String> {
+    fn sentences(&self, key_columns: &str) -> Vec<String> {
         let Comparison {
             units,
             cells,
@@ -311,7 +314,7 @@ impl<'a> PartListing<'a> {
             )
         };
         let compared = format!(
-            "Compared: {}, found by `{places}`.",
+            "Compared: {}, found by `{key_columns}`.",
             figures(*cells, *units)
         );
         if differing.is_empty() {
@@ -321,12 +324,12 @@ impl<'a> PartListing<'a> {
             differing.iter().map(|it| it.cells.len()).sum(),
             differing.len(),
         );
-        let cut = (self.listed.len() < differing.len())
+        let top_note = (self.listed.len() < differing.len())
             .then(|| format!("; --top lists {}", self.listed.len()));
         let [published, claimed] = self.comparison.headlines(self.published);
         vec![
             compared,
-            format!("Different: {different}{}.", cut.unwrap_or_default()),
+            format!("Different: {different}{}.", top_note.unwrap_or_default()),
             format!("Published: {published}"),
             format!("With your figures: {claimed}"),
         ]
@@ -361,18 +364,18 @@ fn left_out(causes: &[LeftOut]) -> Vec<String> {
     let causes = causes
         .iter()
         .map(|LeftOut { lines, why }| format!("{}: {why}", line_numbers(lines)));
-    first(causes, MOST_NAMED)
+    truncate_list(causes, MAX_LISTED)
 }
 
 fn line_numbers(lines: &BTreeSet<u64>) -> String {
     let noun = if lines.len() == 1 { "line" } else { "lines" };
-    let numbers = first(lines.iter().map(u64::to_string), MOST_LINES);
+    let numbers = truncate_list(lines.iter().map(u64::to_string), MAX_LINES);
     format!("{noun} {}", numbers.join(", "))
 }
 
-fn first(all: impl ExactSizeIterator<Item = String>, most: usize) -> Vec<String> {
-    let more = all.len().saturating_sub(most);
-    all.take(most)
+fn truncate_list(all: impl ExactSizeIterator<Item = String>, max: usize) -> Vec<String> {
+    let more = all.len().saturating_sub(max);
+    all.take(max)
         .chain((more > 0).then(|| format!("and {more} more (see --json)")))
         .collect()
 }

@@ -12,14 +12,14 @@ pub(super) struct Name(Vec<Person>);
 
 #[derive(Debug, Clone)]
 struct Person {
-    given: Vec<String>,
+    given_names: Vec<String>,
     last: String,
     suffix: Option<String>,
 }
 
 impl Name {
     pub(super) fn parse(name: &str) -> Self {
-        let plain = split_marks(name).0.to_lowercase().replace(" and ", "/");
+        let plain = split_remarks(name).0.to_lowercase().replace(" and ", "/");
         Self(plain.split(['/', '&']).filter_map(Person::parse).collect())
     }
 
@@ -31,10 +31,16 @@ impl Name {
 
     /// The usual short forms, each in small letters and without spaces.
     pub(super) fn short_forms(&self) -> Vec<String> {
-        let Some(Person { given, last, .. }) = self.0.first() else {
+        let Some(Person {
+            given_names, last, ..
+        }) = self.0.first()
+        else {
             return Vec::new();
         };
-        let (all, first) = (given.concat(), given.first().map_or("", String::as_str));
+        let (all, first) = (
+            given_names.concat(),
+            given_names.first().map_or("", String::as_str),
+        );
         vec![
             last.clone(),
             format!("{all}{last}"),
@@ -51,20 +57,22 @@ impl Person {
     fn parse(name: &str) -> Option<Self> {
         let (before, after) = name.split_once(',').unwrap_or((name, ""));
         let all = words(after).into_iter().chain(words(before));
-        let (mut suffixes, mut given): (Vec<String>, Vec<String>) =
+        let (mut suffixes, mut given_names): (Vec<String>, Vec<String>) =
             all.partition(|word| SUFFIXES.contains(&word.as_str()));
-        let last = given.pop().filter(|_| name.contains(char::is_alphabetic))?;
+        let last = given_names
+            .pop()
+            .filter(|_| name.contains(char::is_alphabetic))?;
         Some(Self {
-            given,
+            given_names,
             last,
             suffix: suffixes.pop(),
         })
     }
 
     fn fits(&self, other: &Self) -> bool {
-        let (one, another) = (self.given.as_slice(), other.given.as_slice());
+        let (one, another) = (self.given_names.as_slice(), other.given_names.as_slice());
         let is_part = |is_same: fn(&str, &str) -> bool| {
-            is_within(one, another, is_same) || is_within(another, one, is_same)
+            is_subsequence(one, another, is_same) || is_subsequence(another, one, is_same)
         };
         // `Mary Stone` is not `Lee M. Stone`.
         let firsts = one.first().zip(another.first());
@@ -77,9 +85,9 @@ impl Person {
 }
 
 /// Whether `all` has these few words in their order.
-fn is_within(few: &[String], all: &[String], is_same: fn(&str, &str) -> bool) -> bool {
+fn is_subsequence(part: &[String], all: &[String], is_same: fn(&str, &str) -> bool) -> bool {
     let mut rest = all.iter();
-    few.iter().all(|word| rest.any(|it| is_same(word, it)))
+    part.iter().all(|word| rest.any(|it| is_same(word, it)))
 }
 
 /// Whether two words are equal, or one is the other's initial.
@@ -90,18 +98,18 @@ fn is_alike(one: &str, other: &str) -> bool {
 }
 
 /// A text without what it has in brackets or quotation marks, and that rest.
-pub(super) fn split_marks(text: &str) -> (String, String) {
-    let (mut plain, mut marks, mut is_mark) = (String::new(), String::new(), false);
-    for sign in text.chars() {
-        match sign {
-            '(' | '[' | '“' => is_mark = true,
-            ')' | ']' | '”' => is_mark = false,
-            '"' => is_mark = !is_mark,
-            _ if is_mark => marks.push(sign),
-            _ => plain.push(sign),
+pub(super) fn split_remarks(text: &str) -> (String, String) {
+    let (mut plain, mut remarks, mut is_remark) = (String::new(), String::new(), false);
+    for character in text.chars() {
+        match character {
+            '(' | '[' | '“' => is_remark = true,
+            ')' | ']' | '”' => is_remark = false,
+            '"' => is_remark = !is_remark,
+            _ if is_remark => remarks.push(character),
+            _ => plain.push(character),
         }
     }
-    (plain, marks)
+    (plain, remarks)
 }
 
 #[cfg(test)]

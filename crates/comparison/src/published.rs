@@ -39,8 +39,8 @@ impl PublishedSheets {
         let (mut sheets, mut withheld) = (BTreeMap::new(), BTreeSet::new());
         let mut under_review = BTreeSet::new();
         for row in rows {
-            let unfit = || format!("the results of `{}` do not fit the election", row.unit);
-            let unit = units.get_mut(&row.unit).ok_or_else(unfit)?;
+            let mismatch = || format!("the results of `{}` do not fit the election", row.unit);
+            let unit = units.get_mut(&row.unit).ok_or_else(mismatch)?;
             if !row.released {
                 withheld.insert(unit.id.clone());
                 continue;
@@ -56,7 +56,7 @@ impl PublishedSheets {
                 .of_unit(unit)
                 .cells()
                 .map(|cell| figure(row, &groups, &cell).map(|figure| (cell, figure)));
-            let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(unfit)?;
+            let cells = cells.collect::<Option<Vec<_>>>().ok_or_else(mismatch)?;
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
         let withheld_attendance = rules.pools().iter().filter_map(|pool| {
@@ -69,7 +69,9 @@ impl PublishedSheets {
             let all = sites.clone().find_map(|site| attendance(pool, site))?;
             Some((
                 pool.id.clone(),
-                sites.fold(all, |rest, site| rest.saturating_sub(site.attendees)),
+                sites.fold(all, |remaining, site| {
+                    remaining.saturating_sub(site.attendees)
+                }),
             ))
         });
         Ok(Self {
@@ -123,12 +125,12 @@ impl PublishedSheets {
 /// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Sde::satellite`].
 fn attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
     let row = site.groups.iter().find(|row| row.delegates > 0)?;
-    let (above, below) = row.sde_exact.split_once('/')?;
+    let (numerator, denominator) = row.sde_exact.split_once('/')?;
     let factors = [pool.worth.get(), site.attendees, row.delegates];
     let product = factors
         .into_iter()
-        .try_fold(below.parse().ok()?, u64::checked_mul)?;
-    product.checked_div(site.elects.checked_mul(above.parse().ok()?)?)
+        .try_fold(denominator.parse().ok()?, u64::checked_mul)?;
+    product.checked_div(site.elects.checked_mul(numerator.parse().ok()?)?)
 }
 
 /// The form of Iowa 2020 has fields of its own; every other form has its numbers by column.

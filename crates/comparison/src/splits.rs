@@ -9,32 +9,33 @@ use text::{has_any, words};
 use super::no_figure::is_no_figure;
 
 /// Words in the name of a column that tells how a row was made. Rows that differ only there are copies.
-const OF_COPIES: &str = "by captain chair comment comments date email entered note notes observer phone received \
+const COPY_WORDS: &str = "by captain chair comment comments date email entered note notes observer phone received \
                          remarks reported reporter source status time timestamp updated version via volunteer";
 
 /// Words in the values of such a column.
-const VERSIONS: &str = "certified corrected final official original preliminary recount unofficial";
+const VERSION_WORDS: &str =
+    "certified corrected final official original preliminary recount unofficial";
 
-const PARTIES: &str = "party partido line";
-const WAYS: &str =
+const PARTY_WORDS: &str = "party partido line";
+const MODE_WORDS: &str =
     "mode method way type kind channel category machine scanner tabulator batch modo metodo tipo";
 
 /// Words in the name of a way of voting. It may be a value, or the name of a column of figures.
-const WAY_NAMES: &str =
+const MODE_NAMES: &str =
     "absentee advance day early mail person postal provisional anticipado ausente correo";
 
 /// So many values of a column are judged.
-const SAMPLE: usize = 1_000;
+const SAMPLE_SIZE: usize = 1_000;
 
 /// Of each kind so many columns are used. Each one is read for every repeated figure.
-const MOST_SPLITTING: usize = 4;
-const MOST_UNCLEAR: usize = 32;
+const MAX_SPLITTING: usize = 4;
+const MAX_UNCLEAR: usize = 32;
 
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
 pub(super) struct Splits {
     /// They name a way of voting.
-    pub(super) ways: Vec<usize>,
+    pub(super) modes: Vec<usize>,
     /// They name a party.
     pub(super) parties: Vec<usize>,
     /// Rows that differ in them may be parts or copies.
@@ -43,31 +44,31 @@ pub(super) struct Splits {
 
 impl Splits {
     /// Sorts these columns of a table.
-    pub(super) fn of(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
+    pub(super) fn new(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
         let mut splits = Self::default();
         for index in columns {
             let name = words(table.header().get(index).map_or("", String::as_str));
             let cells = table.rows().map(|row| row.cell(index));
             let values = cells.filter(|cell| !is_no_figure(cell));
-            let values: Vec<Vec<String>> = values.filter_map(part).take(SAMPLE).collect();
+            let values: Vec<Vec<String>> = values.filter_map(part).take(SAMPLE_SIZE).collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
-            let mostly = |known: &str| {
-                let saying = values.iter().filter(|value| has_any(value, known)).count();
-                saying > 0 && saying * 2 >= values.len()
+            let most_have = |known: &str| {
+                let matching = values.iter().filter(|value| has_any(value, known)).count();
+                matching > 0 && matching * 2 >= values.len()
             };
-            let has_figures = !has_words && has_any(&name, WAY_NAMES);
-            if has_figures || has_any(&name, OF_COPIES) || mostly(VERSIONS) {
+            let has_figures = !has_words && has_any(&name, MODE_NAMES);
+            if has_figures || has_any(&name, COPY_WORDS) || most_have(VERSION_WORDS) {
                 continue;
             }
             let can_split = has_words || name == ["mode"] || name == ["party"];
-            let is_party = can_split && has_any(&name, PARTIES);
-            let is_way = can_split && (has_any(&name, WAYS) || mostly(WAY_NAMES));
-            if is_party && splits.parties.len() < MOST_SPLITTING {
+            let is_party = can_split && has_any(&name, PARTY_WORDS);
+            let is_mode = can_split && (has_any(&name, MODE_WORDS) || most_have(MODE_NAMES));
+            if is_party && splits.parties.len() < MAX_SPLITTING {
                 splits.parties.push(index);
-            } else if is_way && splits.ways.len() < MOST_SPLITTING {
-                splits.ways.push(index);
-            } else if splits.unclear.len() < MOST_UNCLEAR {
+            } else if is_mode && splits.modes.len() < MAX_SPLITTING {
+                splits.modes.push(index);
+            } else if splits.unclear.len() < MAX_UNCLEAR {
                 splits.unclear.push(index);
             }
         }
@@ -76,14 +77,14 @@ impl Splits {
 
     /// The columns that split a candidate's count.
     pub(super) fn columns(&self) -> Vec<usize> {
-        self.parties.iter().chain(&self.ways).copied().collect()
+        self.parties.iter().chain(&self.modes).copied().collect()
     }
 }
 
 /// Whether a column's name says only that it splits counts.
-pub(super) fn names_parts(name: &str) -> bool {
+pub(super) fn is_split_heading(name: &str) -> bool {
     let name = words(name);
-    (has_any(&name, PARTIES) || has_any(&name, WAYS)) && !has_any(&name, "county condado")
+    (has_any(&name, PARTY_WORDS) || has_any(&name, MODE_WORDS)) && !has_any(&name, "county condado")
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.

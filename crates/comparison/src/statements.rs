@@ -9,7 +9,7 @@ use spreadsheet::Row;
 use text::words;
 
 use super::layout::Layout;
-use super::names::{Name, split_marks};
+use super::names::{Name, split_remarks};
 use super::splits::part;
 
 /// One place at which the table states a cell.
@@ -42,7 +42,7 @@ pub(super) struct Notes {
 }
 
 /// The statements of one cell are judged together.
-pub(super) struct Settlement<'a> {
+pub(super) struct FigureResolver<'a> {
     pub(super) layout: &'a Layout<'a>,
     pub(super) unit: &'a UnitId,
     /// Whether the table is expected to repeat this figure, as it repeats the ballots beside each candidate.
@@ -64,7 +64,7 @@ pub(super) fn lines(statements: &[Statement<'_>]) -> impl Iterator<Item = u64> {
     statements.iter().map(|it| it.row.line())
 }
 
-impl Settlement<'_> {
+impl FigureResolver<'_> {
     /// The figure, if the table has one. Rows that differ in one of `columns` are parts of it.
     pub(super) fn figure(mut self, statements: &[Statement<'_>], columns: &[usize]) -> Option<u64> {
         let mut addends = Vec::new();
@@ -164,10 +164,10 @@ impl Settlement<'_> {
     /// A column that may make two rows parts of one count: one without a known meaning, or `Ruiz (absentee)`.
     fn unclear_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
-        let marks = |row: Row<'_>, index: usize| words(&split_marks(row.cell(index)).1);
+        let remarks = |row: Row<'_>, index: usize| words(&split_remarks(row.cell(index)).1);
         let unclear = self.layout.splits.unclear.iter().copied().find(differs);
-        let names = self.layout.group_names;
-        unclear.or_else(|| names.filter(|index| marks(one, *index) != marks(other, *index)))
+        let names = self.layout.group_column;
+        unclear.or_else(|| names.filter(|index| remarks(one, *index) != remarks(other, *index)))
     }
 
     /// A column by which rows of one cell may be about two offices, or two people with one last name.
@@ -175,14 +175,14 @@ impl Settlement<'_> {
         let layout = self.layout;
         let (first, others) = statements.split_first()?;
         let differs = |index: usize, is_same: fn(&str, &str) -> bool| {
-            let own = first.row.cell(index);
+            let first_value = first.row.cell(index);
             let mut values = others.iter().map(|it| it.row.cell(index));
-            values.any(|value| value != own && !is_same(own, value))
+            values.any(|value| value != first_value && !is_same(first_value, value))
         };
-        let offices = layout.office_names.filter(|index| {
-            layout.contest_names.is_none() && differs(*index, str::eq_ignore_ascii_case)
+        let offices = layout.office_column.filter(|index| {
+            layout.contest_column.is_none() && differs(*index, str::eq_ignore_ascii_case)
         });
-        let names = layout.group_names.filter(|_| !self.may_repeat);
+        let names = layout.group_column.filter(|_| !self.may_repeat);
         offices.or_else(|| names.filter(|index| differs(*index, is_same_name)))
     }
 

@@ -22,12 +22,12 @@ pub fn template_of(rules: &Rules, roster: &Roster, part: &Rules) -> Result<Vec<u
 fn write(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
     let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
-    let places = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
-    table.write_record(places.into_iter().chain(names))?;
+    let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
+    table.write_record(labels.into_iter().chain(names))?;
     let mut units: Vec<_> = roster.precincts().collect();
     units.sort_by_key(|unit| area_name(roster, rules, unit));
     for unit in units {
-        let places = [
+        let labels = [
             as_text(unit.id.as_str()),
             as_name("County", area_name(roster, rules, unit)),
             as_name("Precinct", &unit.name),
@@ -37,7 +37,7 @@ fn write(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv:
             Some(row) if sheet.row_name(row).is_none() => "n/a".to_owned(),
             Some(_) | None => String::new(),
         });
-        table.write_record(places.into_iter().chain(figures))?;
+        table.write_record(labels.into_iter().chain(figures))?;
     }
     Ok(table
         .into_inner()

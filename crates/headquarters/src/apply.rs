@@ -22,14 +22,14 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         let refusal = Refusal::malformed("headquarters knows no such command");
         return Ok((Answer::Refused(refusal), Changes::default()));
     };
-    let done = if let Command::ProvenAct { note } = &command {
+    let outcome = if let Command::ProvenAct { note } = &command {
         verify_proofs::act(tables, now, note)
     } else {
         let mut rows = Rows::new(tables, now);
-        carry_out(&mut rows, command).map(|answer| (answer, rows.into_changes()))
+        execute(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
     let refused = |refusal| (Answer::Refused(refusal), Changes::default());
-    let (answer, changes) = Stop::separate(done)?.unwrap_or_else(refused);
+    let (answer, changes) = Stop::separate(outcome)?.unwrap_or_else(refused);
     let mut rows = Rows::new(tables, now);
     rows.count_change(changes)?;
     Ok((answer, rows.into_changes()))
@@ -48,10 +48,10 @@ pub fn refusal<T: Tables>(tables: &T, clock: u64, bytes: &[u8]) -> Result<Option
     })
 }
 
-fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Stop> {
+fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Stop> {
     match command {
         Command::Staff { note } => {
-            let staff = rows.by_registrars(&note, 1)?;
+            let staff = rows.verify_registrars(&note, 1)?;
             rows.list_people(staff)
         }
         Command::SignIn {
@@ -75,7 +75,7 @@ fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answ
             key,
             source,
         } => {
-            let door = AdmissionRequest {
+            let admission = AdmissionRequest {
                 code,
                 station,
                 name,
@@ -84,10 +84,10 @@ fn carry_out<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answ
                 key,
                 source,
             };
-            rows.knock(door)
+            rows.request_admission(admission)
         }
         Command::Chair { note } => {
-            let request = rows.by_chair(&note, |request: &ChairRequest| &request.unit)?;
+            let request = rows.verify_chair(&note, |request: &ChairRequest| &request.unit)?;
             rows.take_request(request, &note)
         }
         Command::Chairs { note } => rows.list_chairs(&note),

@@ -46,25 +46,25 @@ impl<T: Tables> Rows<'_, T> {
             }
             .into());
         }
-        let Forget { time, .. } = self.by_registrars(note, REGISTRARS)?;
-        let done = self.get(FORGOTTEN, "")?.unwrap_or_default();
-        if time == done.times {
+        let Forget { time, .. } = self.verify_registrars(note, REGISTRARS)?;
+        let deletions = self.get(FORGOTTEN, "")?.unwrap_or_default();
+        if time == deletions.times {
             // The same request came again, because its answer was lost.
             return Ok(Answer::DONE);
         }
-        if Some(time) != done.times.checked_add(1) {
+        if Some(time) != deletions.times.checked_add(1) {
             let why = format!(
                 "this was signed for the wrong deletion: sign for number {}",
-                done.times.saturating_add(1)
+                deletions.times.saturating_add(1)
             );
             return Err(Refusal::malformed(why).into());
         }
         if let Some(why) = self.still_open()? {
             return Err(Refusal::StillOpen { why }.into());
         }
-        let mut kept = self.keep_released_scans()?;
-        kept.extend([COUNTS.row(""), FORGOTTEN.row("")]);
-        self.remove_all_but(&kept)?;
+        let mut retained = self.keep_released_scans()?;
+        retained.extend([COUNTS.row(""), FORGOTTEN.row("")]);
+        self.remove_all_but(&retained)?;
         self.put(
             FORGOTTEN,
             "",

@@ -20,10 +20,10 @@ use crate::view::Headquarters;
 pub(crate) const PROPOSALS: Kind<Proposal> = Kind::new("work/proposal/");
 
 /// Most notes that may wait at the same time. Withholding everything takes one for each scope that was published by name.
-const MOST_PROPOSALS: usize = 2_000;
+const MAX_PROPOSALS: usize = 2_000;
 
 /// The limit before [`RuleChange::ManyProposals`].
-const FEW_PROPOSALS: usize = 50;
+const OLD_MAX_PROPOSALS: usize = 50;
 
 /// A note that one publisher has signed.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +54,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Stores a note for a second publisher.
     pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::Publishers)?;
-        self.acts_as(Role::Publisher)?;
+        self.require_role(Role::Publisher)?;
         let signed = SignedNote::parse(note.as_bytes());
         let signed = signed.map_err(|error| Refusal::malformed(error.to_string()))?;
         let leaf = Leaf::parse(&signed).map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -73,18 +73,18 @@ impl<T: Tables> Author<'_, '_, T> {
                 waiting = waiting.saturating_add(1);
             }
         }
-        let most = if self.rows.follows(RuleChange::ManyProposals)? {
-            MOST_PROPOSALS
+        let max = if self.rows.follows(RuleChange::ManyProposals)? {
+            MAX_PROPOSALS
         } else {
-            FEW_PROPOSALS
+            OLD_MAX_PROPOSALS
         };
-        if waiting >= most {
+        if waiting >= max {
             return Err(Refusal::malformed("too many acts wait; sign or drop some first").into());
         }
         let id = sha256(signed.text().as_bytes()).to_hex();
         let proposal = Proposal {
             id: id.clone(),
-            decision: self.decides(),
+            decision: self.decision_now(),
             note,
         };
         self.rows.put(PROPOSALS, &id, &proposal);
@@ -94,7 +94,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Drops a waiting note. Any publisher may do this, because nobody is obliged to sign it.
     pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::Publishers)?;
-        self.acts_as(Role::Publisher)?;
+        self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());
         }

@@ -15,7 +15,7 @@ use std::fmt::Write as _;
 use caucus::UnitId;
 use ledger::{Fault, Tables};
 use note::{SignedNote, VerifierKey, b64};
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
@@ -34,7 +34,7 @@ pub trait Signable: Serialize + DeserializeOwned {
 
 /// The election of a text: the hash of its first manifest in base64.
 #[derive(Deserialize)]
-struct MeantFor {
+struct TargetElection {
     genesis: String,
 }
 
@@ -160,8 +160,8 @@ impl Signable for CallQuestion {
 }
 
 /// Returns the text to sign.
-pub fn signed_text<S: Signable>(says: &S) -> String {
-    let json = serde_json::to_string(says).unwrap_or_default();
+pub fn signed_text<S: Signable>(payload: &S) -> String {
+    let json = serde_json::to_string(payload).unwrap_or_default();
     let mut text = format!("{}\n", S::HEAD);
     for character in json.chars() {
         if character.is_ascii() {
@@ -188,58 +188,62 @@ fn read_json<S: Signable, V: DeserializeOwned>(text: &str) -> Option<V> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// Reads a note that at least `least` registrars have signed.
-    pub(crate) fn by_registrars<S: Signable>(&self, note: &str, least: usize) -> Result<S, Stop> {
+    /// Reads a note that at least `min_signers` registrars have signed.
+    pub(crate) fn verify_registrars<S: Signable>(
+        &self,
+        note: &str,
+        min_signers: usize,
+    ) -> Result<S, Stop> {
         // A long list comes in many notes, and a large election has many keys. So only the signers' keys are read.
         let signed = SignedNote::parse(note.as_bytes()).ok();
         let mut keys = Vec::new();
         for line in signed.iter().flat_map(SignedNote::signatures) {
             let name = line.name.as_str();
-            keys.extend(self.ledger().keys_named(Place::Registrar, name)?);
+            keys.extend(self.ledger().keys_named(KeyRole::Registrar, name)?);
         }
-        let (says, _) = self.verify(note, least, |_| Ok(keys))?;
-        Ok(says)
+        let (payload, _) = self.verify(note, min_signers, |_| Ok(keys))?;
+        Ok(payload)
     }
 
     /// Reads a note that a key of the unit in it has signed.
-    pub(crate) fn by_chair<S: Signable>(
+    pub(crate) fn verify_chair<S: Signable>(
         &self,
         note: &str,
         unit: impl Fn(&S) -> &str,
     ) -> Result<S, Stop> {
-        let (says, _) = self.verify(note, 1, |says| match UnitId::parse(unit(says)) {
+        let (payload, _) = self.verify(note, 1, |payload| match UnitId::parse(unit(payload)) {
             Ok(unit) => self.ledger().keys_of_unit(&unit),
             Err(_) => Ok(Vec::new()),
         })?;
-        Ok(says)
+        Ok(payload)
     }
 
-    /// Reads a note that at least `least` people have signed with these keys, and counts these people. The keys come
+    /// Reads a note that at least `min_signers` people have signed with these keys, and counts these people. The keys come
     /// from the state, which contains only valid ones.
     pub(crate) fn verify<S: Signable>(
         &self,
         note: &str,
-        least: usize,
+        min_signers: usize,
         keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
     ) -> Result<(S, usize), Stop> {
-        let Some((note, says)) = parse::<S>(note) else {
+        let Some((note, payload)) = parse::<S>(note) else {
             return Err(Refusal::malformed("this is not a request of this kind").into());
         };
-        let meant_for = read_json::<S, MeantFor>(note.text());
-        if self.genesis()? != meant_for.map(|meant_for| meant_for.genesis) {
+        let target = read_json::<S, TargetElection>(note.text());
+        if self.genesis()? != target.map(|target| target.genesis) {
             return Err(Refusal::malformed("this was signed for another election").into());
         }
         // Signers are counted by name, because a person may have several keys. Earlier releases named keys `/desk/`.
-        let signers: BTreeSet<String> = keys(&says)?
+        let signers: BTreeSet<String> = keys(&payload)?
             .iter()
             .filter_map(|key| VerifierKey::parse_enrolled(key).ok())
             .filter(|key| has_signed(key, &note))
             .map(|key| key.name().as_str().replace("/desk/", "/person/"))
             .collect();
-        if signers.len() < least {
+        if signers.len() < min_signers {
             return Err(Refusal::BadSignature.into());
         }
-        Ok((says, signers.len()))
+        Ok((payload, signers.len()))
     }
 
     /// The hash of the election's first manifest, in base64.
@@ -256,6 +260,6 @@ pub(crate) fn has_signed(key: &VerifierKey, note: &SignedNote) -> bool {
 
 pub(crate) fn parse<S: Signable>(note: &str) -> Option<(SignedNote, S)> {
     let note = SignedNote::parse(note.as_bytes()).ok()?;
-    let says = parse_signed_text(note.text())?;
-    Some((note, says))
+    let payload = parse_signed_text(note.text())?;
+    Some((note, payload))
 }

@@ -18,8 +18,8 @@ use crate::state::counts::EndedItems;
 use crate::state::item::Item;
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
 use crate::state::rows::{
-    CARD_KEYS, CARDS, CHANGES, DOORS, FORGOTTEN, Forgotten, IMAGES, KnownImage, PEOPLE, Rows,
-    SESSIONS,
+    ADMISSION_REQUESTS, CARD_KEYS, CARDS, CHANGES, FORGOTTEN, Forgotten, IMAGES, KnownImage,
+    PEOPLE, Rows, SESSIONS,
 };
 use crate::state::secret::SecretHash;
 use crate::stop::Stop;
@@ -271,7 +271,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
         let [chairs, others, photos, reviews] = self.rows.counts()?.ended;
-        let held_beside = self.rows.held_beside(&items)?;
+        let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
             let ended = match queue {
                 Queue::Calls => sum(chairs, others),
@@ -282,16 +282,16 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 .iter()
                 .filter(|item| item.queue() == queue && item.is_whole())
                 .filter(|item| !item.waits_for_chair(&items))
-                .partition(|item| item.is_held(&present));
+                .partition(|item| item.is_being_worked_on(&present));
             let oldest = free.iter().map(|item| item.came).min();
             let owners = people.iter().filter(|person| {
-                let holds = |item: &&Item| item.is_with(person.number);
-                person.queue == Some(queue) || held.iter().any(holds)
+                let works_on = |item: &&Item| item.is_worked_on_by(person.number);
+                person.queue == Some(queue) || held.iter().any(works_on)
             });
             let owners = owners.map(|person| person.name.clone()).collect();
             let (mut waiting, held) = (count(free.len()), count(held.len()));
             if queue == Queue::Review {
-                waiting = waiting.saturating_add(held_beside);
+                waiting = waiting.saturating_add(unassigned_reviews);
             }
             let is_later = |item: &&&Item| item.not_before > self.rows.now;
             QueueView {
@@ -301,7 +301,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 oldest_seconds: oldest.map(|came| self.rows.now.saturating_sub(came) / 1_000),
                 held,
                 ended: u64::from(ended.items),
-                clear_in_seconds: clears_in(ended, waiting, held),
+                clear_in_seconds: seconds_to_clear(ended, waiting, held),
                 owners,
             }
         });
@@ -310,14 +310,14 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// For how many seconds the program that empties the mailbox has sent nothing. None if it is not signed in.
     pub fn mailbox_silent(&self) -> Result<Option<u64>, Fault> {
-        let mut heard = None;
+        let mut last_seen = None;
         for session in self.rows.all(SESSIONS)? {
             let person = self.rows.person(session.person)?;
             if person.is_some_and(|person| person.role == Role::Mailbox) {
-                heard = heard.max(Some(session.seen));
+                last_seen = last_seen.max(Some(session.seen));
             }
         }
-        Ok(heard.map(|at| self.rows.now.saturating_sub(at) / 1_000))
+        Ok(last_seen.map(|at| self.rows.now.saturating_sub(at) / 1_000))
     }
 
     /// Whether there is a card for the program that empties the mailbox, and no such program has ever signed in.
@@ -332,11 +332,11 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let sessions = self.rows.all(SESSIONS)?;
         let people = self.rows.all(PEOPLE)?.into_iter();
         let stations = people.map(|person| {
-            let own = sessions.iter().filter(|session| {
+            let live = sessions.iter().filter(|session| {
                 session.person == person.number && session.is_live(self.rows.now)
             });
-            let session = own.max_by_key(|session| session.seen).cloned();
-            let item = self.rows.held_by(person.number)?;
+            let session = live.max_by_key(|session| session.seen).cloned();
+            let item = self.rows.current_item(person.number)?;
             let free = session
                 .as_ref()
                 .map(|session| session.since.max(person.free_since));
@@ -378,14 +378,14 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Desks that wait for admission.
     pub fn doors(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
-        let doors = self.rows.all(DOORS)?.into_iter();
-        let waiting = doors.filter(|door| door.waits(self.rows.now));
+        let doors = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
+        let waiting = doors.filter(|request| request.waits(self.rows.now));
         Ok(waiting
-            .map(|door| AdmissionRequestView {
+            .map(|request| AdmissionRequestView {
                 code: String::new(),
-                station: door.station,
-                name: door.name,
-                key: door.key,
+                station: request.station,
+                name: request.name,
+                key: request.key,
             })
             .collect())
     }
@@ -401,13 +401,13 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present()?;
         let queue = call_order::queue(&items, &self.rows.counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
-        let calls = items.iter().filter(|item| item.is_of_chair());
-        let standings = calls.filter_map(|call| {
+        let calls = items.iter().filter(|item| item.is_chair_call());
+        let progress_by_unit = calls.filter_map(|call| {
             let id = CallId(call.id.0);
-            let wait = queue.expected_wait(id, now, call_order::PLANNED);
+            let wait = queue.expected_wait(id, now, call_order::PLANNED_CALL_LENGTH);
             let questions = call.remarks.iter().filter(|remark| remark.is_question);
             let signed = call.readings.iter().filter(|one| one.note.is_some());
-            let standing = CallProgress {
+            let progress = CallProgress {
                 ahead: queue.ahead(id),
                 wait_seconds: wait.map(|wait| wait.as_secs()),
                 questions: questions.map(|remark| remark.text.clone()).collect(),
@@ -415,15 +415,17 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 asked: call.asked.clone(),
                 signatures: signed.count(),
             };
-            Some((call.unit.clone()?, standing))
+            Some((call.unit.clone()?, progress))
         });
-        Ok(standings.collect())
+        Ok(progress_by_unit.collect())
     }
 
     /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and
     /// returns her unit.
     pub fn asked_for_call(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
-        let question = self.rows.by_chair(note, |asks: &CallQuestion| &asks.unit);
+        let question = self
+            .rows
+            .verify_chair(note, |request: &CallQuestion| &request.unit);
         Stop::separate(question.map(|question| question.unit))
     }
 
@@ -460,7 +462,7 @@ pub(crate) fn count(items: usize) -> u64 {
 }
 
 /// How long the people who work on items now need for all open items, at the average pace so far.
-fn clears_in(ended: EndedItems, waiting: u64, held: u64) -> Option<u64> {
+fn seconds_to_clear(ended: EndedItems, waiting: u64, held: u64) -> Option<u64> {
     let open = u32::try_from(waiting.saturating_add(held)).unwrap_or(u32::MAX);
     let all = ended.length().saturating_mul(open);
     Some(all.checked_div(u32::try_from(held).ok()?)?.as_secs())

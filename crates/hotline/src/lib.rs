@@ -1,6 +1,6 @@
 //! The phone calls of caucus night: their order, their waiting times and the number of stations that they need.
 //!
-//! [`Queue`] decides the order. [`play`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
+//! [`Queue`] decides the order. [`simulate`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
 //! before the night, when stations can still be added. [`Outstanding`] estimates when the last report arrives. This
 //! crate has no clock. The caller passes all times, as the time since a fixed moment such as the opening of the lines.
 #![cfg_attr(not(test), no_std)]
@@ -13,7 +13,7 @@ mod plan;
 mod queue;
 mod staffing;
 
-pub use night::{Call, ServedCall, play};
+pub use night::{Call, ServedCall, simulate};
 pub use outstanding::Outstanding;
 pub use plan::{Forecast, Plan};
 pub use queue::{CallId, CallState, History, Lane, PlacedCall, Queue};

@@ -30,35 +30,35 @@ pub struct ServedCall {
 }
 
 /// Simulates `calls` with this many stations until all have ended. Returns them in the order in which they were
-/// taken. For each call that has to wait, `waits` gets the queue at the moment when the call comes.
-pub fn play(
+/// taken. For each call that has to wait, `on_wait` gets the queue at the moment when the call comes.
+pub fn simulate(
     calls: &[Call],
     stations: NonZeroU32,
-    mut waits: impl FnMut(&Queue, CallId, Duration),
+    mut on_wait: impl FnMut(&Queue, CallId, Duration),
 ) -> Vec<ServedCall> {
-    let mut coming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
-    coming.sort_by_key(|(_, call)| call.at);
-    let mut coming = coming.into_iter().peekable();
+    let mut upcoming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
+    upcoming.sort_by_key(|(_, call)| call.at);
+    let mut upcoming = upcoming.into_iter().peekable();
     let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
     let mut queue = Queue::default();
     let mut busy: BTreeSet<(Duration, CallId)> = BTreeSet::new();
     let mut waiting = BTreeMap::new();
     let mut served = Vec::with_capacity(calls.len());
     loop {
-        let ends = busy.first().map(|(end, _)| *end);
-        let comes = coming.peek().map(|(_, call)| call.at);
-        let Some(now) = ends.into_iter().chain(comes).min() else {
+        let next_end = busy.first().map(|(end, _)| *end);
+        let next_arrival = upcoming.peek().map(|(_, call)| call.at);
+        let Some(now) = next_end.into_iter().chain(next_arrival).min() else {
             return served;
         };
         while let Some((end, call)) = busy.first().copied().filter(|(end, _)| *end <= now) {
             busy.remove(&(end, call));
-            queue.done(call, end);
+            queue.finish(call, end);
         }
-        let mut asked = Vec::new();
-        while let Some((id, call)) = coming.next_if(|(_, call)| call.at <= now) {
-            queue.ask(id, call.lane, now);
+        let mut arrived = Vec::new();
+        while let Some((id, call)) = upcoming.next_if(|(_, call)| call.at <= now) {
+            queue.request(id, call.lane, now);
             waiting.insert(id, call);
-            asked.push(id);
+            arrived.push(id);
         }
         while busy.len() < stations
             && let Some(id) = queue.take(now)
@@ -68,8 +68,8 @@ pub fn play(
             let waited = now.saturating_sub(call.at);
             served.push(ServedCall { id, call, waited });
         }
-        for id in asked.into_iter().filter(|id| waiting.contains_key(id)) {
-            waits(&queue, id, now);
+        for id in arrived.into_iter().filter(|id| waiting.contains_key(id)) {
+            on_wait(&queue, id, now);
         }
     }
 }
@@ -115,7 +115,7 @@ mod tests {
     fn callers_are_told_the_truth() {
         for number in [24, 50, 90] {
             let mut told = BTreeMap::new();
-            let served = play(&peaked_hour(1_765), stations(number), |queue, id, at| {
+            let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
                 told.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
             });
             assert_eq!(served.len(), 1_765);
@@ -147,8 +147,8 @@ mod tests {
             ..call
         });
         let clogged: Vec<Call> = chairs.iter().copied().chain(junk).collect();
-        let quiet = ninety_fifth(&play(&chairs, stations(17), |_, _, _| ()));
-        let loud = ninety_fifth(&play(&clogged, stations(17), |_, _, _| ()));
+        let quiet = ninety_fifth(&simulate(&chairs, stations(17), |_, _, _| ()));
+        let loud = ninety_fifth(&simulate(&clogged, stations(17), |_, _, _| ()));
         assert!(loud < quiet + quiet / 5, "{quiet:?}, with junk {loud:?}");
         println!(
             "figures {{\"junk_for_each_call\":10,\"waited_seconds\":{},\"with_junk\":{}}}",

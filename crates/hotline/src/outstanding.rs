@@ -3,7 +3,7 @@
 use core::time::Duration;
 
 /// With fewer reports than this, there is no estimate of the pace.
-const FEWEST: u64 = 5;
+const MIN_REPORTS: u64 = 5;
 
 /// The missing reports, and how fast reports came recently.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub struct Outstanding {
     /// Precincts that have not reported.
     pub missing: u64,
     /// Reports that came recently.
-    pub came: u64,
+    pub recent_reports: u64,
     /// The period in which they came.
     pub within: Duration,
     /// How long one call takes.
@@ -26,14 +26,14 @@ impl Outstanding {
             return Some(Duration::ZERO);
         }
         let (within, call) = (self.within.as_millis(), self.call.as_millis());
-        if self.came < FEWEST || within == 0 || call == 0 {
+        if self.recent_reports < MIN_REPORTS || within == 0 || call == 0 {
             return None;
         }
         // In the time `within`, each additional person completes `within / call` calls.
-        let by_more = within.checked_mul(u128::from(more_people))?;
-        let pace = u128::from(self.came)
+        let extra_pace = within.checked_mul(u128::from(more_people))?;
+        let pace = u128::from(self.recent_reports)
             .checked_mul(call)?
-            .checked_add(by_more)?;
+            .checked_add(extra_pace)?;
         let work = u128::from(self.missing)
             .checked_mul(within)?
             .checked_mul(call)?;
@@ -50,7 +50,7 @@ mod tests {
     /// 22.5 calls in that time.
     const EVENING: Outstanding = Outstanding {
         missing: 561,
-        came: 130,
+        recent_reports: 130,
         within: Duration::from_mins(30),
         call: Duration::from_mins(8),
     };
@@ -63,7 +63,10 @@ mod tests {
 
     #[test]
     fn a_pace_of_few_reports_is_not_known() {
-        let quiet = Outstanding { came: 4, ..EVENING };
+        let quiet = Outstanding {
+            recent_reports: 4,
+            ..EVENING
+        };
         assert_eq!(quiet.last_in(0), None);
         assert_eq!(quiet.last_in(50), None);
         let over = Outstanding {
@@ -77,7 +80,7 @@ mod tests {
     fn no_figure_is_too_large() {
         let vast = Outstanding {
             missing: u64::MAX,
-            came: u64::MAX,
+            recent_reports: u64::MAX,
             within: Duration::MAX,
             call: Duration::MAX,
         };

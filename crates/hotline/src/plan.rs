@@ -4,11 +4,11 @@ use alloc::vec::Vec;
 use core::num::NonZeroU32;
 use core::time::Duration;
 
-use crate::night::{Call, play};
+use crate::night::{Call, simulate};
 use crate::queue::Lane;
 
 /// The most stations that a plan considers.
-const MOST_STATIONS: u32 = 10_000;
+const MAX_STATIONS: u32 = 10_000;
 
 /// The expected calls, and the stations that answer them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -37,15 +37,19 @@ pub struct Forecast {
 impl Plan {
     /// Simulates the plan with the real queue.
     pub fn forecast(&self) -> Forecast {
-        let served = play(&self.arrivals(), self.stations, |_, _, _| ());
-        let ends = served.iter().map(|one| {
-            one.call
+        let served = simulate(&self.arrivals(), self.stations, |_, _, _| ());
+        let ends = served.iter().map(|served_call| {
+            served_call
+                .call
                 .at
-                .saturating_add(one.waited)
-                .saturating_add(one.call.length)
+                .saturating_add(served_call.waited)
+                .saturating_add(served_call.call.length)
         });
         let cleared = ends.max().unwrap_or_default();
-        let mut waits: Vec<Duration> = served.iter().map(|one| one.waited).collect();
+        let mut waits: Vec<Duration> = served
+            .iter()
+            .map(|served_call| served_call.waited)
+            .collect();
         waits.sort_unstable();
         let middle = waits.len() / 2;
         Forecast {
@@ -57,16 +61,16 @@ impl Plan {
 
     /// The fewest stations at which nobody waits longer than `patience`. None if even 10,000 are too few.
     pub fn stations_for(&self, patience: Duration) -> Option<NonZeroU32> {
-        let suffice = |stations: u32| {
+        let if_sufficient = |stations: u32| {
             let stations = NonZeroU32::new(stations)?;
             let plan = Self { stations, ..*self };
             (plan.forecast().longest_wait <= patience).then_some(stations)
         };
-        let (mut too_few, mut enough) = (0_u32, MOST_STATIONS);
-        suffice(enough)?;
+        let (mut too_few, mut enough) = (0_u32, MAX_STATIONS);
+        if_sufficient(enough)?;
         while enough.saturating_sub(too_few) > 1 {
             let middle = too_few.midpoint(enough);
-            match suffice(middle) {
+            match if_sufficient(middle) {
                 Some(_) => enough = middle,
                 None => too_few = middle,
             }
@@ -78,7 +82,7 @@ impl Plan {
     fn arrivals(&self) -> Vec<Call> {
         let within = self.within.as_millis();
         let all = u128::from(self.calls).max(1);
-        let from_the_edge = |number: u128| {
+        let offset_from_edge = |number: u128| {
             // Half of them come before the middle, and their number grows with the square of the time.
             let square =
                 within.saturating_mul(within).saturating_mul(number) / all.saturating_mul(2);
@@ -86,10 +90,10 @@ impl Plan {
         };
         let calls = (0..self.calls).map(u128::from).map(|number| {
             let at = if number.saturating_mul(2) < all {
-                from_the_edge(number)
+                offset_from_edge(number)
             } else {
                 self.within
-                    .saturating_sub(from_the_edge(all.saturating_sub(number)))
+                    .saturating_sub(offset_from_edge(all.saturating_sub(number)))
             };
             Call {
                 at,

@@ -6,7 +6,7 @@ use core::time::Duration;
 
 /// One of this many turns is for callers without a code, even while chairs wait. A chair who has lost her code
 /// therefore gets through.
-const TURNS: u32 = 10;
+const TURN_CYCLE: u32 = 10;
 
 /// How many calls the planned length counts for in the average. The first calls to end are the short ones, so their
 /// average alone would be too low.
@@ -26,15 +26,15 @@ pub enum Lane {
 }
 
 /// A place in a lane. Calls are sorted by the time of their first request.
-type Place = (Duration, CallId);
+type Position = (Duration, CallId);
 
 /// The waiting calls of a lane, and how long its ended calls took.
 #[derive(Debug, Clone, Default)]
-struct Waiting {
+struct LaneState {
     /// The waiting calls, each with the earliest time at which it can be taken.
-    places: BTreeMap<Place, Duration>,
-    done: u32,
-    taken: Duration,
+    calls: BTreeMap<Position, Duration>,
+    ended_calls: u32,
+    total_time: Duration,
 }
 
 /// A call that a station has taken.
@@ -52,9 +52,9 @@ pub struct PlacedCall {
     /// The lane in which it waits or has waited.
     pub lane: Lane,
     /// When it was first requested.
-    pub asked: Duration,
+    pub requested_at: Duration,
     /// Whether a station has taken it.
-    pub standing: CallState,
+    pub state: CallState,
 }
 
 /// Whether a station has taken a call.
@@ -86,9 +86,9 @@ pub struct History {
 /// All calls that wait or are being answered.
 #[derive(Debug, Clone, Default)]
 pub struct Queue {
-    chairs: Waiting,
-    others: Waiting,
-    waiting: BTreeMap<CallId, (Lane, Place)>,
+    chairs: LaneState,
+    others: LaneState,
+    waiting: BTreeMap<CallId, (Lane, Position)>,
     taken: BTreeMap<CallId, TakenCall>,
     turns: u32,
 }
@@ -100,12 +100,12 @@ impl Queue {
             turns: history.turns,
             ..Self::default()
         };
-        (queue.chairs.done, queue.chairs.taken) = history.chairs;
-        (queue.others.done, queue.others.taken) = history.others;
+        (queue.chairs.ended_calls, queue.chairs.total_time) = history.chairs;
+        (queue.others.ended_calls, queue.others.total_time) = history.others;
         for call in calls {
-            let (lane, place) = (call.lane, (call.asked, call.id));
-            match call.standing {
-                CallState::Waits { not_before } => queue.wait(lane, place, not_before),
+            let (lane, position) = (call.lane, (call.requested_at, call.id));
+            match call.state {
+                CallState::Waits { not_before } => queue.wait(lane, position, not_before),
                 CallState::Taken { since } => {
                     queue.taken.insert(call.id, TakenCall { lane, since });
                 }
@@ -115,71 +115,71 @@ impl Queue {
     }
 
     /// Adds a call. If it already waits, it moves to `lane` and keeps the place of its first request.
-    pub fn ask(&mut self, call: CallId, lane: Lane, at: Duration) {
+    pub fn request(&mut self, call: CallId, lane: Lane, at: Duration) {
         if self.taken.contains_key(&call) {
             return;
         }
-        let asked = self.leave(call).unwrap_or(at);
-        self.wait(lane, (asked, call), at);
+        let requested_at = self.leave(call).unwrap_or(at);
+        self.wait(lane, (requested_at, call), at);
     }
 
     /// Takes the next call for a free station. No other station gets it.
     pub fn take(&mut self, at: Duration) -> Option<CallId> {
-        let others_turn = self.turns % TURNS == TURNS - 1;
+        let others_turn = self.turns % TURN_CYCLE == TURN_CYCLE - 1;
         let lanes = if others_turn {
             [Lane::Other, Lane::Chair]
         } else {
             [Lane::Chair, Lane::Other]
         };
-        let (lane, place) = lanes
+        let (lane, position) = lanes
             .into_iter()
             .find_map(|lane| Some((lane, self.lane(lane).first(at)?)))?;
-        self.leave(place.1);
+        self.leave(position.1);
         self.turns = self.turns.wrapping_add(1);
         let since = at;
-        self.taken.insert(place.1, TakenCall { lane, since });
-        Some(place.1)
+        self.taken.insert(position.1, TakenCall { lane, since });
+        Some(position.1)
     }
 
     /// Ends a call that is settled.
-    pub fn done(&mut self, call: CallId, at: Duration) {
+    pub fn finish(&mut self, call: CallId, at: Duration) {
         if let Some(TakenCall { lane, since }) = self.taken.remove(&call) {
             let lane = self.lane_mut(lane);
-            lane.done = lane.done.saturating_add(1);
-            lane.taken = lane.taken.saturating_add(at.saturating_sub(since));
+            lane.ended_calls = lane.ended_calls.saturating_add(1);
+            lane.total_time = lane.total_time.saturating_add(at.saturating_sub(since));
         }
     }
 
     /// Removes a waiting call. Returns the time of its first request.
     pub fn leave(&mut self, call: CallId) -> Option<Duration> {
-        let (lane, place) = self.waiting.remove(&call)?;
-        self.lane_mut(lane).places.remove(&place);
-        Some(place.0)
+        let (lane, position) = self.waiting.remove(&call)?;
+        self.lane_mut(lane).calls.remove(&position);
+        Some(position.0)
     }
 
     /// How many calls of the same lane come before this one.
     pub fn ahead(&self, call: CallId) -> Option<usize> {
-        let (lane, place) = *self.waiting.get(&call)?;
-        Some(self.lane(lane).places.range(..place).count())
+        let (lane, position) = *self.waiting.get(&call)?;
+        Some(self.lane(lane).calls.range(..position).count())
     }
 
     /// The expected wait of a call, if the number of busy stations stays the same. `planned` is the planned length of
     /// a call.
     pub fn expected_wait(&self, call: CallId, at: Duration, planned: Duration) -> Option<Duration> {
         let (lane, _) = *self.waiting.get(&call)?;
-        let (own, beside) = match lane {
+        let (own_lane, other_lane) = match lane {
             Lane::Chair => (&self.chairs, &self.others),
             Lane::Other => (&self.others, &self.chairs),
         };
         let before = u32::try_from(self.ahead(call)?).unwrap_or(u32::MAX);
         // Of ten turns, nine go to chairs and one to another caller.
         let mixed_in = match lane {
-            Lane::Chair => before / (TURNS - 1),
-            Lane::Other => before.saturating_add(1).saturating_mul(TURNS - 1),
+            Lane::Chair => before / (TURN_CYCLE - 1),
+            Lane::Other => before.saturating_add(1).saturating_mul(TURN_CYCLE - 1),
         };
-        let mixed_in = mixed_in.min(u32::try_from(beside.places.len()).unwrap_or(u32::MAX));
-        let work = own.length(planned).saturating_mul(before);
-        let work = work.saturating_add(beside.length(planned).saturating_mul(mixed_in));
+        let mixed_in = mixed_in.min(u32::try_from(other_lane.calls.len()).unwrap_or(u32::MAX));
+        let work = own_lane.length(planned).saturating_mul(before);
+        let work = work.saturating_add(other_lane.length(planned).saturating_mul(mixed_in));
         let turns = before.saturating_add(mixed_in);
         let length = work.checked_div(turns).unwrap_or_default();
 
@@ -187,7 +187,7 @@ impl Queue {
         let mut free: Vec<Duration> = self
             .taken
             .values()
-            .map(|taken| self.left(taken, at, planned))
+            .map(|taken| self.time_left(taken, at, planned))
             .collect();
         free.sort_unstable();
         let stations = u32::try_from(free.len()).unwrap_or(u32::MAX);
@@ -197,24 +197,24 @@ impl Queue {
     }
 
     /// How much longer a call will take. A call that has exceeded the average length may end at any moment.
-    fn left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
+    fn time_left(&self, taken: &TakenCall, at: Duration, planned: Duration) -> Duration {
         let length = self.lane(taken.lane).length(planned);
         length.saturating_sub(at.saturating_sub(taken.since))
     }
 
-    fn wait(&mut self, lane: Lane, place: Place, not_before: Duration) {
-        self.waiting.insert(place.1, (lane, place));
-        self.lane_mut(lane).places.insert(place, not_before);
+    fn wait(&mut self, lane: Lane, position: Position, not_before: Duration) {
+        self.waiting.insert(position.1, (lane, position));
+        self.lane_mut(lane).calls.insert(position, not_before);
     }
 
-    fn lane(&self, lane: Lane) -> &Waiting {
+    fn lane(&self, lane: Lane) -> &LaneState {
         match lane {
             Lane::Chair => &self.chairs,
             Lane::Other => &self.others,
         }
     }
 
-    fn lane_mut(&mut self, lane: Lane) -> &mut Waiting {
+    fn lane_mut(&mut self, lane: Lane) -> &mut LaneState {
         match lane {
             Lane::Chair => &mut self.chairs,
             Lane::Other => &mut self.others,
@@ -222,19 +222,19 @@ impl Queue {
     }
 }
 
-impl Waiting {
+impl LaneState {
     /// The first call that can be taken now.
-    fn first(&self, at: Duration) -> Option<Place> {
-        let mut places = self.places.iter();
-        let (place, _) = places.find(|(_, not_before)| **not_before <= at)?;
-        Some(*place)
+    fn first(&self, at: Duration) -> Option<Position> {
+        let mut calls = self.calls.iter();
+        let (position, _) = calls.find(|(_, not_before)| **not_before <= at)?;
+        Some(*position)
     }
 
     /// The average length of its calls. Until many have ended, it is close to the planned length.
     fn length(&self, planned: Duration) -> Duration {
         let planned = planned.saturating_mul(PLANNED_CALLS);
-        let calls = self.done.saturating_add(PLANNED_CALLS);
-        let all = self.taken.saturating_add(planned);
+        let calls = self.ended_calls.saturating_add(PLANNED_CALLS);
+        let all = self.total_time.saturating_add(planned);
         all.checked_div(calls).unwrap_or_default()
     }
 }
@@ -250,7 +250,7 @@ mod tests {
     fn queue(calls: impl IntoIterator<Item = (u64, Lane)>) -> Queue {
         let mut queue = Queue::default();
         for (number, lane) in calls {
-            queue.ask(CallId(number), lane, at(number));
+            queue.request(CallId(number), lane, at(number));
         }
         queue
     }
@@ -268,8 +268,8 @@ mod tests {
         let calls = [(0, 60), (1, 1)].map(|(number, not_before)| PlacedCall {
             id: CallId(number),
             lane: Lane::Chair,
-            asked: at(number),
-            standing: CallState::Waits {
+            requested_at: at(number),
+            state: CallState::Waits {
                 not_before: at(not_before),
             },
         });
@@ -292,7 +292,7 @@ mod tests {
 
         let waits = CallId(130);
         assert_eq!(queue.ahead(waits), Some(28));
-        queue.ask(waits, Lane::Chair, at(210));
+        queue.request(waits, Lane::Chair, at(210));
         // Eighteen of the forty chairs were taken.
         assert_eq!(queue.ahead(waits), Some(22));
     }
@@ -316,8 +316,8 @@ mod tests {
                 } else {
                     Lane::Chair
                 },
-                asked: at(number),
-                standing: CallState::Waits {
+                requested_at: at(number),
+                state: CallState::Waits {
                     not_before: at(number),
                 },
             })
@@ -325,7 +325,7 @@ mod tests {
         for _ in 0..12 {
             let id = before.take(at(50)).unwrap();
             let call = calls.iter_mut().find(|call| call.id == id).unwrap();
-            call.standing = CallState::Taken { since: at(50) };
+            call.state = CallState::Taken { since: at(50) };
         }
         let history = History {
             turns: 12,
@@ -350,7 +350,7 @@ mod tests {
         assert_eq!(queue.leave(CallId(0)), Some(at(0)));
         assert_eq!(queue.take(at(5)), Some(CallId(1)));
         assert_eq!(queue.leave(CallId(1)), None);
-        queue.done(CallId(1), at(6));
+        queue.finish(CallId(1), at(6));
         assert_eq!(queue.take(at(7)), None);
     }
 }

@@ -6,19 +6,19 @@ use core::time::Duration;
 use crate::Plan;
 
 /// One in this many chairs calls; the others report from their phones.
-const CHAIRS_A_CALL: u32 = 5;
+const CHAIRS_PER_CALL: u32 = 5;
 /// The length of a call, in which the figures are read back.
-const CALL: Duration = Duration::from_mins(8);
+const CALL_LENGTH: Duration = Duration::from_mins(8);
 /// All calls come within this time.
-const WITHIN: Duration = Duration::from_hours(1);
+const CALL_PERIOD: Duration = Duration::from_hours(1);
 /// The longest time that a caller should wait.
-const PATIENCE: Duration = Duration::from_mins(15);
+const MAX_WAIT: Duration = Duration::from_mins(15);
 /// One reviewer for this many precincts, to settle contradictory reports.
-const PRECINCTS_A_REVIEWER: u32 = 100;
+const PRECINCTS_PER_REVIEWER: u32 = 100;
 /// Two people sign what the results page shows.
 const PUBLISHERS: u32 = 2;
 /// One supervisor for this many operators.
-const OPERATORS_A_SUPERVISOR: u32 = 15;
+const OPERATORS_PER_SUPERVISOR: u32 = 15;
 
 /// The number of people for each role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,19 +38,19 @@ impl Staffing {
     pub fn for_precincts(precincts: usize) -> Self {
         let precincts = u32::try_from(precincts).unwrap_or(u32::MAX);
         let plan = Plan {
-            calls: precincts.div_ceil(CHAIRS_A_CALL),
-            within: WITHIN,
-            length: CALL,
+            calls: precincts.div_ceil(CHAIRS_PER_CALL),
+            within: CALL_PERIOD,
+            length: CALL_LENGTH,
             stations: NonZeroU32::MIN,
         };
         // Two operators read a photographed sheet, and two reviewers sign once figures are published.
         let operators = plan
-            .stations_for(PATIENCE)
+            .stations_for(MAX_WAIT)
             .map_or(2, |stations| stations.get().max(2));
         Self {
-            supervisors: operators.div_ceil(OPERATORS_A_SUPERVISOR),
+            supervisors: operators.div_ceil(OPERATORS_PER_SUPERVISOR),
             operators,
-            reviewers: precincts.div_ceil(PRECINCTS_A_REVIEWER).max(2),
+            reviewers: precincts.div_ceil(PRECINCTS_PER_REVIEWER).max(2),
             publishers: PUBLISHERS,
         }
     }

@@ -16,7 +16,7 @@ use crate::import::{
 use crate::{Warn, names};
 
 /// How many lines are searched for a table's column names; titles may come before them.
-const LOOKED_THROUGH: usize = 30;
+const MAX_HEADER_LINES: usize = 30;
 
 /// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
 pub fn tidied(names: &[String]) -> Result<Vec<String>> {
@@ -48,9 +48,9 @@ pub fn rules_of_contests(
     warn_of_other_lines(&lists, warn);
     let rules = night.rules_of_contests(contests, sheets, ballot);
     rules.map_err(|why| {
-        let is_about_threshold = why.contains("threshold");
+        let mentions_threshold = why.contains("threshold");
         let failure = ListError::new("cannot make a rule file").why([why]);
-        if is_about_threshold {
+        if mentions_threshold {
             return failure;
         }
         failure.now(
@@ -69,16 +69,18 @@ pub fn rules_of_count(
     warn: Warn,
 ) -> Result<Rules> {
     warn_of_other_lines(&[names], warn);
-    let wrong = |why| ListError::new("cannot make a rule file").why([why]);
-    let rules = night.rules_won_by(names, ballot, winning).map_err(wrong)?;
-    names::rules(&rules.to_string()).map_err(|error| wrong(error.what))?;
+    let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
+    let rules = night
+        .rules_won_by(names, ballot, winning)
+        .map_err(rules_error)?;
+    names::rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(rules)
 }
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
 fn warn_of_other_lines(contests: &[&[String]], warn: Warn) {
-    for doubt in other_lines(contests) {
-        warn(&doubt);
+    for warning in other_lines(contests) {
+        warn(&warning);
     }
     let others: BTreeSet<&str> = contests
         .iter()
@@ -134,7 +136,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         let text = text.map_err(|error| {
             ListError::new(format!("cannot read `{}`", file.display())).why(causes(&error))
         })?;
-        let mut head = text.lines().take(LOOKED_THROUGH);
+        let mut head = text.lines().take(MAX_HEADER_LINES);
         if !head.any(is_header) {
             return Ok(CandidateList::of(text.lines().map(str::to_owned).collect()));
         }
@@ -143,7 +145,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     let table = Table::read_any(file, None, likeness)
         .map_err(|error| unreadable.clone().why(causes(&error)))?;
     if !table.has_header() && table.header().len() > 1 {
-        return Err(no_names());
+        return Err(no_names_error());
     }
     if let Some(column) = ContestColumns::dividing(&table) {
         let what = format!("the column `{column}` puts the candidates into several contests");
@@ -153,18 +155,21 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     }
     let columns = table.header().iter().enumerate();
     let best = columns
-        .filter_map(|(place, name)| Some((heading(name)?, place, name)))
+        .filter_map(|(index, name)| Some((heading(name)?, index, name)))
         .min();
     let exact = best.filter(|(.., name)| name.to_lowercase().contains("candidat"));
-    let lone = (table.header().len() == 1).then_some(0);
-    let candidate =
-        CandidateColumns::find(&table, exact.map(|it| it.1), best.map(|it| it.1).or(lone))
-            .ok_or_else(no_names)?;
+    let only_column = (table.header().len() == 1).then_some(0);
+    let candidate = CandidateColumns::find(
+        &table,
+        exact.map(|it| it.1),
+        best.map(|it| it.1).or(only_column),
+    )
+    .ok_or_else(no_names_error)?;
     let names = table.rows().map(|row| candidate.name(row)).collect();
     let terms = ContestColumns::of_one_contest(&table, candidate).terms(&table);
-    let (winning, delegates, doubts) = terms.map_err(|why| unreadable.why([why]))?;
-    for doubt in doubts {
-        warn(&doubt);
+    let (winning, delegates, warnings) = terms.map_err(|why| unreadable.why([why]))?;
+    for warning in warnings {
+        warn(&warning);
     }
     Ok(CandidateList {
         names,
@@ -173,7 +178,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     })
 }
 
-fn no_names() -> ListError {
+fn no_names_error() -> ListError {
     ListError::new("no column looks like the names of the candidates")
         .now("write `Candidate` above them")
 }

@@ -3,7 +3,7 @@
 use headquarters::{CardHolder, CardHolders};
 
 use crate::error::{ListError, Result};
-use crate::people::{LAST_NUMBER, ListedPerson, role_name, wrong};
+use crate::people::{LAST_NUMBER, ListedPerson, line_error, role_name};
 
 /// A person with the number of the new card.
 #[derive(Debug)]
@@ -41,34 +41,37 @@ impl NumberedPerson {
 pub fn assign(
     people: Vec<ListedPerson>,
     first: Option<u32>,
-    known: &CardHolders,
+    cards: &CardHolders,
 ) -> Result<Vec<NumberedPerson>> {
-    let given: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
-    let mut unused = (known.last_number.saturating_add(1)..).filter(|it| !given.contains(it));
+    let listed_numbers: Vec<u32> = people.iter().filter_map(|person| person.number).collect();
+    let mut unused =
+        (cards.last_number.saturating_add(1)..).filter(|it| !listed_numbers.contains(it));
     let mut numbered: Vec<NumberedPerson> = Vec::with_capacity(people.len());
-    for (place, person) in (0_u32..).zip(people) {
+    for (offset, person) in (0_u32..).zip(people) {
         let is_free = |number: u32| numbered.iter().all(|other| other.number != number);
-        let own = known.holders.iter().find(|holder| {
+        let current_card = cards.holders.iter().find(|holder| {
             let number = holder.number.0;
-            is_same_name(&holder.name, &person.name) && is_free(number) && !given.contains(&number)
+            is_same_name(&holder.name, &person.name)
+                && is_free(number)
+                && !listed_numbers.contains(&number)
         });
         let number = person
             .number
-            .or_else(|| first.map(|first| first.saturating_add(place)))
-            .or_else(|| own.map(|holder| holder.number.0))
+            .or_else(|| first.map(|first| first.saturating_add(offset)))
+            .or_else(|| current_card.map(|holder| holder.number.0))
             .or_else(|| unused.next())
             .filter(|number| *number <= LAST_NUMBER);
         let Some(number) = number else {
             let why = format!("no card number up to {LAST_NUMBER} is left");
-            return Err(wrong(person.line, &why));
+            return Err(line_error(person.line, &why));
         };
         if !is_free(number) {
-            return Err(wrong(
+            return Err(line_error(
                 person.line,
                 &format!("two people have the number {number}"),
             ));
         }
-        let ends = known.holders.iter().find(|it| it.number.0 == number);
+        let ends = cards.holders.iter().find(|it| it.number.0 == number);
         numbered.push(NumberedPerson {
             person,
             number,
@@ -111,7 +114,7 @@ mod tests {
             name: name.to_owned(),
             role: Role::Supervisor,
         };
-        let known = CardHolders {
+        let cards = CardHolders {
             holders: vec![holder(1, "Ana"), holder(2, "Bo")],
             last_number: 3,
         };
@@ -124,7 +127,7 @@ mod tests {
                 role: Role::Operator,
                 number: *number,
             });
-        assign(people.collect(), first, &known)
+        assign(people.collect(), first, &cards)
     }
 
     #[test]

@@ -10,7 +10,9 @@ use spreadsheet::Table;
 use crate::Warn;
 use crate::error::{ListError, Result};
 use crate::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
-use crate::table::{GuessedColumns, choices, known_columns, named_lines, read_list, unusable};
+use crate::table::{
+    GuessedColumns, choices, known_columns, named_lines, read_list, unusable_lines_error,
+};
 
 /// A list of chairs whose columns are guessed.
 #[derive(Debug)]
@@ -30,21 +32,23 @@ impl<'f> ChairFile<'f> {
     ) -> Result<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
         let table = read_list(file, sheet, ("chairs", kinds), chosen, warn)?;
-        let wrong = |what: String| {
+        let column_error = |what: String| {
             ListError::new(what)
                 .why([known_columns(&table)])
                 .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
         let choices = choices(&table, sheet, chosen);
-        let columns = Columns::among(kinds, &table, &choices).map_err(wrong)?;
+        let columns = Columns::among(kinds, &table, &choices).map_err(column_error)?;
         let has = |kind| columns.place(kind).is_some();
         if !has(ColumnKind::Name) && !has(ColumnKind::Id) {
-            return Err(wrong(
+            return Err(column_error(
                 "no column looks like the names of the precincts".to_owned(),
             ));
         }
         if !has(ColumnKind::Phone) {
-            return Err(wrong("no column looks like telephone numbers".to_owned()));
+            return Err(column_error(
+                "no column looks like telephone numbers".to_owned(),
+            ));
         }
         Ok(Self {
             file,
@@ -55,7 +59,7 @@ impl<'f> ChairFile<'f> {
 
     /// The guess, for a person to confirm.
     pub fn guess(&self) -> GuessedColumns {
-        GuessedColumns::of(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
+        GuessedColumns::new(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
     }
 
     /// Reads the chairs. A list without people is refused, unless it is meant to `remove` them.
@@ -68,7 +72,7 @@ impl<'f> ChairFile<'f> {
     ) -> Result<Vec<ListedChair>> {
         let reading =
             import::read_chairs(&self.table, &self.columns, roster, clock).map_err(|problems| {
-                unusable(self.file, &problems, "nothing was loaded")
+                unusable_lines_error(self.file, &problems, "nothing was loaded")
                     .now("correct the list and run the command again")
             })?;
         warn_of_lines(&reading, warn);
@@ -107,7 +111,7 @@ fn warn_of_lines(reading: &ChairReading, warn: Warn) {
 fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock, warn: Warn) {
     if chairs
         .iter()
-        .filter_map(end_of)
+        .filter_map(end_time)
         .any(|end| end > clock.closes)
     {
         let closes = clock.words(clock.closes);
@@ -117,13 +121,13 @@ fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock, warn: Warn) {
     }
 }
 
-fn end_of(chair: &ListedChair) -> Option<Timestamp> {
+fn end_time(chair: &ListedChair) -> Option<Timestamp> {
     Timestamp::from_millisecond(i64::try_from(chair.ends?).ok()?).ok()
 }
 
 /// The earliest and the latest end, as they were understood.
 pub fn ends(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
-    let ends = || chairs.iter().filter_map(end_of);
+    let ends = || chairs.iter().filter_map(end_time);
     let (first, last) = (ends().min()?, ends().max()?);
     Some(if first == last {
         format!("at {}", clock.words(first))

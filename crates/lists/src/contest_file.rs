@@ -9,7 +9,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
     SheetProblems, Sheets,
 };
-use crate::table::{checked_list, has_several_sheets, unusable};
+use crate::table::{checked_list, has_several_sheets, unusable_lines_error};
 use crate::{Warn, names};
 
 /// The contests and their sheets.
@@ -42,7 +42,7 @@ impl<'f> ContestFile<'f> {
             )
         })?;
         let contests = import::contests(&table, &columns, names::fault)
-            .map_err(|problems| wrong_lines(file, &problems))?;
+            .map_err(|problems| lines_error(file, &problems))?;
         let unused = columns.unused(&table);
         if !unused.is_empty() {
             let (file, unused) = (file.display(), unused.join(", "));
@@ -95,16 +95,16 @@ impl<'f> ContestFile<'f> {
         sheets
             .map(|sheets| (contests, sheets))
             .map_err(|problems| match problems {
-                SheetProblems::OfPrecincts(problems) => wrong_lines(list_file, &problems),
-                SheetProblems::OfContests(problems) => wrong_lines(self.file, &problems),
+                SheetProblems::OfPrecincts(problems) => lines_error(list_file, &problems),
+                SheetProblems::OfContests(problems) => lines_error(self.file, &problems),
             })
     }
 }
 
 /// The names of the sheets with the precincts and with the contests, if a workbook has both.
 pub fn both_sheets(workbook: &Path) -> Option<[String; 2]> {
-    let of_precincts = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
-    let precincts = Table::read_any(workbook, None, of_precincts)
+    let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
+    let precincts = Table::read_any(workbook, None, precinct_likeness)
         .ok()?
         .sheet()?
         .to_owned();
@@ -124,7 +124,7 @@ pub fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets, warn: Warn) {
     }
 }
 
-fn wrong_lines(file: &Path, problems: &[Problem]) -> ListError {
-    unusable(file, problems, "nothing was written")
+fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+    unusable_lines_error(file, problems, "nothing was written")
         .now("correct the file and run the command again")
 }

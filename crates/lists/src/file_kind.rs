@@ -38,11 +38,15 @@ enum FoundFileKind {
 impl ExpectedFileKind {
     /// Refuses a file of another kind.
     pub fn check(self, path: &Path) -> Result<()> {
-        let Some(found) = FoundFileKind::at(path).filter(|found| !self.may_be(*found)) else {
+        let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());
         };
-        let path_shown = path.display();
-        let what = format!("`{path_shown}` is {}, not {}", found.about(), self.about());
+        let path_text = path.display();
+        let what = format!(
+            "`{path_text}` is {}, not {}",
+            found.description(),
+            self.description()
+        );
         Err(ListError::new(what).now(self.remedy(found, path)))
     }
 
@@ -51,7 +55,7 @@ impl ExpectedFileKind {
         self.check(path).err().map_or(error, E::from)
     }
 
-    const fn may_be(self, found: FoundFileKind) -> bool {
+    const fn accepts(self, found: FoundFileKind) -> bool {
         matches!(
             (self, found),
             (Self::Roster, FoundFileKind::Roster)
@@ -64,7 +68,7 @@ impl ExpectedFileKind {
         )
     }
 
-    const fn about(self) -> &'static str {
+    const fn description(self) -> &'static str {
         match self {
             Self::Roster => "a roster",
             Self::Rules => "a rule file",
@@ -111,7 +115,7 @@ impl ExpectedFileKind {
 
 impl FoundFileKind {
     /// Guesses the kind of a file from its first lines; `None` if it cannot be read or is of an unknown kind.
-    fn at(path: &Path) -> Option<Self> {
+    fn detect(path: &Path) -> Option<Self> {
         // Standard input can be read only once.
         if path == Path::new("-") {
             return None;
@@ -144,7 +148,7 @@ impl FoundFileKind {
         }
     }
 
-    const fn about(self) -> &'static str {
+    const fn description(self) -> &'static str {
         match self {
             Self::Roster => "a roster",
             Self::Rules => "a rule file",

@@ -5,39 +5,45 @@
 use caucus::{LineError, Roster, Rules};
 
 /// Characters with which a formula begins in spreadsheets.
-const FORMULA: [char; 5] = ['=', '+', '-', '@', '\t'];
+const FORMULA_PREFIXES: [char; 5] = ['=', '+', '-', '@', '\t'];
 
 /// Reads the roster of a new election.
 pub fn roster(text: &str) -> Result<Roster, LineError> {
-    in_one_direction(text)?;
+    check_direction(text)?;
     let roster = Roster::parse(text)?;
     let counties = roster.counties().map(|county| county.name.as_str());
-    of_lines(text, counties)?;
-    of_lines(text, roster.units().map(|unit| unit.name.as_str()))?;
+    check_names(text, counties)?;
+    check_names(text, roster.units().map(|unit| unit.name.as_str()))?;
     Ok(roster)
 }
 
 /// Reads the rules of a new election.
 pub fn rules(text: &str) -> Result<Rules, LineError> {
-    in_one_direction(text)?;
+    check_direction(text)?;
     let rules = Rules::parse(text)?;
     let groups = rules.parts().flat_map(Rules::groups);
-    of_lines(text, groups.map(|group| group.name.as_str()))?;
+    check_names(text, groups.map(|group| group.name.as_str()))?;
     let contests = rules.parts().filter_map(Rules::contest);
-    of_lines(text, contests.map(|it| it.name.as_str()))?;
-    of_lines(text, rules.pools().iter().map(|pool| pool.name.as_str()))?;
+    check_names(text, contests.map(|it| it.name.as_str()))?;
+    check_names(text, rules.pools().iter().map(|pool| pool.name.as_str()))?;
     Ok(rules)
 }
 
 /// Why a name is refused in a new election, and what to do; `None` if it is accepted.
 pub fn fault(name: &str) -> Option<String> {
-    if let Some(first) = name.chars().next().filter(|first| FORMULA.contains(first)) {
+    if let Some(first) = name
+        .chars()
+        .next()
+        .filter(|first| FORMULA_PREFIXES.contains(first))
+    {
         return Some(format!(
             "`{name}` begins with `{first}`, and spreadsheets would calculate it as a formula; begin the name with a \
              letter, a digit or a quotation mark"
         ));
     }
-    let mark = name.chars().find(|sign| turns_direction(*sign))?;
+    let mark = name
+        .chars()
+        .find(|character| is_direction_mark(*character))?;
     Some(format!(
         "`{name}` contains an invisible character (U+{:04X}) that reverses the reading direction; type the name again",
         u32::from(mark)
@@ -59,14 +65,17 @@ pub fn printed(name: &str) -> Option<String> {
 }
 
 /// The error for the first name with a fault, with its line.
-fn of_lines<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
+fn check_names<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), LineError> {
     let mut faults = names.filter_map(|name| {
         let what = fault(name)?;
-        let is_its = |line: &str| {
+        let ends_with_name = |line: &str| {
             line.strip_suffix(name)
                 .is_some_and(|before| before.ends_with(' '))
         };
-        let before = text.lines().take_while(|line| !is_its(line)).count();
+        let before = text
+            .lines()
+            .take_while(|line| !ends_with_name(line))
+            .count();
         let line = u32::try_from(before).unwrap_or(u32::MAX).saturating_add(1);
         Some(LineError { line, what })
     });
@@ -74,10 +83,12 @@ fn of_lines<'n>(text: &str, names: impl Iterator<Item = &'n str>) -> Result<(), 
 }
 
 /// The parser refuses such characters too, but its error does not name them.
-fn in_one_direction(text: &str) -> Result<(), LineError> {
+fn check_direction(text: &str) -> Result<(), LineError> {
     for (line, number) in text.lines().zip(1..) {
-        if line.contains(turns_direction) {
-            let name = line.split(' ').rfind(|word| word.contains(turns_direction));
+        if line.contains(is_direction_mark) {
+            let name = line
+                .split(' ')
+                .rfind(|word| word.contains(is_direction_mark));
             let what = name.and_then(fault).unwrap_or_default();
             return Err(LineError { line: number, what });
         }
@@ -85,8 +96,8 @@ fn in_one_direction(text: &str) -> Result<(), LineError> {
     Ok(())
 }
 
-const fn turns_direction(sign: char) -> bool {
-    matches!(sign, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
+const fn is_direction_mark(character: char) -> bool {
+    matches!(character, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
 }
 
 #[cfg(test)]
@@ -109,7 +120,7 @@ mod tests {
             .lines()
             .position(|line| line.starts_with("county "))
             .unwrap();
-        for (place, name, words) in [
+        for (index, name, words) in [
             (unit, "=HYPERLINK(1)", "formula"),
             (unit, "+1", "formula"),
             (county, "-1", "formula"),
@@ -118,17 +129,17 @@ mod tests {
             (county, "\u{2067}x", "U+2067"),
         ] {
             let lines = made.lines().enumerate().map(|(at, line)| {
-                let (before, _) = line.split_at(if at == place {
+                let (before, _) = line.split_at(if at == index {
                     last_name(line)
                 } else {
                     line.len()
                 });
-                format!("{before}{}\n", if at == place { name } else { "" })
+                format!("{before}{}\n", if at == index { name } else { "" })
             });
             let error = roster(&lines.collect::<String>()).unwrap_err();
             assert_eq!(
                 usize::try_from(error.line).unwrap(),
-                place + 1,
+                index + 1,
                 "{name}: {error}"
             );
             assert!(

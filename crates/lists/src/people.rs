@@ -47,8 +47,8 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
     let mut people = Vec::new();
     for row in table.rows() {
         let line = row.line();
-        let role = role(row.text("role")).ok_or_else(|| {
-            wrong(
+        let role = parse_role(row.text("role")).ok_or_else(|| {
+            line_error(
                 line,
                 &format!("`{}` is not a role at headquarters", row.text("role")),
             )
@@ -60,14 +60,15 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
                 .parse()
                 .ok()
                 .filter(|it| (1..=LAST_NUMBER).contains(it));
-            parsed.ok_or_else(|| wrong(line, &format!("`{number}` is not a valid card number")))
+            parsed
+                .ok_or_else(|| line_error(line, &format!("`{number}` is not a valid card number")))
         });
         let name = whole_name(row);
         if name.is_empty() {
-            return Err(wrong(line, "this person has no name"));
+            return Err(line_error(line, "this person has no name"));
         }
         if let Some(fault) = names::printed(&name) {
-            return Err(wrong(line, &fault));
+            return Err(line_error(line, &fault));
         }
         people.push(ListedPerson {
             line,
@@ -98,10 +99,10 @@ fn whole_name(row: Row<'_>) -> String {
         row.unwrapped(cells.find(|cell| !cell.is_empty()).unwrap_or_default())
     };
     let (first, name, last) = (cell(&FIRST_NAMES), cell(&WHOLE_NAMES), cell(&LAST_NAMES));
-    let own = words(&name);
-    let lacks = |part: &str| words(part).iter().any(|word| !own.contains(word));
+    let name_words = words(&name);
+    let lacks = |part: &str| words(part).iter().any(|word| !name_words.contains(word));
     let parts = [
-        (first.as_str(), own.len() < 2 && lacks(&first)),
+        (first.as_str(), name_words.len() < 2 && lacks(&first)),
         (name.as_str(), !name.is_empty()),
         (last.as_str(), lacks(&last)),
     ];
@@ -110,13 +111,13 @@ fn whole_name(row: Row<'_>) -> String {
 }
 
 /// The error for a person who cannot get a card.
-pub(crate) fn wrong(line: u64, why: &str) -> ListError {
+pub(crate) fn line_error(line: u64, why: &str) -> ListError {
     let what = format!("line {line} of the list cannot be used");
     ListError::new(what).why([why])
 }
 
 /// Parses a role in English or Spanish.
-fn role(text: &str) -> Option<Role> {
+fn parse_role(text: &str) -> Option<Role> {
     match text.trim().to_lowercase().as_str() {
         "operator" | "operators" | "operador" | "operadora" => Some(Role::Operator),
         "reviewer" | "reviewers" | "revisor" | "revisora" => Some(Role::Reviewer),

@@ -12,11 +12,11 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
 use crate::repeats::Attempt;
-use crate::table::{GuessedColumns, choices, known_columns, read_list, unusable};
+use crate::table::{GuessedColumns, choices, known_columns, read_list, unusable_lines_error};
 use crate::{Warn, names};
 
 /// How many precincts or lines a message names.
-const NAMED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 /// A list of precincts whose columns are guessed.
 #[derive(Debug)]
@@ -45,11 +45,11 @@ impl<'a> PrecinctFile<'a> {
         let contests = contests.map(|it| Ok((it, it.marks(&table, &mut columns, chosen)?)));
         let contests = contests.transpose()?;
         if contests.is_none()
-            && let Some(place) = columns.remove(ColumnKind::Contests).first()
+            && let Some(index) = columns.remove(ColumnKind::Contests).first()
         {
             warn(&format!(
                 "the column `{}` is not used, so every precinct gets the same candidates; to use it, give --contests FILE",
-                Columns::label(&table, *place)
+                Columns::label(&table, *index)
             ));
         }
         if chosen.iter().all(|it| it.kind() != ColumnKind::Voters) {
@@ -71,7 +71,7 @@ impl<'a> PrecinctFile<'a> {
     pub fn guess(&self) -> GuessedColumns {
         let mut kinds = self.night.columns().to_vec();
         kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
-        GuessedColumns::of(&self.table, &self.columns, &kinds)
+        GuessedColumns::new(&self.table, &self.columns, &kinds)
     }
 
     /// Makes the roster and gives the precincts their sheets. Precincts of an `earlier` roster keep their ids.
@@ -82,14 +82,14 @@ impl<'a> PrecinctFile<'a> {
     ) -> Result<(Reading, Roster, Assigned)> {
         let (file, columns, night) = (self.file, &self.columns, self.night);
         let mut reading = import::read_precincts(&self.table, columns, night, join, names::fault)
-            .map_err(|problems| wrong_lines(file, &problems))?;
+            .map_err(|problems| lines_error(file, &problems))?;
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
             None => Assigned::default(),
         };
         let precincts = &reading.list.precincts;
         let roster = import::roster(precincts, night, earlier)
-            .map_err(|problems| self.no_roster(join, precincts, &problems))?;
+            .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::roster(&roster.to_string()).map_err(|error| {
             ListError::new("cannot make a roster from this list").why(causes(&error))
@@ -98,17 +98,17 @@ impl<'a> PrecinctFile<'a> {
     }
 
     /// The error for precincts that give no roster, with the options that help if names repeat.
-    fn no_roster(
+    fn roster_error(
         &self,
         join: Option<JoinRows>,
         precincts: &[Precinct],
         problems: &[Problem],
     ) -> ListError {
         let (table, columns) = (&self.table, &self.columns);
-        let failure = if problems.len() > NAMED && columns.repeats_too_often(table) {
-            wrong_key(table, columns, problems)
+        let failure = if problems.len() > MAX_LISTED && columns.repeats_too_often(table) {
+            repeated_key_error(table, columns, problems)
         } else {
-            wrong_lines(self.file, problems)
+            lines_error(self.file, problems)
         };
         let attempt = Attempt {
             table,
@@ -130,17 +130,17 @@ impl<'a> PrecinctFile<'a> {
 }
 
 fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
-    let wrong = |what: &str, now: &str| {
+    let column_error = |what: &str, remedy: &str| {
         ListError::new(what)
             .why([known_columns(table)])
             .now(format!(
-                "{now}; `tally election import --help` lists every WHAT"
+                "{remedy}; `tally election import --help` lists every WHAT"
             ))
     };
     let columns = Columns::guess(table, night, choices)
-        .map_err(|what| wrong(&what, "correct --column WHAT=HEADER or leave it out"))?;
+        .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
     match columns.missing(night) {
-        Some(what) => Err(wrong(
+        Some(what) => Err(column_error(
             what,
             "add the column to the list, or name it with --column WHAT=HEADER",
         )),
@@ -169,12 +169,12 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
             .filter(|unit| other.unit(&unit.id).is_none())
     };
     let named: Vec<String> = missing()
-        .take(NAMED)
+        .take(MAX_LISTED)
         .map(|unit| format!("{} (`{}`)", unit.name, unit.id))
         .collect();
     match missing().count() {
         0 => {}
-        1..=NAMED => warn(&format!("{what}: {}", named.join(", "))),
+        1..=MAX_LISTED => warn(&format!("{what}: {}", named.join(", "))),
         all => warn(&format!(
             "{what}: {all} precincts, such as {}",
             named.join(", ")
@@ -182,13 +182,13 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
     }
 }
 
-fn wrong_lines(file: &Path, problems: &[Problem]) -> ListError {
-    unusable(file, problems, "nothing was written").now(
+fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
+    unusable_lines_error(file, problems, "nothing was written").now(
         "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
     )
 }
 
-fn wrong_key(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
+fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
     let (key, repeats) = (columns.key(), columns.repeats(table));
     ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why(problems.first())

@@ -25,37 +25,37 @@ impl Attempt<'_> {
             return None;
         }
         let separations = import::separations(self.table, columns, precincts);
-        let separating = separations
+        let separation_advice = separations
             .iter()
-            .find_map(|it| Some((self.separating(it)?, it.is_certain)));
-        let (first, joining) = match separating {
+            .find_map(|it| Some((self.separation_advice(it)?, it.is_certain)));
+        let (first, join_advice) = match separation_advice {
             Some((line, true)) => return Some(line),
-            Some((line, false)) => (line, self.joining()),
+            Some((line, false)) => (line, self.join_advice()),
             None => (
                 ADD_IDS.to_owned(),
-                Some(self.joining()).filter(|lines| !lines.is_empty())?,
+                Some(self.join_advice()).filter(|lines| !lines.is_empty())?,
             ),
         };
         let alone = Vec::from_iter(self.without_area(columns));
-        Some([vec![first], joining, alone].concat().join("\n"))
+        Some([vec![first], join_advice, alone].concat().join("\n"))
     }
 
     /// The guess may have put an area in front of the name that is only the town of a polling place.
     fn without_area(&self, columns: &Columns) -> Option<String> {
         let kind = columns.key();
-        let [_, .., own] = columns.places(kind) else {
+        let [_, .., key_index] = columns.places(kind) else {
             return None;
         };
-        let header = Columns::label(self.table, *own);
+        let header = Columns::label(self.table, *key_index);
         let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
-        let contents = self.contents(&self.roster(Some(&choice), Some(JoinRows::Once))?);
+        let describe = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
         Some(format!(
-            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {contents}",
+            "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {describe}",
             shell::word(&header)
         ))
     }
 
-    fn separating(&self, separation: &Separation) -> Option<String> {
+    fn separation_advice(&self, separation: &Separation) -> Option<String> {
         let Separation { kind, header, .. } = separation;
         let choice = Choice::parse(&format!("{kind}={header}")).ok()?;
         // The precincts that are now apart may still have several lines each.
@@ -63,45 +63,45 @@ impl Attempt<'_> {
             .into_iter()
             .find_map(|join| Some((self.roster(Some(&choice), join)?, join)))?;
         let join = join.filter(|_| join != self.join);
-        let join = join.map_or_else(String::new, |how| format!(" --join-rows {how}"));
+        let join = join.map_or_else(String::new, |mode| format!(" --join-rows {mode}"));
         Some(format!(
             "if these lines are different precincts, add --column {kind}={}{join}; that gives {}, such as `{}`",
             shell::word(header),
-            self.contents(&roster),
+            self.describe(&roster),
             roster.units().next()?.name
         ))
     }
 
     /// The ways to join lines. The second is left out if it gives the same roster.
-    fn joining(&self) -> Vec<String> {
+    fn join_advice(&self) -> Vec<String> {
         if self.join.is_some() {
             return Vec::new();
         }
         let once = self.roster(None, Some(JoinRows::Once));
         let add = self.roster(None, Some(JoinRows::Add));
         let add = add.filter(|add| once.as_ref() != Some(add));
-        let ways = [
+        let options = [
             (once, "repeat one precinct", JoinRows::Once),
             (add, "are parts of one precinct", JoinRows::Add),
         ];
-        let lines = ways.into_iter().filter_map(|(roster, case, how)| {
-            let contents = self.contents(&roster?);
+        let lines = options.into_iter().filter_map(|(roster, case, mode)| {
+            let describe = self.describe(&roster?);
             Some(format!(
-                "if lines with the same name {case}, add --join-rows {how}; that gives {contents}"
+                "if lines with the same name {case}, add --join-rows {mode}; that gives {describe}"
             ))
         });
         lines.collect()
     }
 
-    fn roster(&self, further: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
-        let choices: Vec<Choice> = self.choices.iter().chain(further).cloned().collect();
+    fn roster(&self, extra: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
+        let choices: Vec<Choice> = self.choices.iter().chain(extra).cloned().collect();
         let columns = Columns::guess(self.table, self.night, &choices).ok()?;
         let reading = import::read_precincts(self.table, &columns, self.night, join, names::fault);
         import::roster(&reading.ok()?.list.precincts, self.night, None).ok()
     }
 
     /// `6 precincts with 1200 voters`.
-    fn contents(&self, roster: &Roster) -> String {
+    fn describe(&self, roster: &Roster) -> String {
         let precincts = counted(roster.unit_count(), "precinct");
         let noun = if self.night.awards() {
             "delegate"

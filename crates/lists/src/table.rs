@@ -66,8 +66,8 @@ pub(crate) fn choices(table: &Table, sheet: Option<&str>, chosen: &[Choice]) -> 
 
 /// Says which columns `--column` can name. It shows no values, because they may be private.
 pub(crate) fn known_columns(table: &Table) -> String {
-    let names: Vec<String> = filled(table)
-        .map(|place| Columns::label(table, place))
+    let names: Vec<String> = filled_columns(table)
+        .map(|index| Columns::label(table, index))
         .collect();
     let names = names.join(", ");
     if table.has_header() {
@@ -79,11 +79,11 @@ pub(crate) fn known_columns(table: &Table) -> String {
     )
 }
 
-/// The places of the columns with a name or a value.
-fn filled(table: &Table) -> impl Iterator<Item = usize> {
-    let has_value = |place| table.rows().any(|row| !row.cell(place).is_empty());
+/// The indexes of the columns with a name or a value.
+fn filled_columns(table: &Table) -> impl Iterator<Item = usize> {
+    let has_value = |index| table.rows().any(|row| !row.cell(index).is_empty());
     let columns = table.header().iter().enumerate();
-    columns.filter_map(move |(place, name)| (!name.is_empty() || has_value(place)).then_some(place))
+    columns.filter_map(move |(index, name)| (!name.is_empty() || has_value(index)).then_some(index))
 }
 
 /// The guessed meaning of each column.
@@ -96,11 +96,11 @@ pub struct GuessedColumns {
 }
 
 impl GuessedColumns {
-    pub(crate) fn of(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
+    pub(crate) fn new(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
         let first = table.rows().next();
         let found = kinds.iter().map(|kind| {
-            let places = columns.places(*kind).iter();
-            let names: Vec<String> = places.map(|place| Columns::label(table, *place)).collect();
+            let indexes = columns.places(*kind).iter();
+            let names: Vec<String> = indexes.map(|index| Columns::label(table, *index)).collect();
             let cell = match first {
                 _ if names.is_empty() => return [kind.to_string(), "-".to_owned(), String::new()],
                 Some(_) if kind.is_private() => "(private)".to_owned(),
@@ -109,38 +109,46 @@ impl GuessedColumns {
             };
             [kind.to_string(), names.join("+"), cell]
         });
-        let unused = filled(table).filter(|place| !columns.uses(*place));
+        let unused = filled_columns(table).filter(|index| !columns.uses(*index));
         Self {
             found: found.collect(),
-            unused: unused.map(|place| Columns::label(table, place)).collect(),
+            unused: unused.map(|index| Columns::label(table, index)).collect(),
         }
     }
 }
 
 /// How many problems of a list are named.
-const NAMED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 /// How many letters of a line's text are shown.
-const QUOTED: usize = 40;
+const MAX_QUOTED_CHARS: usize = 40;
 
 /// Names every line by its number, and the first ones also by their text.
 pub fn named_lines(lines: &[NamedLine]) -> String {
-    let named = lines.iter().take(NAMED).map(|NamedLine { line, text }| {
-        let start: String = text.chars().take(QUOTED).collect();
-        let more = if start == *text { "" } else { "…" };
-        format!("line {line} ({start}{more})")
-    });
-    let others = lines.iter().skip(NAMED).map(|it| it.line.to_string());
+    let named = lines
+        .iter()
+        .take(MAX_LISTED)
+        .map(|NamedLine { line, text }| {
+            let start: String = text.chars().take(MAX_QUOTED_CHARS).collect();
+            let more = if start == *text { "" } else { "…" };
+            format!("line {line} ({start}{more})")
+        });
+    let others = lines.iter().skip(MAX_LISTED).map(|it| it.line.to_string());
     named.chain(others).collect::<Vec<_>>().join(", ")
 }
 
 /// The error for a list with lines that cannot be used; `consequence` says what was not done.
-pub(crate) fn unusable(list: &Path, problems: &[Problem], consequence: &str) -> ListError {
+pub(crate) fn unusable_lines_error(
+    list: &Path,
+    problems: &[Problem],
+    consequence: &str,
+) -> ListError {
     let (count, list) = (problems.len(), list.display());
     let lines = counted(count, "line");
     let what = format!("`{list}` has {lines} that cannot be used; {consequence}");
-    let more = (count > NAMED).then(|| format!("and {} more", count.saturating_sub(NAMED)));
+    let more =
+        (count > MAX_LISTED).then(|| format!("and {} more", count.saturating_sub(MAX_LISTED)));
     ListError::new(what)
-        .why(problems.iter().take(NAMED))
+        .why(problems.iter().take(MAX_LISTED))
         .why(more)
 }

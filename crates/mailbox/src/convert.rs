@@ -19,24 +19,24 @@ use super::photo::Unfit;
 const NO_PROGRAM: i32 = 127;
 
 /// The file with a program's error messages.
-const ERRORS: &str = "errors";
+const ERROR_FILE: &str = "errors";
 
 /// The most characters of such a message that an item shows.
-const LONGEST_COMPLAINT: usize = 120;
+const MAX_ERROR_CHARS: usize = 120;
 
 /// The first libheif that reads the HDR photographs of iOS 18.
-const LIBHEIF: (u32, u32) = (1, 18);
+const MIN_LIBHEIF: (u32, u32) = (1, 18);
 
 /// A kind of file that another program has to read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Foreign {
+pub(super) enum ExternalFormat {
     Heif,
     Pdf,
 }
 
-impl Foreign {
+impl ExternalFormat {
     /// The kind of a file, according to its first bytes; `None` if no other program is needed or known.
-    pub(super) fn of(bytes: &[u8]) -> Option<Self> {
+    pub(super) fn detect(bytes: &[u8]) -> Option<Self> {
         const BRANDS: [&[u8; 4]; 8] = [
             b"heic", b"heix", b"heim", b"heis", b"hevc", b"mif1", b"msf1", b"avif",
         ];
@@ -66,25 +66,25 @@ impl Foreign {
         }
     }
 
-    /// Converts a file to JPEG pictures, at most this many. Gives up after `most`. The error completes a sentence that
+    /// Converts a file to JPEG pictures, at most this many. Gives up after `time_limit`. The error completes a sentence that
     /// begins with the file's name.
     pub(super) fn pictures(
         self,
         bytes: &[u8],
         pictures: usize,
-        most: Duration,
+        time_limit: Duration,
     ) -> Result<Vec<Vec<u8>>, String> {
-        let unread = Unfit::Unread(self.name());
-        let folder = private_folder().map_err(|_| unread.to_string())?;
-        let converted = self.convert(folder.path(), bytes, pictures, most);
-        match converted.map_err(|_| unread.to_string())? {
+        let unreadable = Unfit::Unread(self.name());
+        let folder = private_folder().map_err(|_| unreadable.to_string())?;
+        let converted = self.convert(folder.path(), bytes, pictures, time_limit);
+        match converted.map_err(|_| unreadable.to_string())? {
             Some(files) if !files.is_empty() => Ok(files),
             Some(_) => {
                 let is_old = self == Self::Heif && heic_problem().is_some();
                 let hint = is_old.then(|| "newer iPhones need libheif 1.18".to_owned());
-                let causes = complaint(folder.path()).into_iter().chain(hint);
-                Err(causes.fold(unread.to_string(), |said, cause| {
-                    format!("{said} ({cause})")
+                let causes = last_error(folder.path()).into_iter().chain(hint);
+                Err(causes.fold(unreadable.to_string(), |message, cause| {
+                    format!("{message} ({cause})")
                 }))
             }
             None => Err(Unfit::NeedsProgram(self.name(), self.package()).to_string()),
@@ -97,7 +97,7 @@ impl Foreign {
         folder: &Path,
         bytes: &[u8],
         pictures: usize,
-        most: Duration,
+        time_limit: Duration,
     ) -> io::Result<Option<Vec<Vec<u8>>>> {
         let (input, output) = (folder.join("in"), folder.join("out"));
         fs::write(&input, bytes)?;
@@ -111,13 +111,13 @@ impl Foreign {
         ];
         let pdf = ["-jpeg", "-scale-to", "2600", "-l", &most_pages].map(OsStr::new);
         let pdf = [&pdf[..], &[input.as_ref(), output.as_ref()]].concat();
-        let run = |program, words| run(program, words, most, &folder.join(ERRORS));
-        let is_there = match self {
+        let run = |program, args| run(program, args, time_limit, &folder.join(ERROR_FILE));
+        let is_installed = match self {
             // Newer releases of libheif call it `heif-dec`.
             Self::Heif => run("heif-dec", &heif[..])? || run("heif-convert", &heif[..])?,
             Self::Pdf => run("pdftoppm", &pdf[..])?,
         };
-        if !is_there {
+        if !is_installed {
             return Ok(None);
         }
         let files = files_ending(folder, "jpg")?;
@@ -128,28 +128,28 @@ impl Foreign {
 
 /// Runs a program for at most this time. Returns false if it is not installed. The files that it has
 /// written show whether it succeeded.
-fn run(program: &str, words: &[&OsStr], most: Duration, errors: &Path) -> io::Result<bool> {
-    let ended = Command::new("timeout")
+fn run(program: &str, args: &[&OsStr], time_limit: Duration, errors: &Path) -> io::Result<bool> {
+    let status = Command::new("timeout")
         .args([
             "--kill-after=1",
-            &most.as_secs().max(1).to_string(),
+            &time_limit.as_secs().max(1).to_string(),
             program,
         ])
-        .args(words)
+        .args(args)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .stderr(fs::File::create(errors)?)
         .status()?;
-    Ok(ended.code() != Some(NO_PROGRAM))
+    Ok(status.code() != Some(NO_PROGRAM))
 }
 
 /// The last error message of a program that worked in this folder.
-fn complaint(folder: &Path) -> Option<String> {
-    let errors = fs::read(folder.join(ERRORS)).ok()?;
+fn last_error(folder: &Path) -> Option<String> {
+    let errors = fs::read(folder.join(ERROR_FILE)).ok()?;
     let errors = String::from_utf8_lossy(&errors);
     let last = errors.lines().rfind(|line| !line.trim().is_empty())?;
-    let shown = last.trim().chars().filter(|it| !it.is_control());
-    Some(shown.take(LONGEST_COMPLAINT).collect())
+    let printable = last.trim().chars().filter(|it| !it.is_control());
+    Some(printable.take(MAX_ERROR_CHARS).collect())
 }
 
 /// Why photographs of iPhones may not be shown on this machine; `None` if the installed libheif reads them.
@@ -170,7 +170,7 @@ pub fn heic_problem() -> Option<String> {
         });
     let remedy = "install `libheif-examples` 1.18 or newer, from bookworm-backports or Debian 13";
     match version {
-        Some(version) if version >= LIBHEIF => None,
+        Some(version) if version >= MIN_LIBHEIF => None,
         Some((major, minor)) => Some(format!(
             "libheif {major}.{minor} cannot read the photographs of iPhone 15 and later; {remedy}"
         )),

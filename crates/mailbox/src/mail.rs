@@ -14,16 +14,16 @@ use super::line::line;
 use super::pictures::Pictures;
 
 /// The most remarks on one item.
-const MOST_REMARKS: usize = 12;
+const MAX_REMARKS: usize = 12;
 
 /// The most bytes that are searched for a precinct. People write less than this with a photograph.
-const MOST_TEXT: usize = 20_000;
+const MAX_SEARCHED_BYTES: usize = 20_000;
 
 /// The most bytes of the text that people are shown.
-const MOST_SHOWN: usize = 2_000;
+const MAX_DISPLAYED_BYTES: usize = 2_000;
 
 /// How deep messages within messages are read. A message that was forwarded twice has two levels.
-const MOST_NESTED: usize = 5;
+const MAX_DEPTH: usize = 5;
 
 /// A message in the form that headquarters accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -52,13 +52,13 @@ pub fn unreadable(raw: &[u8]) -> Taken {
 
 /// Takes a message apart. Every message becomes an item, and its remarks name what cannot be shown.
 pub fn take_apart(raw: &[u8], roster: &Roster) -> Taken {
-    let (mut taken, words) = opened(raw);
-    taken.mail.unit = guess(&words, roster);
+    let (mut taken, search_text) = parse_message(raw);
+    taken.mail.unit = guess_unit(&search_text, roster);
     taken
 }
 
 /// A message without its precinct, and the words from which the precinct is guessed.
-pub(super) fn opened(raw: &[u8]) -> (Taken, String) {
+pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
     let mut taken = unreadable(raw);
     let Some(message) = MessageParser::default().parse(raw) else {
         return (taken, String::new());
@@ -76,59 +76,59 @@ pub(super) fn opened(raw: &[u8]) -> (Taken, String) {
     taken.mail.sender = line(&sender.unwrap_or_default());
     taken.mail.subject = line(message.subject().unwrap_or_default());
     let text = message.body_text(0).unwrap_or_default();
-    let (text, _) = text.split_at(text.floor_char_boundary(MOST_SHOWN));
+    let (text, _) = text.split_at(text.floor_char_boundary(MAX_DISPLAYED_BYTES));
     text.trim().clone_into(&mut taken.mail.text);
-    let mut words = vec![taken.mail.subject.clone()];
-    taken.look_through(message, &mut words);
+    let mut search_text = vec![taken.mail.subject.clone()];
+    taken.collect_contents(message, &mut search_text);
     if taken.images.is_empty() {
         let sentence = "there is no photograph in this message";
         taken.mail.remarks.insert(0, sentence.to_owned());
     }
-    (taken, words.join("\n"))
+    (taken, search_text.join("\n"))
 }
 
 impl Taken {
     /// Collects the contents of a message, and then those of the messages that were forwarded with it.
-    fn look_through(&mut self, message: Message<'_>, words: &mut Vec<String>) {
-        let (mut pictures, mut text) = (Pictures::new(), MOST_TEXT);
+    fn collect_contents(&mut self, message: Message<'_>, search_text: &mut Vec<String>) {
+        let (mut pictures, mut text_budget) = (Pictures::new(), MAX_SEARCHED_BYTES);
         // A queue and no recursion, also for dropping: a hundred thousand messages can be nested in one.
         let mut messages = VecDeque::from([(message, 0_usize)]);
         while let Some((message, depth)) = messages.pop_front() {
-            if depth == MOST_NESTED {
-                self.say("messages within messages are not shown from the fifth on; open it in the mailbox".to_owned());
+            if depth == MAX_DEPTH {
+                self.add_remark("messages within messages are not shown from the fifth on; open it in the mailbox".to_owned());
             }
             for part in message.parts {
                 if let PartType::Message(forwarded) = part.body {
                     messages.push_back((forwarded, depth.saturating_add(1)));
-                } else if depth < MOST_NESTED {
-                    take(&part, &mut pictures, &mut text, words);
+                } else if depth < MAX_DEPTH {
+                    collect_part(&part, &mut pictures, &mut text_budget, search_text);
                 }
             }
         }
-        let (images, remarks) = pictures.shown();
+        let (images, remarks) = pictures.select();
         (self.mail.images, self.images) = images.into_iter().unzip();
         for sentence in remarks {
-            self.say(sentence);
+            self.add_remark(sentence);
         }
     }
 
-    fn say(&mut self, sentence: String) {
-        if self.mail.remarks.len() < MOST_REMARKS {
+    fn add_remark(&mut self, sentence: String) {
+        if self.mail.remarks.len() < MAX_REMARKS {
             self.mail.remarks.push(sentence);
         }
     }
 }
 
 /// Collects the pictures of a message's part, and its words until the limit is reached.
-fn take(
+fn collect_part(
     part: &MessagePart<'_>,
     pictures: &mut Pictures,
-    left: &mut usize,
-    words: &mut Vec<String>,
+    remaining: &mut usize,
+    search_text: &mut Vec<String>,
 ) {
     let name = line(part.attachment_name().unwrap_or("an attachment"));
     let text = match &part.body {
-        PartType::Text(_) | PartType::Html(_) if *left == 0 => return,
+        PartType::Text(_) | PartType::Html(_) if *remaining == 0 => return,
         PartType::Text(text) => text.to_string(),
         PartType::Html(page) => html_to_text(page),
         PartType::Binary(bytes) | PartType::InlineBinary(bytes) => {
@@ -137,17 +137,17 @@ fn take(
         }
         PartType::Message(_) | PartType::Multipart(_) => return,
     };
-    *left = left.saturating_sub(text.len());
-    words.push(text);
+    *remaining = remaining.saturating_sub(text.len());
+    search_text.push(text);
 }
 
 /// The one unit that the text names by its id or its name; `None` if there are several.
-pub(super) fn guess(text: &str, roster: &Roster) -> Option<String> {
-    let (text, _) = text.split_at(text.floor_char_boundary(MOST_TEXT));
-    let text = in_capitals(text);
+pub(super) fn guess_unit(text: &str, roster: &Roster) -> Option<String> {
+    let (text, _) = text.split_at(text.floor_char_boundary(MAX_SEARCHED_BYTES));
+    let text = uppercase_words(text);
     let names = roster.units().flat_map(|unit| {
         let names = [unit.id.as_str(), &unit.name];
-        names.map(|name| (in_capitals(name), &unit.id))
+        names.map(|name| (uppercase_words(name), &unit.id))
     });
     let named: Vec<_> = names
         .filter(|(name, _)| name.len() > 2 && text.contains(name))
@@ -159,12 +159,12 @@ pub(super) fn guess(text: &str, roster: &Roster) -> Option<String> {
     };
     let mut units = named.iter().filter(|(name, _)| !is_part(name));
     let (_, first) = units.next()?;
-    let is_one = units.all(|(_, unit)| unit == first);
-    is_one.then(|| first.to_string())
+    let is_unique = units.all(|(_, unit)| unit == first);
+    is_unique.then(|| first.to_string())
 }
 
 /// The words of a text in capitals, with a space before and after each.
-fn in_capitals(text: &str) -> String {
+fn uppercase_words(text: &str) -> String {
     let words = text.split(|character: char| !character.is_alphanumeric());
     let words = words.filter(|word| !word.is_empty()).map(str::to_uppercase);
     words.fold(" ".to_owned(), |all, word| all + &word + " ")
@@ -241,14 +241,14 @@ mod tests {
             format!("Results of {}, our caucus", name.to_uppercase()),
             format!("{name}\nprecinct {id}"),
         ] {
-            assert_eq!(guess(&text, &roster), Some(id.clone()), "{text}");
+            assert_eq!(guess_unit(&text, &roster), Some(id.clone()), "{text}");
         }
         for text in [
             "our sheet".to_owned(),
             format!("{name}9"),
             format!("{name} and {}", other.name),
         ] {
-            assert_eq!(guess(&text, &roster), None, "{text}");
+            assert_eq!(guess_unit(&text, &roster), None, "{text}");
         }
     }
 

@@ -17,10 +17,10 @@ const LONGER_SIDE: u32 = 2_600;
 const QUALITY: u8 = 82;
 
 /// No phone's camera has more pixels.
-const MOST_PIXELS: u64 = 220_000_000;
+const MAX_PIXELS: u64 = 220_000_000;
 
 /// The most bytes that unpacking may use at a time: those pixels in three colours.
-const MOST_BYTES: u64 = 3 * MOST_PIXELS;
+const MAX_BYTES: u64 = 3 * MAX_PIXELS;
 
 /// A picture with a shorter side than this is not a sheet, but for example a logo in a signature.
 pub(super) const SMALLEST_SIDE: u32 = 300;
@@ -54,7 +54,7 @@ pub enum Unfit {
 const HEIC: &str = "an HEIC picture of an iPhone, which few programs can read";
 
 /// The first bytes of files that people send instead of photographs.
-const OTHERS: [(usize, &[u8], &str); 8] = [
+const OTHER_FILE_SIGNATURES: [(usize, &[u8], &str); 8] = [
     (0, b"%PDF", "a PDF"),
     (4, b"ftyphei", HEIC),
     (4, b"ftypmif1", HEIC),
@@ -129,7 +129,7 @@ pub fn look_alike(one: &[u8], other: &[u8]) -> bool {
 fn convert(
     bytes: &[u8],
     smallest: u32,
-    first: fn(DynamicImage) -> DynamicImage,
+    preprocess: fn(DynamicImage) -> DynamicImage,
 ) -> Result<Vec<u8>, Unfit> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
     let mut reader = reader.map_err(|_| Unfit::Broken)?;
@@ -137,11 +137,11 @@ fn convert(
         return Err(other_file_kind(bytes));
     }
     let mut limits = Limits::default();
-    limits.max_alloc = Some(MOST_BYTES);
+    limits.max_alloc = Some(MAX_BYTES);
     reader.limits(limits);
-    let mut decoder = reader.into_decoder().map_err(|error| unfit(&error))?;
+    let mut decoder = reader.into_decoder().map_err(|error| to_unfit(&error))?;
     let (width, height) = decoder.dimensions();
-    if u64::from(width).saturating_mul(u64::from(height)) > MOST_PIXELS {
+    if u64::from(width).saturating_mul(u64::from(height)) > MAX_PIXELS {
         return Err(Unfit::TooLarge);
     }
     if width.min(height) < smallest {
@@ -150,7 +150,8 @@ fn convert(
     // If the orientation cannot be read, the picture is not turned; the person who reads the sheet can
     // turn it.
     let orientation = decoder.orientation();
-    let mut image = first(DynamicImage::from_decoder(decoder).map_err(|error| unfit(&error))?);
+    let mut image =
+        preprocess(DynamicImage::from_decoder(decoder).map_err(|error| to_unfit(&error))?);
     if width.max(height) > LONGER_SIDE {
         image = image.resize(LONGER_SIDE, LONGER_SIDE, FilterType::Triangle);
     }
@@ -160,22 +161,24 @@ fn convert(
     let mut jpeg = Vec::new();
     let encoder = JpegEncoder::new_with_quality(&mut jpeg, QUALITY);
     let written = image.to_rgb8().write_with_encoder(encoder);
-    written.map_err(|error| unfit(&error))?;
+    written.map_err(|error| to_unfit(&error))?;
     Ok(jpeg)
 }
 
 /// The kind of a file that is not a photograph.
 pub(super) fn other_file_kind(bytes: &[u8]) -> Unfit {
-    let begins = |(at, with, _): &&(usize, &[u8], &str)| {
-        bytes.get(*at..).is_some_and(|rest| rest.starts_with(with))
+    let matches = |(offset, signature, _): &&(usize, &[u8], &str)| {
+        bytes
+            .get(*offset..)
+            .is_some_and(|rest| rest.starts_with(signature))
     };
-    OTHERS
+    OTHER_FILE_SIGNATURES
         .iter()
-        .find(begins)
+        .find(matches)
         .map_or(Unfit::Unknown, |(_, _, what)| Unfit::Is(what))
 }
 
-fn unfit(error: &ImageError) -> Unfit {
+fn to_unfit(error: &ImageError) -> Unfit {
     match error {
         ImageError::Limits(_) => Unfit::TooLarge,
         ImageError::Unsupported(_) => Unfit::Unknown,

@@ -10,42 +10,42 @@ use std::time::{Duration, Instant};
 
 use headquarters::MailedImage;
 
-use super::convert::Foreign;
+use super::convert::ExternalFormat;
 use super::line::line;
 use super::photo::{MEDIA_TYPE, SMALLEST_SIDE, Unfit, other_file_kind, size, with_smallest_side};
 use super::tnef;
 
 /// The most photographs that one item shows; for more, people open the message.
-pub(super) const MOST_IMAGES: usize = 12;
+pub(super) const MAX_IMAGES: usize = 12;
 
 /// The most pixels that are unpacked for one message: fifty photographs of a usual phone.
-const MOST_PIXELS: u64 = 600_000_000;
+const MAX_PIXELS: u64 = 600_000_000;
 
 /// How long other programs may work on one message, which may take two minutes in all.
-const MOST_CONVERTING: Duration = Duration::from_mins(1);
+const CONVERT_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A picture whose longer side is shorter than this is an icon, or a hidden picture that counts how often
 /// a message is opened.
-const ICON: u32 = 100;
+const MAX_ICON_SIDE: u32 = 100;
 
 /// The pictures of a message, before it is decided which are shown.
 #[derive(Debug)]
 pub(super) struct Pictures {
-    found: Vec<FoundPictures>,
+    found: Vec<Picture>,
     /// One sentence for each file that is not shown, with the reason.
     remarks: Vec<String>,
-    begun: Instant,
+    started: Instant,
 }
 
 #[derive(Debug)]
-struct FoundPictures {
+struct Picture {
     name: String,
     bytes: Vec<u8>,
     width: u32,
     height: u32,
 }
 
-impl FoundPictures {
+impl Picture {
     fn pixels(&self) -> u64 {
         u64::from(self.width).saturating_mul(u64::from(self.height))
     }
@@ -60,7 +60,7 @@ impl Pictures {
         Self {
             found: Vec::new(),
             remarks: Vec::new(),
-            begun: Instant::now(),
+            started: Instant::now(),
         }
     }
 
@@ -80,16 +80,16 @@ impl Pictures {
     }
 
     fn add_file(&mut self, name: &str, bytes: &[u8]) {
-        let Some(foreign) = Foreign::of(bytes) else {
+        let Some(format) = ExternalFormat::detect(bytes) else {
             return match size(bytes) {
                 Some(size) => self.add_picture(name, bytes.to_vec(), size),
                 None => self.cannot_show(name, &other_file_kind(bytes)),
             };
         };
-        let left = MOST_CONVERTING.saturating_sub(self.begun.elapsed());
+        let time_left = CONVERT_TIMEOUT.saturating_sub(self.started.elapsed());
         // One more than is shown, so that people learn that there are more.
-        let pictures = MOST_IMAGES.saturating_add(1);
-        match foreign.pictures(bytes, pictures, left) {
+        let pictures = MAX_IMAGES.saturating_add(1);
+        match format.pictures(bytes, pictures, time_left) {
             Err(unfit) => self.cannot_show(name, &unfit),
             Ok(pictures) => {
                 for picture in pictures {
@@ -101,9 +101,9 @@ impl Pictures {
     }
 
     fn add_picture(&mut self, name: &str, bytes: Vec<u8>, (width, height): (u32, u32)) {
-        let is_known = self.found.iter().any(|found| found.bytes == bytes);
-        if width.max(height) >= ICON && !is_known {
-            self.found.push(FoundPictures {
+        let is_known = self.found.iter().any(|picture| picture.bytes == bytes);
+        if width.max(height) >= MAX_ICON_SIDE && !is_known {
+            self.found.push(Picture {
                 name: name.to_owned(),
                 bytes,
                 width,
@@ -120,11 +120,10 @@ impl Pictures {
 
     /// The pictures that are shown, as JPEG files, and the remarks on the others. Small pictures are
     /// shown only if there are no others, because then they are what the sender meant.
-    pub(super) fn shown(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
-        let (small, large): (Vec<FoundPictures>, Vec<FoundPictures>) =
-            std::mem::take(&mut self.found)
-                .into_iter()
-                .partition(FoundPictures::is_small);
+    pub(super) fn select(mut self) -> (Vec<(MailedImage, Vec<u8>)>, Vec<String>) {
+        let (small, large): (Vec<Picture>, Vec<Picture>) = std::mem::take(&mut self.found)
+            .into_iter()
+            .partition(Picture::is_small);
         let (candidates, left_out) = if large.is_empty() {
             (small, Vec::new())
         } else {
@@ -133,31 +132,31 @@ impl Pictures {
         self.leave_out(&left_out, "they are small");
         // The largest are shown; of equal ones, the first.
         let mut largest: Vec<_> = candidates.into_iter().enumerate().collect();
-        largest.sort_by_key(|(_, found)| Reverse(found.pixels()));
-        let left_out = largest.split_off(MOST_IMAGES.min(largest.len()));
+        largest.sort_by_key(|(_, picture)| Reverse(picture.pixels()));
+        let left_out = largest.split_off(MAX_IMAGES.min(largest.len()));
         let in_order = |part| BTreeMap::from_iter(part).into_values().collect::<Vec<_>>();
-        let why = format!("there are more than {MOST_IMAGES} photographs");
+        let why = format!("there are more than {MAX_IMAGES} photographs");
         self.leave_out(&in_order(left_out), &why);
         let (mut images, mut pixels) = (Vec::new(), 0_u64);
-        for found in in_order(largest) {
-            pixels = pixels.saturating_add(found.pixels());
-            let unpacked = if pixels > MOST_PIXELS {
+        for picture in in_order(largest) {
+            pixels = pixels.saturating_add(picture.pixels());
+            let unpacked = if pixels > MAX_PIXELS {
                 Err(Unfit::TooLarge)
             } else {
-                with_smallest_side(&found.bytes, 1)
+                with_smallest_side(&picture.bytes, 1)
             };
             match unpacked {
                 Ok(image) => images.push((MailedImage::of(MEDIA_TYPE, &image), image)),
-                Err(unfit) => self.cannot_show(&found.name, &unfit),
+                Err(unfit) => self.cannot_show(&picture.name, &unfit),
             }
         }
         (images, self.remarks)
     }
 
-    fn leave_out(&mut self, pictures: &[FoundPictures], why: &str) {
+    fn leave_out(&mut self, pictures: &[Picture], why: &str) {
         if !pictures.is_empty() {
-            let names = pictures.iter().take(MOST_IMAGES);
-            let names: Vec<String> = names.map(|found| format!("“{}”", found.name)).collect();
+            let names = pictures.iter().take(MAX_IMAGES);
+            let names: Vec<String> = names.map(|picture| format!("“{}”", picture.name)).collect();
             let names = names.join(", ");
             self.remarks.push(format!(
                 "not shown because {why}: {names}; open the message if the sheet is missing"

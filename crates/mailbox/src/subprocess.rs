@@ -18,19 +18,19 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::mail::{Taken, guess, opened, unreadable};
+use super::mail::{Taken, guess_unit, parse_message, unreadable};
 
 /// This program. The path stays valid if a new version replaces the program's file.
 const THIS_PROGRAM: &str = "/proc/self/exe";
 
 /// The arguments that start the reader: a hidden command.
-const WORDS: [&str; 2] = ["headquarters", "read-message"];
+const READER_ARGS: [&str; 2] = ["headquarters", "read-message"];
 
 /// How long one message may take: a dozen large photographs take a few seconds.
-const MOST: Duration = Duration::from_mins(2);
+const READER_TIMEOUT: Duration = Duration::from_mins(2);
 
 /// The remark on a message that ended its reader.
-const ENDED: &str =
+const CRASH_REMARK: &str =
     "this message crashed or blocked the program that reads it; open it in the mailbox, with care";
 
 #[derive(Serialize, Deserialize)]
@@ -48,13 +48,13 @@ struct ReaderOutput {
 /// The reader cannot be started, or was told to end. The message can be tried again.
 pub async fn take_apart(raw: &[u8], roster: &Roster) -> io::Result<Taken> {
     let mut reader = Command::new(THIS_PROGRAM);
-    reader.args(WORDS);
-    taken_by(reader, MOST, raw, roster).await
+    reader.args(READER_ARGS);
+    run_reader(reader, READER_TIMEOUT, raw, roster).await
 }
 
-async fn taken_by(
+async fn run_reader(
     mut reader: Command,
-    most: Duration,
+    time_limit: Duration,
     raw: &[u8],
     roster: &Roster,
 ) -> io::Result<Taken> {
@@ -73,22 +73,22 @@ async fn taken_by(
         drop(input.take());
     };
     let reading = async { tokio::join!(feeding, reader.wait_with_output()).1 };
-    let taken = match timeout(most, reading).await {
+    let taken = match timeout(time_limit, reading).await {
         Ok(output) => {
             let output = output?;
-            if was_told_to_end(output.status) {
+            if was_terminated(output.status) {
                 return Err(io::Error::from(io::ErrorKind::Interrupted));
             }
-            read(&output.stdout).filter(|_| output.status.success())
+            parse_output(&output.stdout).filter(|_| output.status.success())
         }
         Err(_too_long) => None,
     };
     Ok(if let Some((mut taken, words)) = taken {
-        taken.mail.unit = guess(&words, roster);
+        taken.mail.unit = guess_unit(&words, roster);
         taken
     } else {
         let mut taken = unreadable(raw);
-        taken.mail.remarks = vec![ENDED.to_owned()];
+        taken.mail.remarks = vec![CRASH_REMARK.to_owned()];
         taken
     })
 }
@@ -99,7 +99,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
     let _ = std::fs::write("/proc/self/oom_score_adj", "1000");
     let mut raw = Vec::new();
     input.read_to_end(&mut raw)?;
-    let (Taken { mail, images }, words) = opened(&raw);
+    let (Taken { mail, images }, words) = parse_message(&raw);
     serde_json::to_writer(&mut output, &ReaderOutput { mail, words })?;
     output.write_all(b"\n")?;
     for image in images {
@@ -108,14 +108,14 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
     output.flush()
 }
 
-fn read(output: &[u8]) -> Option<(Taken, String)> {
+fn parse_output(output: &[u8]) -> Option<(Taken, String)> {
     let end = output.iter().position(|byte| *byte == b'\n')?;
     let (json, mut rest) = output.split_at_checked(end)?;
     let ReaderOutput { mail, words } = serde_json::from_slice(json).ok()?;
     rest = rest.strip_prefix(b"\n")?;
     let mut images = Vec::with_capacity(mail.images.len());
-    for named in &mail.images {
-        let (image, others) = rest.split_at_checked(usize::try_from(named.bytes).ok()?)?;
+    for entry in &mail.images {
+        let (image, others) = rest.split_at_checked(usize::try_from(entry.bytes).ok()?)?;
         images.push(image.to_vec());
         rest = others;
     }
@@ -124,7 +124,7 @@ fn read(output: &[u8]) -> Option<(Taken, String)> {
 
 /// Whether the reader was told to end. An operator who stops the service stops the reader too, which is
 /// not the message's fault.
-fn was_told_to_end(status: ExitStatus) -> bool {
+fn was_terminated(status: ExitStatus) -> bool {
     use std::os::unix::process::ExitStatusExt as _;
     const INTERRUPT: i32 = 2;
     const TERMINATE: i32 = 15;
@@ -141,10 +141,10 @@ mod tests {
     async fn read_by(script: &str) -> io::Result<Taken> {
         let mut shell = Command::new("sh");
         shell.args(["-c", script]);
-        let most = Duration::from_millis(500);
-        taken_by(
+        let time_limit = Duration::from_millis(500);
+        run_reader(
             shell,
-            most,
+            time_limit,
             b"Subject: hello\r\n\r\n",
             &Night::small(4).roster,
         )
@@ -162,7 +162,7 @@ mod tests {
             "true",
         ] {
             let taken = read_by(script).await.unwrap();
-            assert_eq!(taken.mail.remarks, [ENDED], "{script}");
+            assert_eq!(taken.mail.remarks, [CRASH_REMARK], "{script}");
             assert!(taken.images.is_empty());
         }
     }
@@ -180,7 +180,7 @@ mod tests {
         let raw = b"From: ana@example.org\r\nSubject: our sheet\r\n\r\nhello";
         let mut output = Vec::new();
         serve(&raw[..], &mut output).unwrap();
-        assert_eq!(read(&output), Some(opened(raw)));
-        assert_eq!(read(&output[..output.len() / 2]), None);
+        assert_eq!(parse_output(&output), Some(parse_message(raw)));
+        assert_eq!(parse_output(&output[..output.len() / 2]), None);
     }
 }

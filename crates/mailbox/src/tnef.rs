@@ -11,7 +11,7 @@
 const SIGNATURE: [u8; 4] = [0x78, 0x9f, 0x3e, 0x22];
 
 /// Attributes: an attachment begins, its contents, its name.
-const BEGINS: u16 = 0x9002;
+const ATTACHMENT_START: u16 = 0x9002;
 const CONTENTS: u16 = 0x800f;
 const NAME: u16 = 0x8010;
 
@@ -28,7 +28,7 @@ pub(super) fn attachments(file: &[u8]) -> Option<Vec<Attachment<'_>>> {
     let mut found: Vec<Attachment<'_>> = Vec::new();
     while let Some((id, data, next)) = attribute(rest) {
         match (id, found.last_mut()) {
-            (BEGINS, _) => found.push(Attachment::default()),
+            (ATTACHMENT_START, _) => found.push(Attachment::default()),
             (CONTENTS, Some(attachment)) => attachment.bytes = data,
             (NAME, Some(attachment)) => {
                 let name = String::from_utf8_lossy(data);
@@ -71,7 +71,7 @@ pub(super) mod tests {
         };
         write(1, 0x9006, &[0, 0, 1, 0]);
         for (name, bytes) in attachments {
-            write(2, BEGINS, &[1, 0]);
+            write(2, ATTACHMENT_START, &[1, 0]);
             write(2, NAME, format!("{name}\0").as_bytes());
             write(2, CONTENTS, bytes);
         }

@@ -1,7 +1,7 @@
 //! Recognises the labels of rows that add up other rows, in English and Spanish.
 
 /// Words that only a sum has.
-const SUM: [&str; 9] = [
+const SUM_WORDS: [&str; 9] = [
     "total",
     "totals",
     "subtotal",
@@ -14,7 +14,7 @@ const SUM: [&str; 9] = [
 ];
 
 /// Words that a sum may have too. Names of counties and numbers are also allowed.
-const BESIDE: [&str; 32] = [
+const OPTIONAL_WORDS: [&str; 32] = [
     "all",
     "and",
     "by",
@@ -52,18 +52,18 @@ const BESIDE: [&str; 32] = [
 /// Whether these words label a sum: `polk county total` does, `total wine` does not. The words are those of
 /// [`text::words`].
 pub fn is_sum_label(words: &[String], is_county_word: impl Fn(&str) -> bool) -> bool {
-    let is_beside = |word: &str| {
-        BESIDE.contains(&word)
+    let is_optional = |word: &str| {
+        OPTIONAL_WORDS.contains(&word)
             || is_county_word(word)
-            || word.bytes().all(|sign| sign.is_ascii_digit())
+            || word.bytes().all(|byte| byte.is_ascii_digit())
     };
     words.iter().any(is_sum_word)
         && words
             .iter()
-            .all(|word| is_sum_word(word) || is_beside(word))
+            .all(|word| is_sum_word(word) || is_optional(word))
 }
 
 /// Whether only a sum has this word.
 pub fn is_sum_word(word: impl AsRef<str>) -> bool {
-    SUM.contains(&word.as_ref())
+    SUM_WORDS.contains(&word.as_ref())
 }

@@ -9,7 +9,7 @@ mod body;
 mod header;
 mod joined;
 mod limits;
-mod marks;
+mod metadata;
 mod ods;
 mod record;
 mod source;
@@ -29,12 +29,12 @@ use text::{DecimalMark, NotText, whole_digits};
 use crate::error::{Limit, Place, SkippedLines, TableError, Wrong, has_exponent};
 use body::Body;
 pub use header::Likeness;
-use header::{Judge, normal};
+use header::{HeaderMatcher, normalize};
 use record::Record;
 use source::Source;
 
 /// The endings of tables in a folder.
-const ENDINGS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
+const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 
 /// A file whose header has every required column, and whose rows are as long as the header.
 #[derive(Debug)]
@@ -43,7 +43,7 @@ pub struct Table {
     source: Source,
     /// The names of the columns, as the file writes them.
     header: Vec<String>,
-    /// The same names, normalised by [`normal`].
+    /// The same names, normalised by [`normalize`].
     columns: Vec<String>,
     rows: Vec<Record>,
     decimal_mark: DecimalMark,
@@ -53,10 +53,10 @@ pub struct Table {
 
 /// How to recognise a header.
 #[derive(Clone, Copy)]
-struct Sought<'a> {
+struct HeaderSpec<'a> {
     /// Names that it must contain exactly once.
     columns: &'a [&'a str],
-    judge: Judge<'a>,
+    matcher: HeaderMatcher<'a>,
 }
 
 /// One row of a table.
@@ -70,12 +70,12 @@ pub struct Row<'a> {
 impl Table {
     /// Reads a whole file. Every name in `columns` must be in the header exactly once.
     pub fn read(path: &Path, columns: &[&str]) -> Result<Self, TableError> {
-        let judge = &|name: &str| {
+        let matcher = &|name: &str| {
             columns
-                .contains(&normal(name).as_str())
+                .contains(&normalize(name).as_str())
                 .then_some(Likeness::Exact)
         };
-        Self::open(path, columns, None, judge)
+        Self::open(path, columns, None, matcher)
     }
 
     /// Reads a file whose columns can have any names. Its header is the row with the most known names. If there is
@@ -84,22 +84,22 @@ impl Table {
     pub fn read_any(
         path: &Path,
         sheet: Option<&str>,
-        judge: impl Fn(&str) -> Option<Likeness>,
+        matcher: impl Fn(&str) -> Option<Likeness>,
     ) -> Result<Self, TableError> {
-        Self::open(path, &[], sheet, &judge)
+        Self::open(path, &[], sheet, &matcher)
     }
 
     fn open(
         path: &Path,
         columns: &[&str],
         sheet: Option<&str>,
-        judge: Judge<'_>,
+        matcher: HeaderMatcher<'_>,
     ) -> Result<Self, TableError> {
-        let sought = Sought { columns, judge };
+        let spec = HeaderSpec { columns, matcher };
         let file = path.display().to_string();
         let mut bytes = Vec::new();
         File::open(path)
-            .and_then(|it| it.take(limits::too_many_bytes()).read_to_end(&mut bytes))
+            .and_then(|it| it.take(limits::read_limit()).read_to_end(&mut bytes))
             .map_err(|source| TableError::Unreadable {
                 path: file.clone(),
                 source,
@@ -108,28 +108,33 @@ impl Table {
         match text::decode(&bytes) {
             Ok(text) => {
                 drop(bytes);
-                Self::parse(&file, &text, sought)
+                Self::parse(&file, &text, spec)
             }
-            Err(NotText::Workbook) => match Source::workbook(&bytes, sheet, judge) {
-                Ok((source, body)) => Self::new(&file, source, body, sought),
+            Err(NotText::Workbook) => match Source::workbook(&bytes, sheet, matcher) {
+                Ok((source, body)) => Self::new(&file, source, body, spec),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
-            Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, sought)),
+            Err(NotText::Encoding { line, .. }) => Err(not_utf8(&file, &bytes, line, spec)),
             Err(source) => Err(TableError::NotText { path: file, source }),
         }
     }
 
-    fn parse(file: &str, text: &str, sought: Sought<'_>) -> Result<Self, TableError> {
+    fn parse(file: &str, text: &str, spec: HeaderSpec<'_>) -> Result<Self, TableError> {
         let separator =
-            Source::separator(text, sought.judge).map_err(|limit| too_large(file, limit))?;
-        let (source, body) = Source::csv(text, separator, sought.judge).map_err(|error| {
+            Source::separator(text, spec.matcher).map_err(|limit| too_large(file, limit))?;
+        let (source, body) = Source::csv(text, separator, spec.matcher).map_err(|error| {
             let line = error.position().map_or(1, csv::Position::line);
-            wrong(file, line, "", Wrong::NotCsv(error.to_string()))
+            field_error(file, line, "", Wrong::NotCsv(error.to_string()))
         })?;
-        Self::new(file, source, body, sought)
+        Self::new(file, source, body, spec)
     }
 
-    fn new(file: &str, source: Source, body: Body, sought: Sought<'_>) -> Result<Self, TableError> {
+    fn new(
+        file: &str,
+        source: Source,
+        body: Body,
+        spec: HeaderSpec<'_>,
+    ) -> Result<Self, TableError> {
         let Body {
             skipped,
             header,
@@ -149,7 +154,7 @@ impl Table {
         let table = Self {
             file: file.to_owned(),
             source,
-            columns: names.iter().map(|name| normal(name)).collect(),
+            columns: names.iter().map(|name| normalize(name)).collect(),
             header: names,
             rows,
             decimal_mark: DecimalMark::Point,
@@ -159,11 +164,11 @@ impl Table {
                 last,
             }),
         };
-        for name in sought.columns {
+        for name in spec.columns {
             match table.columns.iter().filter(|column| column == name).count() {
                 1 => {}
-                0 => return Err(table.wrong(header.line, name, Wrong::NoColumn)),
-                _ => return Err(table.wrong(header.line, name, Wrong::ColumnTwice)),
+                0 => return Err(table.field_error(header.line, name, Wrong::NoColumn)),
+                _ => return Err(table.field_error(header.line, name, Wrong::ColumnTwice)),
             }
         }
         table
@@ -178,11 +183,11 @@ impl Table {
     fn check_length(&self, row: &Record, header: &Record) -> Result<(), TableError> {
         let named = self.columns.get(..header.width()).unwrap_or_default();
         if let Some(missing) = named.get(row.cells.len()) {
-            return Err(self.wrong(row.line, missing, Wrong::RowTooShort));
+            return Err(self.field_error(row.line, missing, Wrong::RowTooShort));
         }
         if row.width() > named.len() && row.cells.len() > header.cells.len() {
             let last = named.last().map_or("", String::as_str);
-            return Err(self.wrong(row.line, last, Wrong::RowTooLong));
+            return Err(self.field_error(row.line, last, Wrong::RowTooLong));
         }
         Ok(())
     }
@@ -227,7 +232,7 @@ impl Table {
             }
             *name = one_line(&format!("{above} {below}"));
         }
-        self.columns = self.header.iter().map(|name| normal(name)).collect();
+        self.columns = self.header.iter().map(|name| normalize(name)).collect();
         self
     }
 
@@ -235,7 +240,7 @@ impl Table {
     /// and no points. If the column contains both, the commas are errors.
     #[must_use]
     pub fn with_decimals_in(mut self, field: &str) -> Self {
-        let has = |sign| self.rows().any(|row| row.text(field).contains(sign));
+        let has = |character| self.rows().any(|row| row.text(field).contains(character));
         if has(',') && !has('.') {
             self.decimal_mark = DecimalMark::Comma;
         }
@@ -261,23 +266,23 @@ impl Table {
         })
     }
 
-    fn wrong(&self, line: u64, field: &str, what: Wrong) -> TableError {
-        wrong(&self.file, line, field, what)
+    fn field_error(&self, line: u64, field: &str, what: Wrong) -> TableError {
+        field_error(&self.file, line, field, what)
     }
 }
 
 /// Whether a file's name says that it is a table.
 pub fn is_table(path: &Path) -> bool {
-    let ending = path.extension().unwrap_or_default();
-    ENDINGS
+    let extension = path.extension().unwrap_or_default();
+    EXTENSIONS
         .iter()
-        .any(|known| ending.eq_ignore_ascii_case(known))
+        .any(|known| extension.eq_ignore_ascii_case(known))
 }
 
 /// The table of this name in a folder; the CSV file if there is none.
 pub fn table_in(folder: &Path, name: &str) -> PathBuf {
-    let path = |ending| folder.join(name).with_extension(ending);
-    ENDINGS
+    let path = |extension| folder.join(name).with_extension(extension);
+    EXTENSIONS
         .into_iter()
         .map(path)
         .find(|path| path.exists())
@@ -294,7 +299,7 @@ fn too_large(file: &str, source: Limit) -> TableError {
     TableError::TooLarge { path, source }
 }
 
-fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
+fn field_error(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
     TableError::Field {
         place: Place {
             file: file.to_owned(),
@@ -306,17 +311,17 @@ fn wrong(file: &str, line: u64, field: &str, wrong: Wrong) -> TableError {
 }
 
 /// Names the field that contains the invalid UTF-8, if the rest of the file can be read.
-fn not_utf8(file: &str, bytes: &[u8], line: u64, sought: Sought<'_>) -> TableError {
+fn not_utf8(file: &str, bytes: &[u8], line: u64, spec: HeaderSpec<'_>) -> TableError {
     let lossy = text::decode(String::from_utf8_lossy(bytes).as_bytes());
     let table = lossy
         .ok()
-        .and_then(|text| Table::parse(file, &text, sought).ok());
+        .and_then(|text| Table::parse(file, &text, spec).ok());
     let damaged = |cell: &String| cell.contains(char::REPLACEMENT_CHARACTER);
     let field = table.as_ref().and_then(|table| {
         let Record { cells, .. } = table.rows.iter().find(|row| row.line == line)?;
         table.columns.get(cells.iter().position(damaged)?)
     });
-    wrong(file, line, field.map_or("", String::as_str), Wrong::NotText)
+    field_error(file, line, field.map_or("", String::as_str), Wrong::NotText)
 }
 
 impl<'a> Row<'a> {
@@ -407,14 +412,14 @@ impl<'a> Row<'a> {
 
     /// This row's error at a field.
     pub fn wrong(self, field: &str, wrong: Wrong) -> TableError {
-        self.table.wrong(self.line, field, wrong)
+        self.table.field_error(self.line, field, wrong)
     }
 }
 
 /// Reads a count. Leading zeros are accepted, because spreadsheets write them.
 fn count(text: &str, mark: DecimalMark) -> Result<u64, Wrong> {
-    let below = text.strip_prefix(['-', '\u{2212}']);
-    if below.is_some_and(|text| whole_digits(text, mark).is_some()) {
+    let unsigned = text.strip_prefix(['-', '\u{2212}']);
+    if unsigned.is_some_and(|text| whole_digits(text, mark).is_some()) {
         return Err(Wrong::Negative(text.to_owned()));
     }
     let digits = whole_digits(text, mark).ok_or_else(|| {

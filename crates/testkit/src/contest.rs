@@ -7,12 +7,12 @@ use caucus::{
 use drill::Random;
 use drill::sheets::{Strengths, cast_votes, hold_caucus, written};
 
-use crate::places::Places;
+use crate::geography::Geography;
 use crate::scale::Scale;
 
 /// First alignment in 2020: how many of a thousand people stood for each candidate.
 /// The candidates of the count are made up.
-const LEANINGS: [(&str, u64); 19] = [
+const SUPPORT_PER_MILLE: [(&str, u64); 19] = [
     ("ames", 260),
     ("bennet", 1),
     ("best", 240),
@@ -71,15 +71,15 @@ impl Contest {
     }
 
     /// The roster that these rules need.
-    pub(crate) fn roster(self, places: &Places, random: &mut Random) -> Roster {
-        let Places { roster, sizes } = places;
+    pub(crate) fn roster(self, geography: &Geography, random: &mut Random) -> Roster {
+        let Geography { roster, sizes } = geography;
         let (mut counties, mut units): (Vec<County>, Vec<Unit>) = (
             roster.counties().cloned().collect(),
             roster.units().cloned().collect(),
         );
         match self {
             Self::Iowa2020 => {}
-            Self::Nevada2020 => in_two_districts(&mut counties, &mut units),
+            Self::Nevada2020 => split_largest_county(&mut counties, &mut units),
             Self::Count => {
                 for county in &mut counties {
                     county.worth = CountyWorth::Votes;
@@ -105,7 +105,7 @@ impl Contest {
         attendees: People,
     ) -> Worksheet {
         let strengths = Strengths::from(
-            LEANINGS.map(|(id, weight)| (id.parse().expect("a short token"), weight)),
+            SUPPORT_PER_MILLE.map(|(id, weight)| (id.parse().expect("a short token"), weight)),
         );
         match self {
             Self::Iowa2020 => hold_caucus(random, rules, &strengths, unit, attendees).into(),
@@ -129,7 +129,7 @@ impl Contest {
 
 /// Moves every other precinct of the largest county into a second entry of that county, which counts for
 /// another district.
-fn in_two_districts(counties: &mut Vec<County>, units: &mut [Unit]) {
+fn split_largest_county(counties: &mut Vec<County>, units: &mut [Unit]) {
     let Some(largest) = counties.first().cloned() else {
         return;
     };

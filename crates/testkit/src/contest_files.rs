@@ -94,8 +94,8 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
             if contest.groups.values().any(|known| *known == candidate) {
                 return Err(row.wrong("candidate", Wrong::Twice(candidate)));
             }
-            let room = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
-            let group = new_id(&candidate, room, |id| contest.groups.contains_key(id));
+            let max_length = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
+            let group = new_id(&candidate, max_length, |id| contest.groups.contains_key(id));
             contest.groups.insert(group, candidate.clone());
         }
     }
@@ -103,7 +103,7 @@ fn contests(table: &Table) -> Result<Vec<ListedContest>, ReleaseError> {
 }
 
 fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
-    let wrong = |what: &str| made(format!("line {} of the contests: {what}", row.line()));
+    let line_error = |what: &str| not_made(format!("line {} of the contests: {what}", row.line()));
     let seats = match row.text("seats") {
         "" => 1,
         _ => u8::try_from(row.count("seats")?).unwrap_or(u8::MAX),
@@ -111,10 +111,11 @@ fn method(row: Row<'_>) -> Result<Method, ReleaseError> {
     let needs = match row.text("needs") {
         "" => None,
         text => Some(
-            Needs::read(text).ok_or_else(|| wrong("`needs` is not such as `2/3 of ballots`"))?,
+            Needs::read(text)
+                .ok_or_else(|| line_error("`needs` is not such as `2/3 of ballots`"))?,
         ),
     };
-    Method::new(seats, seats, needs).map_err(wrong)
+    Method::new(seats, seats, needs).map_err(line_error)
 }
 
 fn delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
@@ -125,15 +126,15 @@ fn delegation(row: Row<'_>) -> Result<Option<Delegation>, ReleaseError> {
         .or(text)
         .map(|it| Delegation::default().with_parts(it, &[]));
     read.transpose()
-        .map_err(|what| made(format!("line {} of the contests: {what}", row.line())))
+        .map_err(|what| not_made(format!("line {} of the contests: {what}", row.line())))
 }
 
-/// An id of at most `room` bytes for a name. It ends in a number if the name alone gives none that is free.
-fn new_id(name: &str, room: usize, is_taken: impl Fn(&str) -> bool) -> String {
+/// An id of at most `max_length` bytes for a name. It ends in a number if the name alone gives none that is free.
+fn new_id(name: &str, max_length: usize, is_taken: impl Fn(&str) -> bool) -> String {
     let plain = text::words(name).join("-");
     let with_ending = |ending: String| -> String {
         let letters = plain.chars().filter(char::is_ascii);
-        let letters = letters.take(room.saturating_sub(ending.len()));
+        let letters = letters.take(max_length.saturating_sub(ending.len()));
         letters.chain(ending.chars()).collect()
     };
     let numbers = (2..=u16::MAX).map(|number| format!("_{number}"));
@@ -148,18 +149,19 @@ fn new_id(name: &str, room: usize, is_taken: impl Fn(&str) -> bool) -> String {
 type Sheets = BTreeMap<BTreeSet<usize>, SheetId>;
 
 fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets), ReleaseError> {
-    let asked = table.rows().map(|row| contests_of(row, contests));
-    let asked: Vec<BTreeSet<usize>> = asked.collect::<Result<_, _>>()?;
+    let indexes = table.rows().map(|row| contests_of(row, contests));
+    let indexes: Vec<BTreeSet<usize>> = indexes.collect::<Result<_, _>>()?;
     let mut sheets = Sheets::new();
-    if asked.iter().any(|asked| asked.len() < contests.len()) {
-        for (asked, number) in asked.iter().collect::<BTreeSet<_>>().into_iter().zip(1..) {
-            let id = SheetId::parse(&format!("s{number}")).map_err(|it| made(it.to_string()))?;
-            sheets.insert(asked.clone(), id);
+    if indexes.iter().any(|indexes| indexes.len() < contests.len()) {
+        for (indexes, number) in indexes.iter().collect::<BTreeSet<_>>().into_iter().zip(1..) {
+            let id =
+                SheetId::parse(&format!("s{number}")).map_err(|it| not_made(it.to_string()))?;
+            sheets.insert(indexes.clone(), id);
         }
     }
     let mut counties: BTreeMap<String, CountyId> = BTreeMap::new();
     let mut units = BTreeMap::new();
-    for (row, asked) in table.rows().zip(&asked) {
+    for (row, indexes) in table.rows().zip(&indexes) {
         let county = row.name("county")?;
         let is_taken = |id: &str| counties.values().any(|known| known.as_str() == id);
         let id = counties.get(&county).cloned();
@@ -173,7 +175,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
                 size: (!row.text("voters").is_empty())
                     .then(|| row.count("voters"))
                     .transpose()?,
-                sheet: sheets.get(asked).cloned(),
+                sheet: sheets.get(indexes).cloned(),
             },
             name: row.name("precinct")?,
         };
@@ -187,7 +189,7 @@ fn roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets),
         district: None,
         name,
     });
-    let roster = Roster::new(counties, units.into_values()).map_err(made)?;
+    let roster = Roster::new(counties, units.into_values()).map_err(not_made)?;
     Ok((roster, sheets))
 }
 
@@ -196,11 +198,11 @@ fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usiz
     if listed.is_empty() {
         return Ok((0..contests.len()).collect());
     }
-    let place = |id: &str| {
-        let place = contests.iter().position(|it| it.id.as_str() == id);
-        place.ok_or_else(|| row.wrong("contests", Wrong::NotAContest(id.to_owned())))
+    let index = |id: &str| {
+        let index = contests.iter().position(|it| it.id.as_str() == id);
+        index.ok_or_else(|| row.wrong("contests", Wrong::NotAContest(id.to_owned())))
     };
-    listed.split_whitespace().map(place).collect()
+    listed.split_whitespace().map(index).collect()
 }
 
 fn rules(
@@ -230,13 +232,13 @@ fn rules(
             let _ = writeln!(text, "group {id} {name}");
         }
     }
-    let by_id: BTreeMap<_, _> = sheets.iter().map(|(asked, id)| (id, asked)).collect();
-    for (id, asked) in by_id {
-        let asked = asked.iter().filter_map(|place| contests.get(*place));
-        let asked: Vec<&str> = asked.map(|contest| contest.id.as_str()).collect();
-        let _ = writeln!(text, "sheet {id} {}", asked.join(" "));
+    let by_id: BTreeMap<_, _> = sheets.iter().map(|(indexes, id)| (id, indexes)).collect();
+    for (id, indexes) in by_id {
+        let indexes = indexes.iter().filter_map(|index| contests.get(*index));
+        let indexes: Vec<&str> = indexes.map(|contest| contest.id.as_str()).collect();
+        let _ = writeln!(text, "sheet {id} {}", indexes.join(" "));
     }
-    Rules::parse(&text).map_err(|error| made(error.to_string()))
+    Rules::parse(&text).map_err(|error| not_made(error.to_string()))
 }
 
 /// The cells that the files have given so far.
@@ -305,15 +307,15 @@ impl<'a> Figures<'a> {
 
     fn into_sheets(mut self) -> BTreeMap<UnitId, Worksheet> {
         let sheets = self.roster.units().filter_map(|unit| {
-            let given = self.units.remove(&unit.id)?;
+            let stated = self.units.remove(&unit.id)?;
             let zeros = self.rules.of_unit(unit).cells().map(|cell| (cell, 0));
-            let sheet = Worksheet::new(zeros, Vec::new()).with(given);
+            let sheet = Worksheet::new(zeros, Vec::new()).with(stated);
             Some((unit.id.clone(), sheet))
         });
         sheets.collect()
     }
 }
 
-fn made(what: String) -> ReleaseError {
+fn not_made(what: String) -> ReleaseError {
     ReleaseError::NotMade { what }
 }

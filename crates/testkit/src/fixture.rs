@@ -168,12 +168,12 @@ impl Fixture {
         }
     }
 
-    /// A note's header. Its id is derived from `words`, so different words give a different id.
-    pub fn header(&self, words: &str) -> Header {
+    /// A note's header. Its id is derived from `label`, so different words give a different id.
+    pub fn header(&self, label: &str) -> Header {
         Header {
             election: self.election.clone(),
             genesis: Some(self.genesis()),
-            id: Keys { seed: self.seed }.id(words),
+            id: Keys { seed: self.seed }.id(label),
             time: SIGNED_AT,
         }
     }
@@ -252,8 +252,8 @@ impl Keys {
         Random::fork(self.seed, purpose).bytes()
     }
 
-    fn id(&self, words: &str) -> SubmissionId {
-        SubmissionId::from_bytes(self.bytes(&format!("id {words}")))
+    fn id(&self, label: &str) -> SubmissionId {
+        SubmissionId::from_bytes(self.bytes(&format!("id {label}")))
     }
 
     fn voucher(&self, unit: &UnitId) -> VoucherCode {
@@ -308,8 +308,8 @@ impl Keys {
     /// files depend on the keys in the manifest.
     fn manifest(&self, election: &ElectionId, origin: &Origin, nodes: Vec<NodeLine>) -> Manifest {
         let mut keys: Vec<PersonKey> = Vec::new();
-        for (role, many) in ROLES {
-            let of_role = (1..=many).map(|number| PersonKey {
+        for (role, count) in ROLES {
+            let of_role = (1..=count).map(|number| PersonKey {
                 role,
                 key: self.person(role, number).verifier().clone(),
             });

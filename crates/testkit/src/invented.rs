@@ -32,9 +32,9 @@ impl Night {
             .to_string()
             .replace("outside Iowa", "outside the state");
         let lines = text.lines().map(|line| {
-            let is_of =
+            let is_group_line =
                 |(real, ..): &&(&str, &str, &str)| line.starts_with(&format!("group {real} "));
-            match CANDIDATES.iter().find(is_of) {
+            match CANDIDATES.iter().find(is_group_line) {
                 Some((_, id, name)) => format!("group {id} {name}\n"),
                 None if line.starts_with("title ") => format!("{title}\n"),
                 None => [line, "\n"].concat(),

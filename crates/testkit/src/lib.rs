@@ -22,10 +22,10 @@
 mod contest;
 mod contest_files;
 mod fixture;
+mod geography;
 mod invented;
 mod mail_server;
 mod night;
-mod places;
 pub mod ports;
 mod program;
 mod scale;

@@ -42,7 +42,7 @@ struct State {
     secret: String,
     folders: BTreeMap<String, BTreeMap<u32, Message>>,
     messages: u32,
-    trouble: Option<(String, Trouble)>,
+    failure: Option<(String, Trouble)>,
     asked: Vec<String>,
 }
 
@@ -53,7 +53,7 @@ struct Message {
 }
 
 /// The answer to a command: its untagged lines and its result.
-type Done = (Vec<u8>, String);
+type Reply = (Vec<u8>, String);
 
 impl MailServer {
     /// Starts one whose user has this password or token, with these messages in the inbox.
@@ -68,7 +68,7 @@ impl MailServer {
             secret: secret.to_owned(),
             folders: BTreeMap::from([("INBOX".to_owned(), BTreeMap::new())]),
             messages: 0,
-            trouble: None,
+            failure: None,
             asked: Vec::new(),
         };
         let server = Self {
@@ -98,13 +98,13 @@ impl MailServer {
     }
 
     /// Commands that begin with `command` fail from now on.
-    pub fn fail(&self, command: &str, trouble: Trouble) {
-        lock(&self.state).trouble = Some((command.to_owned(), trouble));
+    pub fn fail(&self, command: &str, failure: Trouble) {
+        lock(&self.state).failure = Some((command.to_owned(), failure));
     }
 
     /// Ends the failures.
     pub fn recover(&self) {
-        lock(&self.state).trouble = None;
+        lock(&self.state).failure = None;
     }
 
     /// The number of messages in a folder, by its name on the wire. `None` if there is no such folder.
@@ -132,9 +132,9 @@ fn serve(state: &Mutex<State>, stream: TcpStream) -> io::Result<()> {
         let line = line?;
         let (tag, command) = line.split_once(' ').unwrap_or((&line, ""));
         lock(state).asked.push(command.to_owned());
-        let trouble = lock(state).trouble.clone();
-        let trouble = trouble.filter(|(failing, _)| command.starts_with(failing.as_str()));
-        let (told, result) = match trouble {
+        let failure = lock(state).failure.clone();
+        let failure = failure.filter(|(failing, _)| command.starts_with(failing.as_str()));
+        let (untagged, result) = match failure {
             Some((_, Trouble::Closes)) => return Ok(()),
             Some((_, Trouble::Leaves(why))) => {
                 return write!(writer, "* BYE {why}\r\n");
@@ -143,23 +143,23 @@ fn serve(state: &Mutex<State>, stream: TcpStream) -> io::Result<()> {
             None if command.starts_with("AUTHENTICATE ") => {
                 writer.write_all(b"+ \r\n")?;
                 let answer = lines.next().transpose()?.unwrap_or_default();
-                let is_right = lock(state).lets_in(command, &answer);
-                if !is_right && command.ends_with("XOAUTH2") {
+                let is_valid = lock(state).accepts_credentials(command, &answer);
+                if !is_valid && command.ends_with("XOAUTH2") {
                     write!(writer, "+ {}\r\n", b64::encode(r#"{"status":"400"}"#))?;
                     lines.next().transpose()?;
                 }
-                (Vec::new(), signed_in(is_right))
+                (Vec::new(), sign_in_result(is_valid))
             }
             None => lock(state).answer(command, &mut folder),
         };
-        writer.write_all(&told)?;
+        writer.write_all(&untagged)?;
         write!(writer, "{tag} {result}\r\n")?;
     }
     Ok(())
 }
 
-fn signed_in(is_right: bool) -> String {
-    let answer = if is_right {
+fn sign_in_result(is_valid: bool) -> String {
+    let answer = if is_valid {
         "OK Success"
     } else {
         "NO [AUTHENTICATIONFAILED] Invalid credentials (Failure)"
@@ -168,7 +168,7 @@ fn signed_in(is_right: bool) -> String {
 }
 
 impl State {
-    fn lets_in(&self, command: &str, answer: &str) -> bool {
+    fn accepts_credentials(&self, command: &str, answer: &str) -> bool {
         let answer = b64::decode(answer).unwrap_or_default();
         let answer = String::from_utf8_lossy(&answer).into_owned();
         if command.ends_with("XOAUTH2") {
@@ -178,8 +178,8 @@ impl State {
         }
     }
 
-    fn answer(&mut self, command: &str, folder: &mut String) -> Done {
-        let named = command.split('"').nth_back(1).unwrap_or_default();
+    fn answer(&mut self, command: &str, folder: &mut String) -> Reply {
+        let name = command.split('"').nth_back(1).unwrap_or_default();
         let mut words = command.split(' ');
         let verb = match words.next().unwrap_or_default() {
             "UID" => words.next().unwrap_or_default(),
@@ -188,113 +188,115 @@ impl State {
         let numbers = words.next().unwrap_or_default();
         match verb {
             "LOGIN" => {
-                let is_right = self.kind == MailKind::Gmail && named == self.secret;
-                (Vec::new(), signed_in(is_right))
+                let is_valid = self.kind == MailKind::Gmail && name == self.secret;
+                (Vec::new(), sign_in_result(is_valid))
             }
-            "SELECT" => self.select(named, folder),
+            "SELECT" => self.select(name, folder),
             "CREATE" => {
-                self.folders.entry(named.to_owned()).or_default();
-                done("")
+                self.folders.entry(name.to_owned()).or_default();
+                ok_reply("")
             }
             "SEARCH" => self.search(folder, command),
             "FETCH" => self.fetch(folder, numbers, command),
             "STORE" => self.store(folder, numbers, command),
-            "MOVE" => self.put_elsewhere(folder, numbers, named),
-            "NOOP" | "LOGOUT" => done(""),
-            _ => bad(),
+            "MOVE" => self.move_messages(folder, numbers, name),
+            "NOOP" | "LOGOUT" => ok_reply(""),
+            _ => bad_reply(),
         }
     }
 
-    fn select(&self, named: &str, folder: &mut String) -> Done {
-        let Some(messages) = self.folders.get(named) else {
-            return (Vec::new(), format!("NO {named} doesn't exist."));
+    fn select(&self, name: &str, folder: &mut String) -> Reply {
+        let Some(messages) = self.folders.get(name) else {
+            return (Vec::new(), format!("NO {name} doesn't exist."));
         };
-        named.clone_into(folder);
-        let kept = match self.kind {
+        name.clone_into(folder);
+        let keywords = match self.kind {
             MailKind::Exchange => "$MDNSent",
             MailKind::Gmail => r"$NotPhishing $Phishing \*",
         };
-        done(&format!(
+        ok_reply(&format!(
             "* {} EXISTS\r\n* 0 RECENT\r\n* FLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft)\r\n\
-             * OK [PERMANENTFLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft {kept})] Permanent flags\r\n\
+             * OK [PERMANENTFLAGS (\\Seen \\Answered \\Flagged \\Deleted \\Draft {keywords})] Permanent flags\r\n\
              * OK [UIDVALIDITY 14] UIDVALIDITY value\r\n",
             messages.len()
         ))
     }
 
-    fn search(&self, folder: &str, command: &str) -> Done {
+    fn search(&self, folder: &str, command: &str) -> Reply {
         let by_keyword = command.contains("KEYWORD");
         if by_keyword && self.kind == MailKind::Exchange {
-            return bad();
+            return bad_reply();
         }
         let messages = self.folders.get(folder).into_iter();
         let found = messages.flat_map(BTreeMap::keys).filter(|_| !by_keyword);
         let found: Vec<String> = found.map(u32::to_string).collect();
-        let told = format!("* SEARCH {}", found.join(" "));
-        done(&format!("{}\r\n", told.trim_end()))
+        let untagged = format!("* SEARCH {}", found.join(" "));
+        ok_reply(&format!("{}\r\n", untagged.trim_end()))
     }
 
-    fn fetch(&self, folder: &str, numbers: &str, command: &str) -> Done {
-        let mut told = Vec::new();
+    fn fetch(&self, folder: &str, numbers: &str, command: &str) -> Reply {
+        let mut untagged = Vec::new();
         let messages = self.folders.get(folder).into_iter().flatten();
-        for (number, message) in messages.filter(|(number, _)| names(numbers, **number)) {
+        for (number, message) in messages.filter(|(number, _)| set_contains(numbers, **number)) {
             let flags: Vec<&str> = message.flags.iter().map(String::as_str).collect();
             let flags = flags.join(" ");
-            told.extend(format!("* {number} FETCH (UID {number} FLAGS ({flags})").bytes());
+            untagged.extend(format!("* {number} FETCH (UID {number} FLAGS ({flags})").bytes());
             if command.contains("BODY.PEEK[]") {
-                told.extend(format!(" BODY[] {{{}}}\r\n", message.bytes.len()).bytes());
-                told.extend(&message.bytes);
+                untagged.extend(format!(" BODY[] {{{}}}\r\n", message.bytes.len()).bytes());
+                untagged.extend(&message.bytes);
             }
-            told.extend(b")\r\n");
+            untagged.extend(b")\r\n");
         }
-        (told, "OK FETCH completed.".to_owned())
+        (untagged, "OK FETCH completed.".to_owned())
     }
 
-    fn store(&mut self, folder: &str, numbers: &str, command: &str) -> Done {
+    fn store(&mut self, folder: &str, numbers: &str, command: &str) -> Reply {
         let flags = command.rsplit('(').next().unwrap_or_default();
         let flags = flags.trim_end_matches(')').split(' ');
         let flags: Vec<String> = flags.map(str::to_owned).collect();
         if self.kind == MailKind::Exchange && flags.iter().any(|flag| !flag.starts_with('\\')) {
-            return bad();
+            return bad_reply();
         }
         let messages = self.folders.get_mut(folder).into_iter().flatten();
-        for (_, message) in messages.filter(|(number, _)| names(numbers, **number)) {
+        for (_, message) in messages.filter(|(number, _)| set_contains(numbers, **number)) {
             message.flags.extend(flags.iter().cloned());
         }
-        done("")
+        ok_reply("")
     }
 
-    fn put_elsewhere(&mut self, folder: &str, numbers: &str, to: &str) -> Done {
+    fn move_messages(&mut self, folder: &str, numbers: &str, to: &str) -> Reply {
         if !self.folders.contains_key(to) {
             let why = "NO [TRYCREATE] The requested folder could not be found.";
             return (Vec::new(), why.to_owned());
         }
         let Some(messages) = self.folders.get_mut(folder) else {
-            return bad();
+            return bad_reply();
         };
         let moved: Vec<u32> = messages.keys().copied().collect();
-        let moved = moved.into_iter().filter(|number| names(numbers, *number));
+        let moved = moved
+            .into_iter()
+            .filter(|number| set_contains(numbers, *number));
         let moved: Vec<Message> = moved
             .filter_map(|number| messages.remove(&number))
             .collect();
         for message in moved {
             self.messages += 1;
-            let there = self.folders.entry(to.to_owned()).or_default();
-            there.insert(self.messages, message);
+            let target = self.folders.entry(to.to_owned()).or_default();
+            target.insert(self.messages, message);
         }
-        done("")
+        ok_reply("")
     }
 }
 
 /// Whether a set of messages such as `1,4` or `1:*` has this one.
-fn names(numbers: &str, number: u32) -> bool {
-    numbers == "1:*" || numbers.split(',').any(|named| named.parse() == Ok(number))
+fn set_contains(numbers: &str, number: u32) -> bool {
+    numbers == "1:*" || numbers.split(',').any(|name| name.parse() == Ok(number))
 }
 
-fn done(told: &str) -> Done {
-    (told.as_bytes().to_vec(), "OK completed.".to_owned())
+fn ok_reply(untagged: &str) -> Reply {
+    (untagged.as_bytes().to_vec(), "OK completed.".to_owned())
 }
 
-fn bad() -> Done {
+fn bad_reply() -> Reply {
     (Vec::new(), "BAD Command Argument Error. 11".to_owned())
 }

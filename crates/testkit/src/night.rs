@@ -12,7 +12,7 @@ use release::{
 
 use crate::contest::Contest;
 use crate::contest_files;
-use crate::places;
+use crate::geography;
 use crate::scale::Scale;
 
 /// All reports of one night, with the files that are fixed before it.
@@ -54,26 +54,26 @@ impl Night {
     /// A generated night of another contest.
     pub fn of(contest: Contest, seed: u64, scale: &Scale) -> Self {
         let rules = contest.rules();
-        let places = places::generate(seed, &contest.scale(scale));
-        let roster = contest.roster(&places, &mut Random::fork(seed, "roster"));
+        let geography = geography::generate(seed, &contest.scale(scale));
+        let roster = contest.roster(&geography, &mut Random::fork(seed, "roster"));
         let mut alignments = Random::fork(seed, "alignments");
-        let mut slipping = Random::fork(seed, "slips");
-        let mut arriving = Random::fork(seed, "arrivals");
-        let mut reports: Vec<Report> = places
+        let mut slip_random = Random::fork(seed, "slips");
+        let mut arrival_random = Random::fork(seed, "arrivals");
+        let mut reports: Vec<Report> = geography
             .sizes
             .iter()
             .map(|(id, attendees)| {
                 let unit = roster.unit(id).expect("a size is of a unit");
                 let mut worksheet = contest.fill(&mut alignments, &rules, unit, *attendees);
-                let slip = if slipping.chance(scale.slips_per_mille) {
-                    slip(&mut slipping, &rules, unit, &mut worksheet)
+                let slip = if slip_random.chance(scale.slips_per_mille) {
+                    slip(&mut slip_random, &rules, unit, &mut worksheet)
                 } else {
                     None
                 };
                 Report {
                     unit: id.clone(),
                     worksheet,
-                    arrival_ms: arrival(&mut arriving),
+                    arrival_ms: arrival(&mut arrival_random),
                     slip,
                 }
             })
@@ -133,7 +133,7 @@ impl Night {
     /// A real night, from a folder of any form.
     pub fn read(folder: &Path) -> Result<Self, ReleaseError> {
         if contest_files::has_contests(folder) {
-            contest_files::read(folder).map(Self::of_count)
+            contest_files::read(folder).map(Self::from_count)
         } else if is_counted(folder) {
             Self::counted(folder)
         } else {
@@ -150,10 +150,10 @@ impl Night {
     /// A real night that was a simple count. A unit's first sheet is its report. A different sheet in a later
     /// state is a correction.
     pub fn counted(folder: &Path) -> Result<Self, ReleaseError> {
-        NightCount::read(folder).map(Self::of_count)
+        NightCount::read(folder).map(Self::from_count)
     }
 
-    fn of_count(count: NightCount) -> Self {
+    fn from_count(count: NightCount) -> Self {
         let NightCount {
             rules,
             roster,
@@ -164,22 +164,22 @@ impl Night {
             .into_iter()
             .map(|name| format!("{name} is another vote, which is an election of its own"))
             .collect();
-        let mut stands: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
+        let mut current: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
         let (mut reports, mut corrections) = (Vec::new(), Vec::new());
         for state in states {
-            let gone = stands
+            let missing = current
                 .keys()
                 .filter(|unit| !state.sheets.contains_key(unit));
-            let gone = gone.count();
-            if gone > 0 {
+            let missing = missing.count();
+            if missing > 0 {
                 remarks.push(format!(
-                    "{gone} precincts are missing from {}; what they had reported stands",
+                    "{missing} precincts are missing from {}; what they had reported stands",
                     state.name
                 ));
             }
             let mut corrected = Vec::new();
             for (unit, worksheet) in state.sheets {
-                let before = stands.insert(unit.clone(), worksheet.clone());
+                let before = current.insert(unit.clone(), worksheet.clone());
                 let report = Report {
                     unit,
                     arrival_ms: u64::try_from(reports.len()).unwrap_or(u64::MAX),

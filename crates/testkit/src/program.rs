@@ -8,7 +8,7 @@ use std::process::{Command, Output, Stdio};
 use serde_json::Value;
 
 /// The variables that stand for flags of `tally`. A developer's shell may have them set for another election.
-const SETTINGS: &str = "TALLY_BACKUPS TALLY_BUNDLE TALLY_CA TALLY_FINGERPRINT TALLY_KEY TALLY_LISTEN \
+const FLAG_VARIABLES: &str = "TALLY_BACKUPS TALLY_BUNDLE TALLY_CA TALLY_FINGERPRINT TALLY_KEY TALLY_LISTEN \
     TALLY_NODES TALLY_OUTBOX TALLY_PAGES TALLY_READERS TALLY_READ_KEY TALLY_SECOND_PAGES";
 
 /// A call of a program. It inherits none of the variables that stand for flags of `tally`, and its input is empty.
@@ -20,7 +20,7 @@ impl Program {
     /// The program at `path`, without arguments.
     pub fn new(path: impl AsRef<OsStr>) -> Self {
         let mut command = Command::new(path);
-        for name in SETTINGS.split_whitespace() {
+        for name in FLAG_VARIABLES.split_whitespace() {
             command.env_remove(name);
         }
         command.stdin(Stdio::null());
@@ -79,15 +79,15 @@ impl Program {
 
     /// Runs the program, and blocks this thread until it ends.
     pub fn run(mut self) -> Answer {
-        Answer::of(format!("{:?}", self.0), self.0.output())
+        Answer::from_output(format!("{:?}", self.0), self.0.output())
     }
 
     /// Runs the program while other tasks go on. If the future is dropped, the program is killed.
     #[cfg(feature = "tokio")]
     pub async fn run_async(self) -> Answer {
-        let shown = format!("{:?}", self.0);
+        let command_text = format!("{:?}", self.0);
         let mut command = tokio::process::Command::from(self.0);
-        Answer::of(shown, command.kill_on_drop(true).output().await)
+        Answer::from_output(command_text, command.kill_on_drop(true).output().await)
     }
 
     /// The command, for a test that starts the program and lets it run.
@@ -112,7 +112,7 @@ pub struct Answer {
 
 #[expect(clippy::panic, reason = "these are the assertions of tests")]
 impl Answer {
-    fn of(command: String, output: io::Result<Output>) -> Self {
+    fn from_output(command: String, output: io::Result<Output>) -> Self {
         let output = output.unwrap_or_else(|error| panic!("failed to start {command}: {error}"));
         let Some(code) = output.status.code() else {
             panic!("{command} was killed: {output:?}");

@@ -39,13 +39,13 @@ pub(crate) fn problems(sources: &[(String, String)]) -> anyhow::Result<Vec<Strin
             .parse::<TokenStream>()
             .map_err(|error| anyhow!("{path}: {error}"))?;
         let module = module_path(file);
-        let known = crates.entry(folder).or_default();
-        known.read(&module, tokens);
-        known.modules.insert(module);
+        let krate = crates.entry(folder).or_default();
+        krate.read(&module, tokens);
+        krate.modules.insert(module);
     }
     let sentences = crates
         .iter()
-        .flat_map(|(folder, known)| known.cycles(folder));
+        .flat_map(|(folder, krate)| krate.cycles(folder));
     Ok(sentences.collect())
 }
 
@@ -81,7 +81,7 @@ impl Crate {
                     self.read(&child(module, name), body.stream());
                     after
                 }
-                (TokenTree::Ident(word), after) => match start(module, word) {
+                (TokenTree::Ident(word), after) => match path_start(module, word) {
                     Some(path) => self.follow(module, path, after),
                     None => after,
                 },
@@ -119,13 +119,15 @@ impl Crate {
         mut rest: &'a [TokenTree],
     ) -> &'a [TokenTree] {
         while let [
-            TokenTree::Punct(one),
+            TokenTree::Punct(component),
             TokenTree::Punct(two),
             next,
             after @ ..,
         ] = rest
         {
-            if (one.as_char(), one.spacing(), two.as_char()) != (':', Spacing::Joint, ':') {
+            if (component.as_char(), component.spacing(), two.as_char())
+                != (':', Spacing::Joint, ':')
+            {
                 break;
             }
             match next {
@@ -164,23 +166,26 @@ impl Crate {
                 continue;
             }
             let shared = from.iter().zip(to).take_while(|(a, b)| a == b).count();
-            let (above, from) = from.split_at(shared);
+            let (parent, from) = from.split_at(shared);
             let (Some(from), Some(name)) = (from.first(), to.get(shared)) else {
                 continue;
             };
-            if self.modules.contains(&child_of(above, name)) {
-                let graph = graphs.entry(above).or_default();
+            if self.modules.contains(&child_of(parent, name)) {
+                let graph = graphs.entry(parent).or_default();
                 graph.add_edge(from, name, ());
             }
         }
         let mut sentences = Vec::new();
-        for (above, graph) in &graphs {
-            let place = [&[folder.to_owned(), "src".to_owned()], *above].concat();
-            for mut cycle in tarjan_scc(graph).into_iter().filter(|one| one.len() > 1) {
+        for (parent, graph) in &graphs {
+            let folder_path = [&[folder.to_owned(), "src".to_owned()], *parent].concat();
+            for mut cycle in tarjan_scc(graph)
+                .into_iter()
+                .filter(|component| component.len() > 1)
+            {
                 cycle.sort_unstable();
                 sentences.push(format!(
                     "{}: {} need each other; move what they share into a module below them",
-                    place.join("/"),
+                    folder_path.join("/"),
                     cycle.join(", ")
                 ));
             }
@@ -189,16 +194,18 @@ impl Crate {
     }
 
     fn only_for_tests(&self, module: &[String]) -> bool {
-        self.for_tests.iter().any(|one| module.starts_with(one))
+        self.for_tests
+            .iter()
+            .any(|test_module| module.starts_with(test_module))
     }
 }
 
 /// The module that this word refers to, if a path can begin with it.
-fn start(module: &ModulePath, word: &Ident) -> Option<ModulePath> {
+fn path_start(module: &ModulePath, word: &Ident) -> Option<ModulePath> {
     match word.to_string().as_str() {
         "crate" => Some(ModulePath::new()),
         "self" => Some(module.clone()),
-        "super" => module.split_last().map(|(_, above)| above.to_vec()),
+        "super" => module.split_last().map(|(_, parent)| parent.to_vec()),
         _ => None,
     }
 }

@@ -23,17 +23,17 @@ pub fn write(root: &Path) -> anyhow::Result<()> {
 /// The path and the text of every dashboard's file.
 pub fn generated(root: &Path) -> anyhow::Result<Vec<(PathBuf, String)>> {
     let folder = root.join("ops/grafana/dashboards");
-    let written = boards::all().into_iter().map(|board| {
+    let files = boards::all().into_iter().map(|board| {
         let text = serde_json::to_string_pretty(&board.json())? + "\n";
         Ok((folder.join(format!("{}.json", board.name)), text))
     });
-    written.collect()
+    files.collect()
 }
 
 /// Writes one rule file per dashboard into `folder`, each expression as a recording rule.
 pub fn write_rules(root: &Path, folder: &Path) -> anyhow::Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("create `{}`", folder.display()))?;
-    for path in boards(root)? {
+    for path in dashboard_files(root)? {
         let rules: Vec<Value> = expressions(&path)?
             .iter()
             .enumerate()
@@ -70,10 +70,10 @@ pub fn metrics_named(root: &Path) -> anyhow::Result<BTreeSet<String>> {
                 .map(str::to_owned),
         );
     }
-    Ok(texts.iter().flat_map(|text| names(text)).collect())
+    Ok(texts.iter().flat_map(|text| metric_names(text)).collect())
 }
 
-fn names(expression: &str) -> Vec<String> {
+fn metric_names(expression: &str) -> Vec<String> {
     expression
         .split(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '_' | ':')))
         // Names with colons come from recording rules, whose own metrics are checked there.
@@ -84,9 +84,9 @@ fn names(expression: &str) -> Vec<String> {
 
 /// The expressions of every dashboard, with Grafana's variables filled in.
 pub fn all_expressions(root: &Path) -> anyhow::Result<Vec<String>> {
-    let boards = boards(root)?;
-    let asked: anyhow::Result<Vec<_>> = boards.iter().map(|board| expressions(board)).collect();
-    Ok(asked?.into_iter().flatten().collect())
+    let boards = dashboard_files(root)?;
+    let per_board: anyhow::Result<Vec<_>> = boards.iter().map(|board| expressions(board)).collect();
+    Ok(per_board?.into_iter().flatten().collect())
 }
 
 fn expressions(path: &Path) -> anyhow::Result<Vec<String>> {
@@ -111,7 +111,7 @@ fn list<'a>(value: &'a Value, name: &str) -> &'a [Value] {
         .map_or(&[], Vec::as_slice)
 }
 
-fn boards(root: &Path) -> anyhow::Result<Vec<PathBuf>> {
+fn dashboard_files(root: &Path) -> anyhow::Result<Vec<PathBuf>> {
     files(&root.join("ops/grafana/dashboards"), "json")
 }
 

@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 const SMALL_CRATES: [&str; 2] = ["client-core", "witness-server"];
 
 /// The most packages that building one of them may compile.
-const MOST_PACKAGES: usize = 245;
+const MAX_PACKAGES: usize = 245;
 
 /// The packages for mail, images and PDF.
 const FORBIDDEN: [&str; 4] = ["async-imap", "image", "mail-parser", "pdf-writer"];
@@ -54,10 +54,10 @@ fn tree_problems(name: &str, tree: &str) -> Vec<String> {
     let mut problems: Vec<String> = forbidden
         .map(|package| format!("`{name}` must not depend on `{package}`"))
         .collect();
-    if packages.len() > MOST_PACKAGES {
+    if packages.len() > MAX_PACKAGES {
         let count = packages.len();
         problems.push(format!(
-            "`{name}` compiles {count} packages, more than {MOST_PACKAGES}"
+            "`{name}` compiles {count} packages, more than {MAX_PACKAGES}"
         ));
     }
     problems
@@ -69,7 +69,7 @@ mod tests {
 
     #[test]
     fn tree_problems_counts_each_package_once_and_names_forbidden_ones() {
-        let lines = (0..MOST_PACKAGES).map(|number| format!("p{number} v1\np{number} v1 (*)\n"));
+        let lines = (0..MAX_PACKAGES).map(|number| format!("p{number} v1\np{number} v1 (*)\n"));
         let full = lines.collect::<Vec<_>>().concat();
         assert_eq!(tree_problems("w", &full), [""; 0]);
         assert_eq!(

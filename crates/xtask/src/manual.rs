@@ -15,21 +15,21 @@ const MARKS: [&str; 2] = ["<!-- generated: ", "<!-- end -->\n"];
 /// If the page has no such part, or the part has another text.
 pub fn compare_part(page: &str, part: &str, text: &str) -> anyhow::Result<()> {
     let path = crate::root().join(page);
-    let kept = fs::read_to_string(&path).with_context(|| format!("read `{page}`"))?;
+    let current = fs::read_to_string(&path).with_context(|| format!("read `{page}`"))?;
     let [open, close] = MARKS;
-    let (before, rest) = kept
+    let (before, rest) = current
         .split_once(&format!("{open}{part} -->\n"))
         .with_context(|| format!("`{page}` has no generated part `{part}`"))?;
     let (_, after) = rest
         .split_once(close)
         .with_context(|| format!("`{part}` does not end in `{page}`"))?;
-    let found = format!("{before}{open}{part} -->\n\n{text}\n{close}{after}");
+    let expected = format!("{before}{open}{part} -->\n\n{text}\n{close}{after}");
     if std::env::var_os("UPDATE_GEN").is_some() {
-        fs::write(&path, &found)?;
+        fs::write(&path, &expected)?;
         return Ok(());
     }
     ensure!(
-        kept == found,
+        current == expected,
         "`{part}` in `{page}` is out of date: run this test with UPDATE_GEN=1"
     );
     Ok(())

@@ -130,8 +130,8 @@ pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<
     let mut file = file.with_context(|| format!("open `{FILE}`"))?;
     // The tests of several crates run at the same time.
     file.lock()?;
-    let kept = std::io::read_to_string(&file)?;
-    let mut document: Value = serde_json::from_str(&kept)?;
+    let current = std::io::read_to_string(&file)?;
+    let mut document: Value = serde_json::from_str(&current)?;
     let schemas = document
         .pointer_mut("/components/schemas")
         .context("no schemas")?;
@@ -140,14 +140,14 @@ pub fn compare(change: impl FnOnce(&mut Value, &mut Schemas)) -> anyhow::Result<
     *document
         .pointer_mut("/components/schemas")
         .context("no schemas")? = schemas.into();
-    let made = format!("{document:#}\n");
+    let expected = format!("{document:#}\n");
     if is_update {
         file.set_len(0)?;
         file.rewind()?;
-        return Ok(file.write_all(made.as_bytes())?);
+        return Ok(file.write_all(expected.as_bytes())?);
     }
     ensure!(
-        made == kept,
+        expected == current,
         "`{FILE}` is out of date: run `UPDATE_GEN=1 cargo nextest run openapi_`"
     );
     Ok(())

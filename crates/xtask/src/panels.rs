@@ -7,7 +7,7 @@ const WIDTH: u64 = 24;
 
 /// One dashboard.
 #[derive(Debug)]
-pub(crate) struct Board {
+pub(crate) struct Dashboard {
     /// Its file is `<name>.json`, its id `tally-<name>`.
     pub(crate) name: &'static str,
     /// Its title, after "Tally: ".
@@ -20,19 +20,19 @@ pub(crate) struct Board {
 #[derive(Debug)]
 pub(crate) struct Panel {
     title: &'static str,
-    says: &'static str,
+    description: &'static str,
     /// The width, in 24ths of the board, and the height in rows.
     size: (u64, u64),
-    show: Show,
+    kind: PanelKind,
     unit: &'static str,
     decimals: Option<u8>,
     /// The values at which a figure changes its colour.
     steps: Vec<(Option<f64>, &'static str)>,
-    asks: Vec<Ask>,
+    queries: Vec<Query>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Show {
+enum PanelKind {
     /// One large number.
     Figure,
     /// Lines over time.
@@ -42,22 +42,22 @@ enum Show {
 }
 
 #[derive(Debug)]
-struct Ask {
+struct Query {
     expression: String,
     name: &'static str,
 }
 
 impl Panel {
-    const fn new(title: &'static str, show: Show, size: (u64, u64)) -> Self {
+    const fn new(title: &'static str, kind: PanelKind, size: (u64, u64)) -> Self {
         Self {
             title,
-            says: "",
+            description: "",
             size,
-            show,
+            kind,
             unit: "locale",
             decimals: None,
             steps: Vec::new(),
-            asks: Vec::new(),
+            queries: Vec::new(),
         }
     }
 
@@ -65,31 +65,31 @@ impl Panel {
     /// rates and defaults would still give one.
     pub(crate) fn figure(title: &'static str, expression: &str) -> Self {
         let current = format!("({expression}) and on () max(up{{job=\"tally\"}}) == 1");
-        let mut panel = Self::new(title, Show::Figure, (4, 4)).ask(&current, "");
+        let mut panel = Self::new(title, PanelKind::Figure, (4, 4)).query(&current, "");
         panel.steps = vec![(None, "blue")];
         panel.decimals(0)
     }
 
     /// Lines over time, two panels a row.
     pub(crate) const fn lines(title: &'static str) -> Self {
-        Self::new(title, Show::Lines, (12, 8))
+        Self::new(title, PanelKind::Lines, (12, 8))
     }
 
     /// A table of current values, over the whole width.
     pub(crate) const fn rows(title: &'static str) -> Self {
-        Self::new(title, Show::Rows, (WIDTH, 6))
+        Self::new(title, PanelKind::Rows, (WIDTH, 6))
     }
 
     /// Adds an expression. `name` may use labels, as `{{instance}}`.
-    pub(crate) fn ask(mut self, expression: &str, name: &'static str) -> Self {
+    pub(crate) fn query(mut self, expression: &str, name: &'static str) -> Self {
         let expression = expression.to_owned();
-        self.asks.push(Ask { expression, name });
+        self.queries.push(Query { expression, name });
         self
     }
 
     /// Sets the explanation, for people who see the panel for the first time.
-    pub(crate) const fn says(mut self, says: &'static str) -> Self {
-        self.says = says;
+    pub(crate) const fn description(mut self, description: &'static str) -> Self {
+        self.description = description;
         self
     }
 
@@ -119,30 +119,30 @@ impl Panel {
 
     fn json(&self, id: usize, (x, y): (u64, u64)) -> Value {
         let (w, h) = self.size;
-        let rows = self.show == Show::Rows;
-        let targets = self.asks.iter().zip('A'..='Z').map(|(ask, place)| {
+        let rows = self.kind == PanelKind::Rows;
+        let targets = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
             json!({
-                "refId": place.to_string(),
-                "expr": ask.expression,
-                "legendFormat": ask.name,
-                "instant": self.show != Show::Lines,
-                "range": self.show == Show::Lines,
+                "refId": ref_id.to_string(),
+                "expr": query.expression,
+                "legendFormat": query.name,
+                "instant": self.kind != PanelKind::Lines,
+                "range": self.kind == PanelKind::Lines,
                 "format": if rows { "table" } else { "time_series" },
             })
         });
         json!({
             "id": id,
-            "type": match self.show {
-                Show::Figure => "stat",
-                Show::Lines => "timeseries",
-                Show::Rows => "table",
+            "type": match self.kind {
+                PanelKind::Figure => "stat",
+                PanelKind::Lines => "timeseries",
+                PanelKind::Rows => "table",
             },
             "title": self.title,
-            "description": self.says,
+            "description": self.description,
             "gridPos": { "x": x, "y": y, "w": w, "h": h },
             "datasource": { "type": "prometheus", "uid": "${datasource}" },
             "fieldConfig": { "defaults": self.defaults(), "overrides": self.columns() },
-            "options": if self.show == Show::Figure {
+            "options": if self.kind == PanelKind::Figure {
                 json!({ "colorMode": "background", "reduceOptions": { "calcs": ["last"] } })
             } else {
                 json!({})
@@ -155,7 +155,7 @@ impl Panel {
 
     /// How values are shown. A figure without a value is red.
     fn defaults(&self) -> Value {
-        if self.show != Show::Figure {
+        if self.kind != PanelKind::Figure {
             return json!({ "unit": self.unit });
         }
         let steps = self.steps.iter();
@@ -174,7 +174,7 @@ impl Panel {
 
     /// Names the columns of a table, and hides those without information.
     fn columns(&self) -> Vec<Value> {
-        if self.show != Show::Rows {
+        if self.kind != PanelKind::Rows {
             return Vec::new();
         }
         let hidden = ["Time", "job", "__name__"].map(|column| {
@@ -183,10 +183,10 @@ impl Panel {
                 "properties": [{ "id": "custom.hidden", "value": true }],
             })
         });
-        let named = self.asks.iter().zip('A'..='Z').map(|(ask, place)| {
-            let (name, unit) = ask.name.split_once('|').unwrap_or((ask.name, "locale"));
+        let named = self.queries.iter().zip('A'..='Z').map(|(query, ref_id)| {
+            let (name, unit) = query.name.split_once('|').unwrap_or((query.name, "locale"));
             json!({
-                "matcher": { "id": "byName", "options": format!("Value #{place}") },
+                "matcher": { "id": "byName", "options": format!("Value #{ref_id}") },
                 "properties": [{ "id": "displayName", "value": name }, { "id": "unit", "value": unit }],
             })
         });
@@ -202,7 +202,7 @@ impl Panel {
     }
 }
 
-impl Board {
+impl Dashboard {
     /// The JSON that Grafana imports.
     pub(crate) fn json(&self) -> Value {
         let (mut x, mut y, mut row) = (0, 0, 0);
@@ -211,9 +211,9 @@ impl Board {
             if x + w > WIDTH {
                 (x, y, row) = (0, y + row, 0);
             }
-            let place = (x, y);
+            let position = (x, y);
             (x, row) = (x + w, row.max(h));
-            panel.json(index + 1, place)
+            panel.json(index + 1, position)
         });
         let panels: Vec<Value> = panels.collect();
         json!({
@@ -227,7 +227,7 @@ impl Board {
             "time": { "from": "now-30m", "to": "now" },
             "timezone": "",
             "templating": { "list": variables() },
-            "annotations": { "list": [marks()] },
+            "annotations": { "list": [leader_annotation()] },
             "links": [{ "type": "dashboards", "title": "Tally", "tags": ["tally"], "asDropdown": false }],
             "panels": panels,
         })
@@ -251,7 +251,7 @@ fn variables() -> Value {
 }
 
 /// Marks the times at which another node begins to lead.
-fn marks() -> Value {
+fn leader_annotation() -> Value {
     json!({
         "name": "Leader", "enable": true, "iconColor": "purple", "step": "15s",
         "datasource": { "type": "prometheus", "uid": "${datasource}" },

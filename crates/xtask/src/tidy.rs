@@ -16,7 +16,7 @@ use crate::metadata::metadata;
 
 /// The crates that must be `no_std`, which keeps out clocks, sockets, files, threads and random
 /// order.
-const BELOW_THE_LINE: [&str; 7] = [
+const NO_STD_CRATES: [&str; 7] = [
     "caucus", "merkle", "note", "receipt", "witness", "ledger", "hotline",
 ];
 
@@ -24,16 +24,16 @@ const BELOW_THE_LINE: [&str; 7] = [
 const LONGEST_FILE_LINES: usize = 700;
 
 /// Most files that a submission may pass through from the sheet to the receipt.
-const LONGEST_WALK: usize = 21;
+const MAX_SUBMISSION_FILES: usize = 21;
 
 /// One sentence for each difference; empty if the repository is tidy.
 pub fn problems(root: &Path) -> anyhow::Result<Vec<String>> {
     let document =
         fs::read_to_string(root.join("docs/architecture.md")).context("read the architecture")?;
-    let drawn = arrows_drawn(&document)?;
-    let built = arrows_built(root)?;
-    let mut problems = compare(&drawn, &built);
-    for name in BELOW_THE_LINE {
+    let documented = documented_dependencies(&document)?;
+    let actual = actual_dependencies(root)?;
+    let mut problems = compare(&documented, &actual);
+    for name in NO_STD_CRATES {
         let head = fs::read_to_string(root.join(format!("crates/{name}/src/lib.rs")))?;
         if !head.contains("#![cfg_attr(not(test), no_std)]") {
             problems.push(format!("crates/{name} must be `no_std`"));
@@ -67,10 +67,10 @@ fn walk_problems(root: &Path, document: &str) -> anyhow::Result<Vec<String>> {
     let mut problems: Vec<String> = missing
         .map(|file| format!("a submission passes through `{file}`, which does not exist"))
         .collect();
-    if files.len() > LONGEST_WALK {
-        let many = files.len();
+    if files.len() > MAX_SUBMISSION_FILES {
+        let count = files.len();
         problems.push(format!(
-            "a submission passes through {many} files, more than {LONGEST_WALK}"
+            "a submission passes through {count} files, more than {MAX_SUBMISSION_FILES}"
         ));
     }
     Ok(problems)
@@ -86,7 +86,7 @@ fn block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
 }
 
 /// The arrows in the fenced block headed `arrows`: `crate → other other` a line.
-fn arrows_drawn(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
+fn documented_dependencies(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
     let block = block(document, "arrows")?;
     let mut arrows = BTreeMap::new();
     for line in block.lines().filter(|line| line.contains('→')) {
@@ -101,7 +101,7 @@ fn arrows_drawn(document: &str) -> anyhow::Result<BTreeMap<String, BTreeSet<Stri
 }
 
 /// The members that each member's manifest depends on, without the dependencies of its tests.
-fn arrows_built(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
+fn actual_dependencies(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<String>>> {
     let metadata = metadata(root, &["--no-deps", "--offline"])?;
     let packages = metadata
         .get("packages")
@@ -110,7 +110,7 @@ fn arrows_built(root: &Path) -> anyhow::Result<BTreeMap<String, BTreeSet<String>
     let members: BTreeSet<String> = packages.iter().map(name).collect();
     Ok(packages
         .iter()
-        .map(|package| (name(package), needs(package, &members)))
+        .map(|package| (name(package), member_dependencies(package, &members)))
         .collect())
 }
 
@@ -123,27 +123,31 @@ fn name(value: &Value) -> String {
 }
 
 /// The members that a package depends on, without those that only its tests need.
-fn needs(package: &Value, members: &BTreeSet<String>) -> BTreeSet<String> {
+fn member_dependencies(package: &Value, members: &BTreeSet<String>) -> BTreeSet<String> {
     let all = package
         .get("dependencies")
         .and_then(Value::as_array)
         .map_or(&[][..], Vec::as_slice);
-    let shipped = |one: &&Value| one.get("kind").is_none_or(Value::is_null);
+    let is_normal = |dependency: &&Value| dependency.get("kind").is_none_or(Value::is_null);
     all.iter()
-        .filter(shipped)
+        .filter(is_normal)
         .map(name)
         .filter(|name| members.contains(name))
         .collect()
 }
 
 fn compare(
-    drawn: &BTreeMap<String, BTreeSet<String>>,
-    built: &BTreeMap<String, BTreeSet<String>>,
+    documented: &BTreeMap<String, BTreeSet<String>>,
+    actual: &BTreeMap<String, BTreeSet<String>>,
 ) -> Vec<String> {
     let mut problems = Vec::new();
-    for name in drawn.keys().chain(built.keys()).collect::<BTreeSet<_>>() {
-        let (Some(drawn), Some(built)) = (drawn.get(name), built.get(name)) else {
-            let missing = if built.contains_key(name) {
+    for name in documented
+        .keys()
+        .chain(actual.keys())
+        .collect::<BTreeSet<_>>()
+    {
+        let (Some(documented), Some(actual)) = (documented.get(name), actual.get(name)) else {
+            let missing = if actual.contains_key(name) {
                 "drawn"
             } else {
                 "a member"
@@ -151,12 +155,12 @@ fn compare(
             problems.push(format!("`{name}` is not {missing}"));
             continue;
         };
-        for extra in built.difference(drawn) {
+        for extra in actual.difference(documented) {
             problems.push(format!(
                 "`{name}` depends on `{extra}`, but docs/architecture.md has no arrow for that"
             ));
         }
-        for unused in drawn.difference(built) {
+        for unused in documented.difference(actual) {
             problems.push(format!(
                 "docs/architecture.md has an arrow from `{name}` to `{unused}`, which is not a dependency"
             ));
@@ -182,10 +186,10 @@ fn source_problems(path: &str, text: &str) -> Vec<String> {
 /// Sources that a document names and that do not exist. The document may leave out the folders
 /// above.
 fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<String> {
-    let is_there = |named: &str| {
+    let exists = |named: &str| {
         let ends = |file: &str| {
             file.strip_suffix(named)
-                .is_some_and(|above| above.is_empty() || above.ends_with('/'))
+                .is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('/'))
         };
         sources.iter().any(|(file, _)| ends(file))
     };
@@ -196,7 +200,7 @@ fn missing_sources(path: &str, text: &str, sources: &[(String, String)]) -> Vec<
     };
     text.split('`')
         .filter(|word| is_source(word) && !word.contains(char::is_whitespace))
-        .filter(|named| !is_there(named))
+        .filter(|named| !exists(named))
         .map(|named| format!("{path} names `{named}`, which does not exist"))
         .collect()
 }
@@ -244,8 +248,9 @@ mod tests {
     /// A missing arrow and an unused one are both found.
     #[test]
     fn arrows_are_compared_both_ways() {
-        let drawn = arrows_drawn("```arrows\n node → store note\n store →\n```\n").unwrap();
-        let built = BTreeMap::from([
+        let documented =
+            documented_dependencies("```arrows\n node → store note\n store →\n```\n").unwrap();
+        let actual = BTreeMap::from([
             (
                 "node".to_owned(),
                 BTreeSet::from(["store".to_owned(), "merkle".to_owned()]),
@@ -254,7 +259,7 @@ mod tests {
             ("merkle".to_owned(), BTreeSet::new()),
         ]);
         assert_eq!(
-            compare(&drawn, &built),
+            compare(&documented, &actual),
             [
                 "`merkle` is not drawn",
                 "`node` depends on `merkle`, but docs/architecture.md has no arrow for that",

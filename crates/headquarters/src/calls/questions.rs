@@ -8,10 +8,10 @@ use ledger::{Fault, RuleChange, RuleLevel, Tables};
 use crate::answer::{Answer, Refusal};
 use crate::item_id::ItemId;
 use crate::items::lifecycle::remark;
-use crate::items::work::bounded;
+use crate::items::work::check_cells;
 use crate::people::staff::Author;
 use crate::queue::Queue;
-use crate::state::item::{Caller, Ending, Item, ItemContent, Question, Remark, UNREAD};
+use crate::state::item::{Caller, Ending, ILLEGIBLE, Item, ItemContent, Question, Remark};
 use crate::state::rows::{ENDED, Rows};
 use crate::stop::Stop;
 
@@ -24,12 +24,12 @@ impl<T: Tables> Author<'_, '_, T> {
         cells: Vec<String>,
         waits: bool,
     ) -> Result<Answer, Stop> {
-        let mut about = self.held(id)?;
-        let unit = about.unit.clone();
+        let mut item = self.own_item(id)?;
+        let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
         let waits = waits && self.rows.follows(RuleChange::SettledReadings)?;
-        let named = cells.iter().map(|cell| (cell.clone(), String::new()));
-        bounded(&named.collect())?;
+        let empty_cells = cells.iter().map(|cell| (cell.clone(), String::new()));
+        check_cells(&empty_cells.collect())?;
         let waiting = self.rows.call_of(&unit)?.filter(|call| call.id != id);
         let mut call = match waiting {
             Some(call) => call,
@@ -39,22 +39,22 @@ impl<T: Tables> Author<'_, '_, T> {
             call.remarks.retain(|remark| !remark.is_question);
         }
         let is_of_review = waits
-            && about.queue() == Queue::Review
+            && item.queue() == Queue::Review
             && self.rows.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
-        about.questioned_report = is_of_review.then_some(self.rows.report_of(&about)?);
+        item.questioned_report = is_of_review.then_some(self.rows.report_of(&item)?);
         // A new report does not answer a question about a photograph.
         let has_others = call.questioned_report.is_none()
             && call.remarks.iter().any(|remark| remark.is_question);
-        call.questioned_report = about.questioned_report.filter(|_| !has_others);
+        call.questioned_report = item.questioned_report.filter(|_| !has_others);
         remark(&mut call, Some(self.person.number), question)?;
-        if let Some(asked) = call.remarks.last_mut() {
-            asked.is_question = true;
-            asked.asks = waits.then_some(Question { about: id, cells });
+        if let Some(question_remark) = call.remarks.last_mut() {
+            question_remark.is_question = true;
+            question_remark.asks = waits.then_some(Question { about: id, cells });
         }
         self.rows.put_item(&call);
         if waits {
-            about.waits_for = Some(call.id);
-            self.rows.put_back(about)?;
+            item.waits_for = Some(call.id);
+            self.rows.put_back(item)?;
         }
         Ok(Answer::with(call.id))
     }
@@ -66,34 +66,34 @@ impl<T: Tables> Author<'_, '_, T> {
         id: ItemId,
         about: ItemId,
         figures: BTreeMap<String, String>,
-        said: &str,
+        answer_text: &str,
     ) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::SettledReadings)?;
-        let mut call = self.held(id)?;
-        bounded(&figures)?;
-        let asks = |remark: &Remark| {
+        let mut call = self.own_item(id)?;
+        check_cells(&figures)?;
+        let is_about_item = |remark: &Remark| {
             remark
                 .asks
                 .as_ref()
-                .is_some_and(|asked| asked.about == about)
+                .is_some_and(|question| question.about == about)
         };
-        if !call.remarks.iter().any(asks) {
+        if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());
         }
-        call.remarks.retain(|remark| !asks(remark));
+        call.remarks.retain(|remark| !is_about_item(remark));
         if let Some(mut item) = self.rows.open_item(about)? {
             for reading in &mut item.readings {
-                for (name, read) in &mut reading.figures {
-                    if let Some(figure) = figures.get(name).filter(|_| read == UNREAD) {
-                        read.clone_from(figure);
+                for (name, figure_read) in &mut reading.figures {
+                    if let Some(figure) = figures.get(name).filter(|_| figure_read == ILLEGIBLE) {
+                        figure_read.clone_from(figure);
                         reading.is_completed = true;
                     }
                 }
             }
             item.answers.extend(figures);
             item.waits_for = None;
-            if !said.is_empty() {
-                remark(&mut item, Some(self.person.number), said)?;
+            if !answer_text.is_empty() {
+                remark(&mut item, Some(self.person.number), answer_text)?;
             }
             self.rows.put_item(&item);
         }
@@ -119,15 +119,15 @@ impl<T: Tables> Rows<'_, T> {
             Vec::new()
         };
         let earlier = calls.into_iter().rev().find_map(|item| {
-            let is_hers = item.is_of_chair() && item.unit.as_ref() == Some(&unit);
+            let is_same_chair = item.is_chair_call() && item.unit.as_ref() == Some(&unit);
             let ItemContent::Call { phone, caller, .. } = item.matter else {
                 return None;
             };
-            (is_hers && !phone.is_empty()).then_some((phone, caller))
+            (is_same_chair && !phone.is_empty()).then_some((phone, caller))
         });
         let (phone, caller) = earlier.unwrap_or_default();
-        let matter = ItemContent::call(phone, caller, Caller::Chair);
-        let mut call = self.new_item(matter, Some(unit))?;
+        let content = ItemContent::call(phone, caller, Caller::Chair);
+        let mut call = self.new_item(content, Some(unit))?;
         call.only_asks = only_asks;
         Ok(call)
     }

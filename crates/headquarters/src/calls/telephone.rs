@@ -15,18 +15,18 @@ use crate::stop::Stop;
 impl<T: Tables> Author<'_, '_, T> {
     /// Creates a call for the person who is on the author's telephone now.
     pub(crate) fn take_call(&mut self) -> Result<Answer, Stop> {
-        self.may_enter_alone()?;
-        self.rows.let_go(self.person.number)?;
-        let matter = ItemContent::call(String::new(), String::new(), Caller::Other);
-        let mut item = self.rows.new_item(matter, None)?;
+        self.require_separate_entries()?;
+        self.rows.release_item(self.person.number)?;
+        let content = ItemContent::call(String::new(), String::new(), Caller::Other);
+        let mut item = self.rows.new_item(content, None)?;
         self.take(&mut item)
     }
 
     /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls
     /// become one, which keeps everything that was typed.
     pub(crate) fn identify(&mut self, id: ItemId, unit: &str, code: &str) -> Result<Answer, Stop> {
-        self.may_enter_alone()?;
-        let mut item = self.held(id)?;
+        self.require_separate_entries()?;
+        let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
             .map_err(|error| Refusal::malformed(format!("ask for the code again: {error}")))?;
@@ -39,7 +39,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         let unit = unit.to_string();
         if let Some(waiting) = self.waiting_call(&unit, id)? {
-            item = self.join(item, waiting);
+            item = self.merge_calls(item, waiting);
             self.take(&mut item)?;
         }
         if item.unit.as_ref() != Some(&unit) {
@@ -57,9 +57,9 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Records the caller's name and number.
-    pub(crate) fn reach(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Stop> {
-        self.may_enter_alone()?;
-        let mut item = self.held(id)?;
+    pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Stop> {
+        self.require_separate_entries()?;
+        let mut item = self.own_item(id)?;
         let ItemContent::Call { phone, caller, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a call").into());
         };
@@ -70,8 +70,8 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Adds a note for the next person who works on the item.
     pub(crate) fn add_note(&mut self, id: ItemId, text: &str) -> Result<Answer, Stop> {
-        self.may_enter_alone()?;
-        let mut item = self.held(id)?;
+        self.require_separate_entries()?;
+        let mut item = self.own_item(id)?;
         remark(&mut item, Some(self.person.number), text)?;
         if let Some(added) = item.remarks.last_mut() {
             added.at = Some(self.rows.now);
@@ -81,7 +81,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Refuses the act until all nodes support it.
-    fn may_enter_alone(&self) -> Result<(), Stop> {
+    fn require_separate_entries(&self) -> Result<(), Stop> {
         if self.rows.follows(RuleChange::SeparateEntries)? {
             return Ok(());
         }
@@ -90,35 +90,35 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Another open call of this precinct's chair, unless a person who is present works on it.
-    fn waiting_call(&self, unit: &str, but: ItemId) -> Result<Option<Item>, Fault> {
+    fn waiting_call(&self, unit: &str, except_id: ItemId) -> Result<Option<Item>, Fault> {
         let present = self.rows.present()?;
         let call = self.rows.call_of(unit)?;
-        Ok(call.filter(|call| call.id != but && !call.is_held(&present)))
+        Ok(call.filter(|call| call.id != except_id && !call.is_being_worked_on(&present)))
     }
 
     /// Merges the new call into the waiting one, which continues.
-    fn join(&mut self, begun: Item, mut waiting: Item) -> Item {
+    fn merge_calls(&mut self, new_call: Item, mut waiting: Item) -> Item {
         if let (
             ItemContent::Call { phone, caller, .. },
             ItemContent::Call {
-                phone: to,
-                caller: who,
+                phone: old_phone,
+                caller: old_caller,
                 ..
             },
-        ) = (&begun.matter, &mut waiting.matter)
+        ) = (&new_call.matter, &mut waiting.matter)
         {
             if !phone.is_empty() {
-                to.clone_from(phone);
+                old_phone.clone_from(phone);
             }
             if !caller.is_empty() {
-                who.clone_from(caller);
+                old_caller.clone_from(caller);
             }
         }
-        waiting.remarks.extend(begun.remarks.iter().cloned());
-        if begun.typed.is_some() {
-            waiting.typed.clone_from(&begun.typed);
+        waiting.remarks.extend(new_call.remarks.iter().cloned());
+        if new_call.typed.is_some() {
+            waiting.typed.clone_from(&new_call.typed);
         }
-        self.rows.close(begun, None, Ending::Settled);
+        self.rows.close(new_call, None, Ending::Settled);
         waiting
     }
 }

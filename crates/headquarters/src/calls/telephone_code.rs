@@ -11,7 +11,7 @@ use crate::answer::Refusal;
 use crate::view::Headquarters;
 
 /// How many pairs of a unit and a code one search may compare. This takes about 50 ms.
-const MOST_COMPARED: usize = 1 << 17;
+const MAX_COMPARISONS: usize = 1 << 17;
 
 /// A voucher that matches the typed code.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,7 +47,7 @@ impl<T: Tables> Headquarters<'_, T> {
             .iter()
             .map(|voucher| voucher.unit.clone())
             .collect();
-        if units.len().saturating_mul(codes.len()) > MOST_COMPARED {
+        if units.len().saturating_mul(codes.len()) > MAX_COMPARISONS {
             return Ok(Ok(None));
         }
         let hashes: BTreeSet<_> = vouchers.iter().map(|voucher| voucher.hash).collect();
@@ -57,13 +57,13 @@ impl<T: Tables> Headquarters<'_, T> {
         let found = pairs.into_iter().find(|(_, _, hash)| hashes.contains(hash));
         let roster = self.rows.ledger().shared_roster()?;
         Ok(Ok(found.map(|(unit, code, hash)| {
-            let named = roster.as_ref().and_then(|roster| roster.unit(unit));
+            let roster_unit = roster.as_ref().and_then(|roster| roster.unit(unit));
             let used = vouchers
                 .iter()
                 .any(|voucher| voucher.hash == hash && voucher.used_by.is_some());
             FoundCode {
                 unit: unit.to_string(),
-                name: named.map_or_else(|| unit.to_string(), |unit| unit.name.clone()),
+                name: roster_unit.map_or_else(|| unit.to_string(), |unit| unit.name.clone()),
                 code: code.to_string(),
                 used,
             }

@@ -32,7 +32,7 @@ pub(crate) const MESSAGES: Kind<SentMessage> = Kind::new("work/message/");
 const LONGEST_MESSAGE: usize = 1_000;
 
 /// Most questions of one chair that may wait at the same time.
-const MOST_QUESTIONS: usize = 5;
+const MAX_QUESTIONS: usize = 5;
 
 /// The prefix of every leaf that enrols a key.
 const ENROLMENT: &[u8] = b"precinct-tally/enrol/";
@@ -170,26 +170,26 @@ impl<T: Tables> Headquarters<'_, T> {
 impl<T: Tables> Author<'_, '_, T> {
     /// Sends a message that the author has signed. If it answers the question that the author works on, that question
     /// ends.
-    pub(crate) fn tell_chairs(&mut self, note: String) -> Result<Answer, Stop> {
+    pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::Chairs)?;
         let (message, key) = self.signed_message(&note)?;
-        plain_text(&message.text)?;
-        let held = self.rows.held_by(self.person.number)?;
+        check_message(&message.text)?;
+        let current = self.rows.current_item(self.person.number)?;
         let answered = match &message.to {
-            Addressees::Unit(unit) => held.filter(|item| item.unit.as_ref() == Some(unit)),
+            Addressees::Unit(unit) => current.filter(|item| item.unit.as_ref() == Some(unit)),
             Addressees::All | Addressees::County(_) | Addressees::NotReported => None,
         };
         if answered.is_none() {
-            self.acts_as(Role::Supervisor)?;
+            self.require_role(Role::Supervisor)?;
         }
         let enrolment = self.rows.enrolment_of(&key)?;
         let to = self.rows.units_of(&message.to)?;
-        let before = self.rows.all(MESSAGES)?;
-        if before.iter().any(|sent| sent.note == note) {
+        let earlier = self.rows.all(MESSAGES)?;
+        if earlier.iter().any(|sent| sent.note == note) {
             // The same message came again. Chairs must not get it twice.
             return Ok(Answer::DONE);
         }
-        let last = before.last().map(|sent| sent.number);
+        let last = earlier.last().map(|sent| sent.number);
         let number = last.unwrap_or_default().saturating_add(1);
         let sent = SentMessage {
             number,
@@ -201,7 +201,7 @@ impl<T: Tables> Author<'_, '_, T> {
         };
         self.rows.put(MESSAGES, &format!("{number:020}"), &sent);
         match answered {
-            Some(item) => self.answered(item),
+            Some(item) => self.close_questions(item),
             None => Ok(Answer::DONE),
         }
     }
@@ -210,9 +210,9 @@ impl<T: Tables> Author<'_, '_, T> {
     fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Stop> {
         let ledger = self.rows.ledger();
         let in_force = ledger.keys_of(self.person.role.signs_as())?;
-        let own = self.person.keys.iter().filter(|key| in_force.contains(key));
+        let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
-        for key in own {
+        for key in own_keys {
             match Stop::separate(self.rows.verify(note, 1, |_| Ok(vec![key.clone()])))? {
                 Ok((message, _)) => return Ok((message, key.clone())),
                 Err(why) => refusal = why,
@@ -223,13 +223,13 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Ends the questions of a chair. Her call stays open if she wants to be called or headquarters has a question to
     /// her.
-    fn answered(&mut self, mut item: Item) -> Result<Answer, Stop> {
-        let only_asked = !item.asked.is_empty()
+    fn close_questions(&mut self, mut item: Item) -> Result<Answer, Stop> {
+        let has_only_questions = !item.asked.is_empty()
             && matches!(&item.matter, ItemContent::Call { phone, .. } if phone.is_empty())
             && !item.remarks.iter().any(|remark| remark.is_question);
         item.asked.clear();
         self.rows.put_item(&item);
-        if only_asked {
+        if has_only_questions {
             self.end(item.id, &Ending::Settled)
         } else {
             Ok(Answer::with(item.id))
@@ -239,11 +239,15 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
-    pub(crate) fn chair_asks(&mut self, unit: String, question: String) -> Result<Item, Stop> {
+    pub(crate) fn add_chair_question(
+        &mut self,
+        unit: String,
+        question: String,
+    ) -> Result<Item, Stop> {
         self.require(RuleChange::Chairs)?;
-        plain_text(&question)?;
+        check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
-        if item.asked.len() >= MOST_QUESTIONS {
+        if item.asked.len() >= MAX_QUESTIONS {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";
             return Err(Refusal::malformed(what).into());
@@ -272,27 +276,27 @@ impl<T: Tables> Rows<'_, T> {
 
     fn units_of(&self, to: &Addressees) -> Result<BTreeSet<String>, Stop> {
         let ledger = self.ledger();
-        let mut found = BTreeSet::new();
+        let mut units = BTreeSet::new();
         for unit in ledger.units()? {
-            let is_meant = match to {
+            let is_addressed = match to {
                 Addressees::All => true,
                 Addressees::County(county) => unit.kind.area() == county,
                 Addressees::NotReported => ledger.head(&unit.id)?.is_none(),
                 Addressees::Unit(id) => unit.id.as_str() == id,
             };
-            if is_meant {
-                found.insert(unit.id.to_string());
+            if is_addressed {
+                units.insert(unit.id.to_string());
             }
         }
-        if found.is_empty() {
+        if units.is_empty() {
             return Err(Refusal::malformed("no chair would get this message").into());
         }
-        Ok(found)
+        Ok(units)
     }
 }
 
 /// Refuses a text that is empty, too long, or contains characters that change the direction of reading.
-fn plain_text(text: &str) -> Result<(), Refusal> {
+fn check_message(text: &str) -> Result<(), Refusal> {
     if text.trim().is_empty() {
         return Err(Refusal::malformed("the text is empty"));
     }
@@ -300,5 +304,5 @@ fn plain_text(text: &str) -> Result<(), Refusal> {
         let what = format!("the text has more than {LONGEST_MESSAGE} bytes");
         return Err(Refusal::malformed(what));
     }
-    crate::people::staff::plain(&text.replace('\n', " "))
+    crate::people::staff::check_printable(&text.replace('\n', " "))
 }

@@ -23,7 +23,7 @@ use crate::stop::Stop;
 pub(crate) const CHAIRS: Kind<Chair> = Kind::new("work/chair/");
 
 /// Most people that a list may name for one precinct.
-const MOST_PEOPLE: usize = 10;
+const MAX_PEOPLE: usize = 10;
 
 /// How long after the end of her caucus a chair who has not reported counts as late.
 const LATE_MS: u64 = 45 * 60 * 1000;
@@ -160,7 +160,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list.
     pub(crate) fn list_chairs(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::Chairs)?;
-        let list: ChairList = self.by_registrars(note, 1)?;
+        let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;
         for listed in list.chairs {
             let unit = self.known_unit(&listed.unit)?.to_string();
@@ -168,8 +168,8 @@ impl<T: Tables> Rows<'_, T> {
             if chair.listed > list.time {
                 return Err(Refusal::malformed("a later list is loaded already").into());
             }
-            if listed.people.len() > MOST_PEOPLE {
-                let what = format!("the list names more than {MOST_PEOPLE} people for `{unit}`");
+            if listed.people.len() > MAX_PEOPLE {
+                let what = format!("the list names more than {MAX_PEOPLE} people for `{unit}`");
                 return Err(Refusal::malformed(what).into());
             }
             chair.people.clear();
@@ -184,7 +184,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Records the progress that a chair's page reports.
-    pub(crate) fn hear_of(
+    pub(crate) fn record_progress(
         &mut self,
         unit: &str,
         practised: bool,
@@ -210,10 +210,10 @@ impl<T: Tables> Rows<'_, T> {
 
     /// A chair as displayed at headquarters, without the names of her precinct and county. Reading the roster for them
     /// would take longer than everything else here.
-    pub(crate) fn view_of(&self, unit: &UnitId) -> Result<ChairView, Fault> {
+    pub(crate) fn chair_view(&self, unit: &UnitId) -> Result<ChairView, Fault> {
         let chair = self.chair(unit.as_str())?;
         let reported = self.ledger().head(unit)?.is_some();
-        let is_over = |ends: u64| self.now >= ends.saturating_add(LATE_MS);
+        let is_overdue = |ends: u64| self.now >= ends.saturating_add(LATE_MS);
         Ok(ChairView {
             unit: unit.to_string(),
             people: chair.people,
@@ -222,7 +222,7 @@ impl<T: Tables> Rows<'_, T> {
             last_opened: chair.last_opened,
             practised: chair.practised,
             reported,
-            late: !reported && chair.ends.is_some_and(is_over),
+            late: !reported && chair.ends.is_some_and(is_overdue),
             ..ChairView::default()
         })
     }
@@ -233,7 +233,7 @@ impl<T: Tables> Rows<'_, T> {
         if let Some(call) = self.call_of(&unit)? {
             return Ok(call);
         }
-        let matter = ItemContent::call(String::new(), String::new(), Caller::Chair);
-        self.new_item(matter, Some(unit))
+        let content = ItemContent::call(String::new(), String::new(), Caller::Chair);
+        self.new_item(content, Some(unit))
     }
 }

@@ -22,13 +22,13 @@ impl<T: Tables> Headquarters<'_, T> {
         let rules = self.rows.ledger().shared_rules()?;
         let present = self.rows.present()?;
         let calls = self.rows.open_in(Queue::Calls)?;
-        let of_chairs = calls.into_iter().filter(Item::is_of_chair);
+        let of_chairs = calls.into_iter().filter(Item::is_chair_call);
         let mut calls: BTreeMap<String, Item> = of_chairs
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();
         for unit in roster.precincts() {
-            let mut view = self.rows.view_of(&unit.id)?;
+            let mut view = self.rows.chair_view(&unit.id)?;
             let area = unit.kind.area();
             view.name.clone_from(&unit.name);
             area.clone_into(&mut view.county_id);

@@ -21,11 +21,11 @@ use crate::stop::Stop;
 const LARGEST_IMAGE: u64 = 12 << 20;
 
 /// Most images of one item.
-const MOST_IMAGES: usize = 16;
+const MAX_IMAGES: usize = 16;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Adds a call that came by telephone.
-    pub(crate) fn put_in(&mut self, call: NewCall) -> Result<Answer, Stop> {
+    pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<Answer, Stop> {
         let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
         let mut item = match (unit.transpose()?, &call.voucher) {
             (Some(unit), Some(code)) => {
@@ -36,13 +36,13 @@ impl<T: Tables> Author<'_, '_, T> {
                     return Err(Refusal::malformed("the code belongs to another precinct").into());
                 }
                 self.rows
-                    .chairs_call(unit.to_string(), call.phone, call.caller)?
+                    .upsert_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
-                let matter =
+                let content =
                     ItemContent::call(line(call.phone)?, line(call.caller)?, Caller::Other);
                 self.rows
-                    .new_item(matter, unit.map(|unit| unit.to_string()))?
+                    .new_item(content, unit.map(|unit| unit.to_string()))?
             }
         };
         remark(&mut item, Some(self.person.number), "put in by telephone")?;
@@ -52,7 +52,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
     pub(crate) fn mail(&mut self, mail: Mail) -> Result<Answer, Stop> {
-        self.acts_as(Role::Mailbox)?;
+        self.require_role(Role::Mailbox)?;
         if let Some(item) = self.rows.get(SOURCES, &mail.hash)? {
             return Ok(Answer::with(item));
         }
@@ -69,8 +69,8 @@ impl<T: Tables> Author<'_, '_, T> {
         let unit = Stop::separate(guess.transpose())?.unwrap_or_default();
         let unit = unit.map(|unit| unit.to_string());
         let mut item = self.rows.new_photo(Some(message), mail.images, unit)?;
-        for said in &mail.remarks {
-            remark(&mut item, None, said)?;
+        for text in &mail.remarks {
+            remark(&mut item, None, text)?;
         }
         self.rows.put_item(&item);
         self.rows.put(SOURCES, &mail.hash, &item.id);
@@ -90,10 +90,10 @@ impl<T: Tables> Rows<'_, T> {
             // therefore identified by the unit and their hashes.
             Wish::Photo { images } => {
                 let hashes = images.iter().map(|image| image.hash.as_str());
-                let named: Vec<&str> = std::iter::once(request.unit.as_str())
+                let parts: Vec<&str> = std::iter::once(request.unit.as_str())
                     .chain(hashes)
                     .collect();
-                named.join("\n")
+                parts.join("\n")
             }
             Wish::Call { .. } | Wish::NoCall | Wish::Answer { .. } | Wish::Progress { .. } => {
                 note.to_owned()
@@ -105,13 +105,13 @@ impl<T: Tables> Rows<'_, T> {
         }
         let unit = request.unit;
         let item = match request.wish {
-            Wish::Call { phone, caller } => self.chairs_call(unit, phone, caller)?.id,
+            Wish::Call { phone, caller } => self.upsert_chair_call(unit, phone, caller)?.id,
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
-                let keeps = self.follows(RuleChange::SeparateEntries)?;
-                let open = self
-                    .call_of(&unit)?
-                    .filter(|item| item.holder.is_none() && (!keeps || item.readings.is_empty()));
+                let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
+                let open = self.call_of(&unit)?.filter(|item| {
+                    item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
+                });
                 let Some(item) = open else {
                     return Ok(Answer::DONE);
                 };
@@ -120,25 +120,32 @@ impl<T: Tables> Rows<'_, T> {
                 id
             }
             Wish::Photo { images } => self.new_photo(None, images, Some(unit))?.id,
-            Wish::Answer { question } => self.chair_asks(unit, question)?.id,
-            Wish::Progress { practised, read } => return self.hear_of(&unit, practised, read),
+            Wish::Answer { question } => self.add_chair_question(unit, question)?.id,
+            Wish::Progress { practised, read } => {
+                return self.record_progress(&unit, practised, read);
+            }
         };
         self.put(SOURCES, &source, &item);
         Ok(Answer::with(item))
     }
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
-    fn chairs_call(&mut self, unit: String, phone: String, caller: String) -> Result<Item, Stop> {
-        let matter = ItemContent::call(line(phone)?, line(caller)?, Caller::Chair);
+    fn upsert_chair_call(
+        &mut self,
+        unit: String,
+        phone: String,
+        caller: String,
+    ) -> Result<Item, Stop> {
+        let content = ItemContent::call(line(phone)?, line(caller)?, Caller::Chair);
         match self.call_of(&unit)? {
             Some(mut item) => {
-                item.matter = matter;
+                item.matter = content;
                 // She now wants to be called herself, so the call must not end with the last answer.
                 item.only_asks = false;
                 self.put_item(&item);
                 Ok(item)
             }
-            None => Ok(self.new_item(matter, Some(unit))?),
+            None => Ok(self.new_item(content, Some(unit))?),
         }
     }
 
@@ -148,8 +155,8 @@ impl<T: Tables> Rows<'_, T> {
         images: Vec<MailedImage>,
         unit: Option<String>,
     ) -> Result<Item, Stop> {
-        if images.len() > MOST_IMAGES {
-            let what = format!("more than {MOST_IMAGES} images");
+        if images.len() > MAX_IMAGES {
+            let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
         }
         let from = if self.follows(RuleChange::PhotographLimits)? {
@@ -159,17 +166,17 @@ impl<T: Tables> Rows<'_, T> {
         } else {
             None
         };
-        let mut kept = Vec::with_capacity(images.len());
+        let mut accepted = Vec::with_capacity(images.len());
         for image in images {
-            let is_sound = b64::decode_hash(&image.hash).is_some()
+            let is_valid = b64::decode_hash(&image.hash).is_some()
                 && image.bytes <= LARGEST_IMAGE
                 && image.media_type.len() <= 64;
-            if !is_sound {
+            if !is_valid {
                 return Err(
                     Refusal::malformed("an image has no valid hash or is too large").into(),
                 );
             }
-            kept.push(Image {
+            accepted.push(Image {
                 stored: self.is_stored(&image.hash)?,
                 hash: image.hash,
                 media_type: image.media_type,
@@ -177,7 +184,7 @@ impl<T: Tables> Rows<'_, T> {
                 shown: DisplaySettings::default(),
             });
         }
-        for image in kept.iter().filter(|image| !image.stored) {
+        for image in accepted.iter().filter(|image| !image.stored) {
             self.put_image(&KnownImage {
                 hash: image.hash.clone(),
                 bytes: image.bytes,
@@ -186,7 +193,7 @@ impl<T: Tables> Rows<'_, T> {
                 shown: DisplaySettings::default(),
             });
         }
-        let images = kept;
+        let images = accepted;
         Ok(self.new_item(ItemContent::Photo { mail, images }, unit)?)
     }
 
@@ -204,11 +211,11 @@ impl<T: Tables> Rows<'_, T> {
             let ItemContent::Photo { images, .. } = &mut item.matter else {
                 continue;
             };
-            let mut is_shown = false;
+            let mut has_image = false;
             for image in images.iter_mut().filter(|image| image.hash == hash) {
-                (image.stored, is_shown) = (true, true);
+                (image.stored, has_image) = (true, true);
             }
-            if is_shown {
+            if has_image {
                 self.put_item(&item);
             }
         }

@@ -20,29 +20,33 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Gives the author the next item of a queue. An author who already works on an item gets that one.
     pub(crate) fn next(&mut self, queue: Option<Queue>) -> Result<Answer, Stop> {
         let me = &self.person;
-        if let Some(own) = self.rows.held_by(me.number)? {
-            return Ok(Answer::with(own.id));
+        if let Some(current) = self.rows.current_item(me.number)? {
+            return Ok(Answer::with(current.id));
         }
-        if let Some(mut given) = self.rows.given_to(me.number)? {
-            return self.take(&mut given);
+        if let Some(mut reserved) = self.rows.given_to(me.number)? {
+            return self.take(&mut reserved);
         }
         let items = self.rows.close_answered()?;
         let queue = queue.unwrap_or_else(|| me.serves());
         let (now, present) = (self.rows.now, self.rows.present()?);
-        let separate = self.rows.follows(RuleChange::SeparateEntries)?;
-        let settles = self.rows.follows(RuleChange::SettledReadings)?;
+        let has_separate_entries = self.rows.follows(RuleChange::SeparateEntries)?;
+        let has_settled_readings = self.rows.follows(RuleChange::SettledReadings)?;
         let may_take_from = |owner| owner == me.number || !present.contains(&owner);
-        let fits = |item: &&Item| {
+        let is_eligible = |item: &&Item| {
             item.queue() == queue
-                && !item.is_held(&present)
+                && !item.is_being_worked_on(&present)
                 && item.not_before <= now
                 && item.is_whole()
                 && item.reserved_for(now).is_none_or(may_take_from)
                 && (!item.for_supervisor || me.role == Role::Supervisor)
                 && match item.matter {
-                    ItemContent::Call { .. } if separate => item.suits(me.number, &present),
-                    ItemContent::Photo { .. } | ItemContent::Review { .. } if settles => {
-                        item.suits(me.number, &present) && !item.waits_for_chair(&items)
+                    ItemContent::Call { .. } if has_separate_entries => {
+                        item.can_be_taken_by(me.number, &present)
+                    }
+                    ItemContent::Photo { .. } | ItemContent::Review { .. }
+                        if has_settled_readings =>
+                    {
+                        item.can_be_taken_by(me.number, &present) && !item.waits_for_chair(&items)
                     }
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }
@@ -52,24 +56,30 @@ impl<T: Tables> Author<'_, '_, T> {
         };
         let first = match queue {
             Queue::Calls => {
-                let listens = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
+                let is_listener = |item: &&Item| matches!(item.matter, ItemContent::Listen { .. });
                 let signs_first = self.rows.follows(RuleChange::SignaturesFirst)?;
-                let signs = |item: &&Item| signs_first && item.reading_of(me.number).is_some();
-                let fitting = || items.iter().filter(fits);
-                match fitting().find(listens).or_else(|| fitting().find(signs)) {
+                let needs_signature =
+                    |item: &&Item| signs_first && item.reading_of(me.number).is_some();
+                let eligible = || items.iter().filter(is_eligible);
+                match eligible()
+                    .find(is_listener)
+                    .or_else(|| eligible().find(needs_signature))
+                {
                     Some(urgent) => Some(urgent.id),
-                    None => self.rows.next_call(&items, &present, |item| fits(&item))?,
+                    None => self
+                        .rows
+                        .next_call(&items, &present, |item| is_eligible(&item))?,
                 }
             }
-            Queue::Photos => self.rows.next_photo(items.iter().filter(fits))?,
-            Queue::Review => items.iter().find(fits).map(|item| item.id),
+            Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,
+            Queue::Review => items.iter().find(is_eligible).map(|item| item.id),
         };
         if first.is_none()
             && queue == Queue::Review
-            && settles
-            && let Some(unit) = self.rows.next_held(&items)?
+            && has_settled_readings
+            && let Some(unit) = self.rows.next_unit_to_review(&items)?
         {
-            return self.look_into(unit);
+            return self.start_review(unit);
         }
         let Some(mut item) = items.into_iter().find(|item| Some(item.id) == first) else {
             return Ok(Answer::DONE);
@@ -95,14 +105,14 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
-    pub(crate) fn look_into(&mut self, unit: String) -> Result<Answer, Stop> {
+    pub(crate) fn start_review(&mut self, unit: String) -> Result<Answer, Stop> {
         let id = self.rows.known_unit(&unit)?;
         let me = self.person.number;
         let present = self.rows.present()?;
         let mut items = self.rows.close_answered()?.into_iter();
-        let same =
+        let existing =
             items.find(|item| item.queue() == Queue::Review && item.unit.as_ref() == Some(&unit));
-        let mut item = if let Some(item) = same {
+        let mut item = if let Some(item) = existing {
             item
         } else {
             let (note, images) = (None, Vec::new());
@@ -110,12 +120,12 @@ impl<T: Tables> Author<'_, '_, T> {
             self.rows.new_item(matter, Some(unit))?
         };
         if let Some(other) = item.worker(&present).filter(|worker| *worker != me) {
-            return Err(self.rows.taken(other)?.into());
+            return Err(self.rows.taken_refusal(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.matter {
             *images = self.rows.evidence_of(&id)?;
         }
-        self.rows.let_go(me)?;
+        self.rows.release_item(me)?;
         self.take(&mut item)
     }
 
@@ -128,7 +138,7 @@ impl<T: Tables> Author<'_, '_, T> {
             return self.take_back(item);
         }
         let mut item = self.rows.take_ended(id)?.ok_or(Refusal::NoItem)?;
-        let ended = match item.end.take() {
+        let ended_at = match item.end.take() {
             Some(End {
                 how: Ending::Settled | Ending::Press | Ending::Junk,
                 by: Some(by),
@@ -137,12 +147,12 @@ impl<T: Tables> Author<'_, '_, T> {
             Some(_) | None => return Err(Refusal::NotYours.into()),
         };
         let mut counts = self.rows.counts()?;
-        if let Some(counted) = counts.of(&item.matter) {
-            counted.items = counted.items.saturating_sub(1);
-            counted.held_ms = counted.held_ms.saturating_sub(item.held_for(ended));
+        if let Some(totals) = counts.totals_for(&item.matter) {
+            totals.items = totals.items.saturating_sub(1);
+            totals.held_ms = totals.held_ms.saturating_sub(item.time_worked(ended_at));
         }
         self.rows.put_counts(&counts);
-        self.rows.let_go(me)?;
+        self.rows.release_item(me)?;
         if let Some(mut person) = self.rows.person(me)? {
             person.ended = person.ended.saturating_sub(1);
             self.rows.put_person(&person);
@@ -154,13 +164,13 @@ impl<T: Tables> Author<'_, '_, T> {
     fn take_back(&mut self, mut item: Item) -> Result<Answer, Stop> {
         let me = self.person.number;
         if let Some(worker) = item.worker(&self.rows.present()?) {
-            return Err(self.rows.taken(worker)?.into());
+            return Err(self.rows.taken_refusal(worker)?.into());
         }
         if item.left_by != Some(me) {
             return Err(Refusal::NotYours.into());
         }
         (item.not_before, item.for_supervisor) = (0, false);
-        self.rows.let_go(me)?;
+        self.rows.release_item(me)?;
         self.take(&mut item)
     }
 }
@@ -200,12 +210,12 @@ impl<T: Tables> Rows<'_, T> {
         &mut self,
         items: &[Item],
         present: &BTreeSet<PersonNumber>,
-        fits: impl Fn(&Item) -> bool,
+        is_eligible: impl Fn(&Item) -> bool,
     ) -> Result<Option<ItemId>, Stop> {
         let mut counts = self.counts()?;
         let open = items
             .iter()
-            .filter(|item| item.is_held(present) || fits(item));
+            .filter(|item| item.is_being_worked_on(present) || is_eligible(item));
         let mut queue = call_order::queue(open, &counts, present);
         let Some(CallId(id)) = queue.take(Duration::from_millis(self.now)) else {
             return Ok(None);
@@ -216,8 +226,8 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Puts back the item that a person works on.
-    pub(crate) fn let_go(&mut self, person: PersonNumber) -> Result<(), Stop> {
-        if let Some(item) = self.held_by(person)? {
+    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), Stop> {
+        if let Some(item) = self.current_item(person)? {
             self.put_back(item)?;
         }
         Ok(())
@@ -226,18 +236,18 @@ impl<T: Tables> Rows<'_, T> {
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
     pub(crate) fn put_back(&mut self, mut item: Item) -> Result<(), Stop> {
-        let keeps = self.follows(RuleChange::SeparateEntries)?;
+        let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
         let holder = item.holder.take();
-        if keeps {
+        if keeps_readings {
             item.left_by = holder.map(|holder| holder.person);
         }
         if let ItemContent::Call { .. } = item.matter {
-            if !keeps {
+            if !keeps_readings {
                 item.readings.clear();
             }
             if let Some(listener) = self.listener_of(item.id)? {
                 // What the second person has typed is also kept for the next one.
-                if keeps
+                if keeps_readings
                     && let Some(typed) = &listener.typed
                     && item.reading_of(typed.by).is_none()
                     && !item.readings.is_empty()

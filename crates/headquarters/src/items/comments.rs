@@ -17,10 +17,10 @@ use crate::view::Headquarters;
 pub(crate) const COMMENTS: Kind<Vec<Comment>> = Kind::new("work/comment/");
 
 /// The longest comment, in bytes: a few sentences.
-const LONGEST: usize = 1_000;
+const MAX_COMMENT_BYTES: usize = 1_000;
 
 /// Most comments on one precinct. A longer conversation belongs elsewhere.
-const MOST: usize = 100;
+const MAX_COMMENTS: usize = 100;
 
 /// A comment on a precinct.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,13 +50,13 @@ impl<T: Tables> Author<'_, '_, T> {
             return Err(Refusal::NotYours.into());
         }
         let unit = self.rows.known_unit(unit)?;
-        if text.trim().is_empty() || text.len() > LONGEST {
-            let what = format!("a comment has 1 to {LONGEST} bytes");
+        if text.trim().is_empty() || text.len() > MAX_COMMENT_BYTES {
+            let what = format!("a comment has 1 to {MAX_COMMENT_BYTES} bytes");
             return Err(Refusal::malformed(what).into());
         }
         let mut comments = self.rows.get(COMMENTS, unit.as_str())?.unwrap_or_default();
-        if comments.len() >= MOST {
-            let what = format!("this precinct has {MOST} comments already");
+        if comments.len() >= MAX_COMMENTS {
+            let what = format!("this precinct has {MAX_COMMENTS} comments already");
             return Err(Refusal::malformed(what).into());
         }
         comments.push(Comment {
@@ -73,11 +73,11 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The comments on a precinct, the oldest first.
     pub fn comments(&self, unit: &str) -> Result<Vec<CommentView>, Fault> {
         let comments = self.rows.get(COMMENTS, unit)?.unwrap_or_default();
-        let named = comments.into_iter().map(|Comment { by, at, text }| {
+        let views = comments.into_iter().map(|Comment { by, at, text }| {
             let by = self.rows.name_of(Some(by))?.unwrap_or_default();
             Ok(CommentView { by, at, text })
         });
-        named.collect()
+        views.collect()
     }
 
     /// The number of comments on each precinct that has any.

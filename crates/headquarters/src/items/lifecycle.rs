@@ -17,11 +17,11 @@ pub(crate) const LONGEST_TEXT: usize = 8_192;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Returns the item if the author works on it.
-    pub(crate) fn held(&self, id: ItemId) -> Result<Item, Stop> {
+    pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, Stop> {
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
-            Some(holder) => Err(self.rows.taken(holder.person)?.into()),
+            Some(holder) => Err(self.rows.taken_refusal(holder.person)?.into()),
             None => Err(Refusal::NoItem.into()),
         }
     }
@@ -30,13 +30,13 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     pub(crate) fn new_item(
         &mut self,
-        matter: ItemContent,
+        content: ItemContent,
         unit: Option<String>,
     ) -> Result<Item, Fault> {
         let mut counts = self.counts()?;
         counts.items = counts.items.saturating_add(1);
         self.put_counts(&counts);
-        let item = Item::new(ItemId(counts.items), self.now, matter, unit);
+        let item = Item::new(ItemId(counts.items), self.now, content, unit);
         self.put_item(&item);
         Ok(item)
     }
@@ -64,10 +64,10 @@ impl<T: Tables> Rows<'_, T> {
         let items = self.open_in(Queue::Calls)?;
         Ok(items
             .into_iter()
-            .find(|item| item.unit.as_deref() == Some(unit) && item.is_of_chair()))
+            .find(|item| item.unit.as_deref() == Some(unit) && item.is_chair_call()))
     }
 
-    pub(crate) fn taken(&self, by: PersonNumber) -> Result<Refusal, Fault> {
+    pub(crate) fn taken_refusal(&self, by: PersonNumber) -> Result<Refusal, Fault> {
         let by = self.name_of(Some(by))?.unwrap_or_default();
         Ok(Refusal::Taken { by })
     }

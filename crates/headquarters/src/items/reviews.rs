@@ -23,7 +23,7 @@ use crate::view::count;
 impl<T: Tables> Author<'_, '_, T> {
     /// Leaves a review with its first signature to a second reviewer.
     pub(crate) fn countersign(&mut self, id: ItemId, note: String) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
+        let mut item = self.own_item(id)?;
         let ItemContent::Review { note: signed, .. } = &mut item.matter else {
             return Err(Refusal::malformed("this is not a review").into());
         };
@@ -46,14 +46,14 @@ impl<T: Tables> Author<'_, '_, T> {
     /// including these two.
     pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::SettledReadings)?;
-        let mut item = self.held(id)?;
-        let decided = match &mut item.matter {
+        let mut item = self.own_item(id)?;
+        let decision = match &mut item.matter {
             ItemContent::Review { note, .. } => note.take(),
             ItemContent::Call { .. } | ItemContent::Listen { .. } | ItemContent::Photo { .. } => {
                 None
             }
         };
-        if decided.is_none() {
+        if decision.is_none() {
             return Err(Refusal::malformed("there is no decision to disagree with").into());
         }
         remark(&mut item, Some(self.person.number), why)?;
@@ -65,47 +65,47 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// The largest unit that waits for reviewers and has no item yet. Units that a reviewer has left undecided come last.
-    pub(crate) fn next_held(&self, items: &[Item]) -> Result<Option<String>, Fault> {
-        let (known, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
+    pub(crate) fn next_unit_to_review(&self, items: &[Item]) -> Result<Option<String>, Fault> {
+        let (with_item, uncounted) = (units_in_review(items), self.ledger().uncounted_units()?);
         let takes_disputes = self.follows(RuleLevel::TASKS_FOLLOW_LOG)?;
-        let held = self.ledger().open_questions()?.into_iter().filter(|open| {
+        let waiting = self.ledger().open_questions()?.into_iter().filter(|open| {
             let is_disputed = takes_disputes && open.disputes > 0;
             (open.standing == Standing::Held || is_disputed || uncounted.contains(&open.unit.id))
-                && !known.contains(open.unit.id.as_str())
+                && !with_item.contains(open.unit.id.as_str())
         });
         let order = |open: &OpenUnit| {
             let is_undecided = open.held_for.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
             (is_undecided, Reverse(open.unit.size()))
         };
-        let next = held.min_by_key(order);
+        let next = waiting.min_by_key(order);
         Ok(next.map(|open| open.unit.id.to_string()))
     }
 
     /// How many units wait for reviewers and have no item yet.
-    pub(crate) fn held_beside(&self, items: &[Item]) -> Result<u64, Fault> {
+    pub(crate) fn unassigned_reviews(&self, items: &[Item]) -> Result<u64, Fault> {
         if !self.follows(RuleChange::SettledReadings)? {
             return Ok(0);
         }
         let ledger = self.ledger();
-        let known = units_in_review(items);
+        let with_item = units_in_review(items);
         let mut others = BTreeSet::from_iter(ledger.uncounted_units()?);
         if self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
             let disputed = disputed.filter(|open| open.standing != Standing::Held);
             others.extend(disputed.map(|open| open.unit.id));
         }
-        others.retain(|unit| !known.contains(unit.as_str()));
-        let mut held = ledger.counts()?.held.saturating_add(count(others.len()));
-        for unit in known {
+        others.retain(|unit| !with_item.contains(unit.as_str()));
+        let mut waiting = ledger.counts()?.held.saturating_add(count(others.len()));
+        for unit in with_item {
             let id = UnitId::parse(unit).ok();
             let standing = match id {
                 Some(id) => ledger.standing(&id)?,
                 None => Standing::Silent,
             };
-            held = held.saturating_sub(u64::from(standing == Standing::Held));
+            waiting = waiting.saturating_sub(u64::from(standing == Standing::Held));
         }
-        Ok(held)
+        Ok(waiting)
     }
 
     /// The units that have a dispute without an answer.
@@ -122,22 +122,22 @@ impl<T: Tables> Rows<'_, T> {
     /// The photographs that a unit's reports and second entries refer to.
     pub(crate) fn evidence_of(&self, unit: &UnitId) -> Result<Vec<Image>, Fault> {
         let ledger = self.ledger();
-        let Some(seen) = ledger.unit(unit)? else {
+        let Some(unit_view) = ledger.unit(unit)? else {
             return Ok(Vec::new());
         };
-        let attests = seen.attests.iter().map(|attest| attest.leaf);
-        let rivals = seen.rivals.iter().map(|rival| rival.leaf.index);
-        let head = seen.source.iter().map(|source| source.figures);
+        let attests = unit_view.attests.iter().map(|attest| attest.leaf);
+        let rivals = unit_view.rivals.iter().map(|rival| rival.leaf.index);
+        let head = unit_view.source.iter().map(|source| source.figures);
         let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(head).collect();
         let mut images: Vec<Image> = Vec::new();
         for index in leaves {
             let entry = ledger.leaf(index)?.unwrap_or_default();
-            let named = match Leaf::parse_entry(&entry) {
+            let attachments = match Leaf::parse_entry(&entry) {
                 Ok((Leaf::Submission(submission), _)) => submission.figures.evidence,
                 Ok((Leaf::Attest(attest), _)) => attest.figures.evidence,
                 Ok(_) | Err(_) => Vec::new(),
             };
-            for evidence in named {
+            for evidence in attachments {
                 let hash = b64::encode_hash(&evidence.hash);
                 let is_new = images.iter().all(|image| image.hash != hash);
                 if is_new && let Some(known) = self.get(IMAGES, &hash)? {

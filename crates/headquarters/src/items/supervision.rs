@@ -15,22 +15,22 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Takes a waiting item, even if it is reserved for somebody. The item that the supervisor worked on goes back to
     /// its queue.
     pub(crate) fn open(&mut self, id: ItemId) -> Result<Answer, Stop> {
-        let mut item = self.waiting(id)?;
+        let mut item = self.waiting_item(id)?;
         let me = self.person.number;
-        if !item.is_with(me) {
-            self.rows.let_go(me)?;
+        if !item.is_worked_on_by(me) {
+            self.rows.release_item(me)?;
             self.take(&mut item)?;
         }
         Ok(Answer::with(id))
     }
 
     /// Reserves a waiting item for a person, who gets it next.
-    pub(crate) fn give(&mut self, id: ItemId, to: PersonNumber) -> Result<Answer, Stop> {
-        let mut item = self.waiting(id)?;
+    pub(crate) fn reserve_item(&mut self, id: ItemId, to: PersonNumber) -> Result<Answer, Stop> {
+        let mut item = self.waiting_item(id)?;
         let person = self.rows.person(to)?.filter(|person| !person.dismissed);
         let person = person.ok_or(Refusal::UnknownCard)?;
-        let suits = item.suits(to, &self.rows.present()?);
-        if !person.role.works_on(item.queue()) || !suits {
+        let can_take = item.can_be_taken_by(to, &self.rows.present()?);
+        if !person.role.works_on(item.queue()) || !can_take {
             return Err(Refusal::NotForThem.into());
         }
         if item.holder.is_some() {
@@ -40,22 +40,23 @@ impl<T: Tables> Author<'_, '_, T> {
         item.for_supervisor = false;
         item.not_before = 0;
         let since = self.rows.now;
-        self.rows.keep_for(&mut item, Holder { person: to, since });
+        self.rows
+            .reserve_for(&mut item, Holder { person: to, since });
         Ok(Answer::DONE)
     }
 
     /// Moves people to a queue.
     pub(crate) fn assign(&mut self, people: &[PersonNumber], queue: Queue) -> Result<Answer, Stop> {
-        self.acts_as(Role::Supervisor)?;
-        let is_told = self.rows.follows(RuleChange::Supervision)?;
+        self.require_role(Role::Supervisor)?;
+        let notifies = self.rows.follows(RuleChange::Supervision)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
-        if is_told && people.len() > 1 {
-            self.leave_somebody(people, queue)?;
+        if notifies && people.len() > 1 {
+            self.check_queues_staffed(people, queue)?;
         }
         for person in people {
             let mut person = self.rows.person(*person)?.ok_or(Refusal::UnknownCard)?;
-            if is_told && person.serves() != queue {
-                person.sent = Some(self.decides());
+            if notifies && person.serves() != queue {
+                person.sent = Some(self.decision_now());
             }
             person.queue = Some(queue);
             self.rows.put_person(&person);
@@ -64,20 +65,20 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Refuses to move everybody who is present away from a queue.
-    fn leave_somebody(&self, moved: &[PersonNumber], to: Queue) -> Result<(), Stop> {
+    fn check_queues_staffed(&self, moved: &[PersonNumber], to: Queue) -> Result<(), Stop> {
         let present = self.rows.present()?;
-        let mut here = self.rows.all(PEOPLE)?;
-        here.retain(|person| {
+        let mut staff = self.rows.all(PEOPLE)?;
+        staff.retain(|person| {
             // Supervisors are not assigned to a queue.
             present.contains(&person.number)
                 && matches!(person.role, Role::Operator | Role::Reviewer)
         });
         for queue in Queue::ALL.into_iter().filter(|queue| *queue != to) {
-            let mut there = here
+            let mut in_queue = staff
                 .iter()
                 .filter(|person| person.serves() == queue)
                 .peekable();
-            if there.peek().is_some() && there.all(|person| moved.contains(&person.number)) {
+            if in_queue.peek().is_some() && in_queue.all(|person| moved.contains(&person.number)) {
                 return Err(Refusal::EmptiesQueue { queue }.into());
             }
         }
@@ -86,12 +87,14 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
-    fn waiting(&self, id: ItemId) -> Result<Item, Stop> {
+    fn waiting_item(&self, id: ItemId) -> Result<Item, Stop> {
         self.rows.require(RuleChange::Supervision)?;
-        self.acts_as(Role::Supervisor)?;
+        self.require_role(Role::Supervisor)?;
         let item = self.rows.open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.worker(&self.rows.present()?) {
-            Some(other) if other != self.person.number => Err(self.rows.taken(other)?.into()),
+            Some(other) if other != self.person.number => {
+                Err(self.rows.taken_refusal(other)?.into())
+            }
             Some(_) | None => Ok(item),
         }
     }

@@ -18,16 +18,16 @@ use crate::state::rows::{Rows, SENDERS};
 use crate::stop::Stop;
 
 /// Enough for the typed cells of a sheet with many groups.
-const MOST_CELLS: usize = 400;
+const MAX_CELLS: usize = 400;
 
 impl<T: Tables> Author<'_, '_, T> {
-    pub(crate) fn keep(
+    pub(crate) fn save_cells(
         &mut self,
         id: ItemId,
         cells: BTreeMap<String, String>,
     ) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
-        bounded(&cells)?;
+        let mut item = self.own_item(id)?;
+        check_cells(&cells)?;
         item.typed = Some(TypedCells {
             by: self.person.number,
             cells,
@@ -36,8 +36,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::DONE)
     }
 
-    pub(crate) fn place(&mut self, id: ItemId, unit: &str) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
+    pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<Answer, Stop> {
+        let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?.to_string();
         if item.unit.as_ref() == Some(&unit) {
             return Ok(Answer::DONE);
@@ -63,8 +63,8 @@ impl<T: Tables> Author<'_, '_, T> {
         figures: BTreeMap<String, String>,
         note: Option<String>,
     ) -> Result<Answer, Stop> {
-        let item = self.held(id)?;
-        bounded(&figures)?;
+        let item = self.own_item(id)?;
+        check_cells(&figures)?;
         if note.as_ref().is_some_and(|note| note.len() > LONGEST_TEXT) {
             return Err(Refusal::malformed("the note is too long").into());
         }
@@ -88,8 +88,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::with(id))
     }
 
-    pub(crate) fn listen(&mut self, id: ItemId) -> Result<Answer, Stop> {
-        let call = self.held(id)?;
+    pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Stop> {
+        let call = self.own_item(id)?;
         if self.rows.listener_of(id)?.is_none() {
             let station = self.session.station.clone();
             let listener = self
@@ -100,8 +100,8 @@ impl<T: Tables> Author<'_, '_, T> {
         Ok(Answer::with(id))
     }
 
-    pub(crate) fn later(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
+    pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Stop> {
+        let mut item = self.own_item(id)?;
         let wait = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait);
         // An item that a supervisor has looked at and put back is available to everybody again.
@@ -113,7 +113,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
+        let mut item = self.own_item(id)?;
         remark(&mut item, Some(self.person.number), why)?;
         item.for_supervisor = true;
         self.rows.put_back(item)?;
@@ -123,11 +123,11 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
     /// became the report is credited.
     pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Stop> {
-        let item = self.held(id)?;
+        let item = self.own_item(id)?;
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;
         }
-        let beside = match &item.matter {
+        let partner = match &item.matter {
             ItemContent::Listen { call, .. } if matches!(ending, Ending::Recorded { .. }) => {
                 self.rows.open_item(*call)?
             }
@@ -147,7 +147,7 @@ impl<T: Tables> Author<'_, '_, T> {
         }
         let me = self.person.number;
         let mut credited = BTreeSet::from([me]);
-        for ended in [Some(item), beside].into_iter().flatten() {
+        for ended in [Some(item), partner].into_iter().flatten() {
             // Every reader is credited, not only the one who submitted the report.
             if matches!(ending, Ending::Recorded { .. })
                 && self.rows.follows(RuleChange::SeparateEntries)?
@@ -161,7 +161,7 @@ impl<T: Tables> Author<'_, '_, T> {
                 continue;
             };
             person.ended = person.ended.saturating_add(1);
-            if self.rows.held_by(number)?.is_none() {
+            if self.rows.current_item(number)?.is_none() {
                 person.free_since = self.rows.now;
             }
             self.rows.put_person(&person);
@@ -193,10 +193,10 @@ impl<T: Tables> Rows<'_, T> {
 
     fn end_item(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
         let mut counts = self.counts()?;
-        let held = item.held_for(self.now);
-        if let Some(ended) = counts.of(&item.matter) {
-            ended.items = ended.items.saturating_add(1);
-            ended.held_ms = ended.held_ms.saturating_add(held);
+        let worked_ms = item.time_worked(self.now);
+        if let Some(totals) = counts.totals_for(&item.matter) {
+            totals.items = totals.items.saturating_add(1);
+            totals.held_ms = totals.held_ms.saturating_add(worked_ms);
         }
         self.put_counts(&counts);
         self.close(item, Some(by), how);
@@ -204,9 +204,9 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-pub(crate) fn bounded(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
+pub(crate) fn check_cells(cells: &BTreeMap<String, String>) -> Result<(), Refusal> {
     let fits = |text: &String| text.len() <= 100;
-    if cells.len() > MOST_CELLS || !cells.iter().all(|(name, cell)| fits(name) && fits(cell)) {
+    if cells.len() > MAX_CELLS || !cells.iter().all(|(name, cell)| fits(name) && fits(cell)) {
         return Err(Refusal::malformed(
             "more or longer figures than a sheet has",
         ));

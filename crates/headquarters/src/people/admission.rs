@@ -4,18 +4,18 @@ use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::people::pin;
-use crate::people::staff::{Author, FIRST_WITHOUT_CARD, line, plain, sound_key};
+use crate::people::staff::{Author, FIRST_WITHOUT_CARD, check_printable, line, parse_key};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
-use crate::state::rows::{CARD_KEYS, DOORS, PEOPLE, Rows};
+use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
 use crate::stop::Stop;
 
 /// Most desks that may wait at the same time. This is enough for a whole second site.
-const MOST_DOORS: usize = 100;
+const MAX_WAITING_DESKS: usize = 100;
 
 /// Most desks behind one address that may wait. A room stays below this, because a supervisor admits people faster than
 /// they arrive.
-const MOST_OF_SOURCE: usize = 20;
+const MAX_PER_SOURCE: usize = 20;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Admits the desk that displays this code.
@@ -25,24 +25,24 @@ impl<T: Tables> Author<'_, '_, T> {
         role: Role,
         key: Option<&str>,
     ) -> Result<Answer, Stop> {
-        self.acts_as(Role::Supervisor)?;
+        self.require_role(Role::Supervisor)?;
         if role == Role::Publisher {
             self.rows.require(RuleChange::Publishers)?;
         }
-        let mut door = self.rows.get(DOORS, code)?;
+        let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
         let is_guarded = self.rows.follows(RuleChange::GuardedDesks)?;
         if is_guarded {
-            self.just_signed_in()?;
+            self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
                 let what = "supervisors and programs come from the registrars' list";
                 return Err(Refusal::malformed(what).into());
             }
-            door = door.filter(|door| door.waits(self.rows.now));
+            request = request.filter(|request| request.waits(self.rows.now));
         }
-        let door = door.ok_or(Refusal::NoDoor)?;
+        let request = request.ok_or(Refusal::NoDoor)?;
         // A supervisor who signs her acts admits only the key that her page displayed, not another one under the same
         // code.
-        if self.session.key.is_some() && key != door.key.as_deref() {
+        if self.session.key.is_some() && key != request.key.as_deref() {
             return Err(Refusal::NoDoor.into());
         }
         let numbers = self
@@ -52,23 +52,23 @@ impl<T: Tables> Author<'_, '_, T> {
             .map(|person| person.number.0);
         let last = numbers.max().unwrap_or_default();
         let number = PersonNumber(last.saturating_add(1).max(FIRST_WITHOUT_CARD));
-        let admission = is_guarded.then(|| self.decides());
+        let admission = is_guarded.then(|| self.decision_now());
         self.rows.put_person(&Person {
             free_since: self.rows.now,
-            proven: self.person.proven && door.key.is_some(),
+            proven: self.person.proven && request.key.is_some(),
             admission,
-            ..Person::new(number, door.name, role)
+            ..Person::new(number, request.name, role)
         });
-        self.rows.remove(DOORS, code);
+        self.rows.remove(ADMISSION_REQUESTS, code);
         self.rows
-            .begin_session(number, &door.session, door.station, door.key)
+            .begin_session(number, &request.session, request.station, request.key)
     }
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
     pub(crate) fn take_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::GuardedDesks)?;
         let mut person = self.person.clone();
-        sound_key(&key)?;
+        parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
             return Err(Refusal::NotYours.into());
         }
@@ -82,8 +82,8 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Unlocks a card that was locked after wrong PINs.
     pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::GuardedDesks)?;
-        self.acts_as(Role::Supervisor)?;
-        self.just_signed_in()?;
+        self.require_role(Role::Supervisor)?;
+        self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         pin::unlock(&mut person);
         self.rows.put_person(&person);
@@ -92,69 +92,74 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Stop> {
-        self.acts_as(Role::Supervisor)?;
+        self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         if self.rows.follows(RuleChange::GuardedDesks)? {
-            self.just_signed_in()?;
-            person.dismissal = Some(self.decides());
+            self.require_fresh_sign_in()?;
+            person.dismissal = Some(self.decision_now());
         }
         person.dismissed = true;
         self.rows.put_person(&person);
         self.rows.remove_sessions_of(number)?;
-        self.rows.let_go(number)?;
+        self.rows.release_item(number)?;
         Ok(Answer::DONE)
     }
 }
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a desk to those that wait for admission.
-    pub(crate) fn knock(&mut self, mut door: AdmissionRequest) -> Result<Answer, Stop> {
-        door.key = match door.key {
+    pub(crate) fn request_admission(
+        &mut self,
+        mut request: AdmissionRequest,
+    ) -> Result<Answer, Stop> {
+        request.key = match request.key {
             Some(key) if self.follows(RuleChange::ProvenActs)? => {
-                sound_key(&key)?;
+                parse_key(&key)?;
                 Some(key)
             }
             Some(_) | None => None,
         };
         let is_guarded = self.follows(RuleChange::GuardedDesks)?;
-        door.source = door.source.filter(|_| is_guarded);
-        let (mut waiting, mut of_source, mut taken) = (0_usize, 0_usize, None);
-        for other in self.all(DOORS)? {
-            if !other.waits(door.since) || other.session == door.session {
-                self.remove(DOORS, &other.code);
+        request.source = request.source.filter(|_| is_guarded);
+        let (mut waiting, mut from_source, mut code_owner) = (0_usize, 0_usize, None);
+        for other in self.all(ADMISSION_REQUESTS)? {
+            if !other.waits(request.since) || other.session == request.session {
+                self.remove(ADMISSION_REQUESTS, &other.code);
             } else {
                 waiting = waiting.saturating_add(1);
-                of_source = of_source.saturating_add(usize::from(other.source == door.source));
-                taken = taken.or_else(|| (other.code == door.code).then_some(other.station));
+                from_source =
+                    from_source.saturating_add(usize::from(other.source == request.source));
+                code_owner =
+                    code_owner.or_else(|| (other.code == request.code).then_some(other.station));
             }
         }
-        if let Some(by) = taken {
+        if let Some(by) = code_owner {
             return Err(Refusal::Taken { by }.into());
         }
-        if waiting >= MOST_DOORS {
+        if waiting >= MAX_WAITING_DESKS {
             let what =
                 "too many desks are waiting already; a supervisor has to admit some of them first";
             return Err(Refusal::malformed(what).into());
         }
-        if is_guarded && of_source >= MOST_OF_SOURCE {
+        if is_guarded && from_source >= MAX_PER_SOURCE {
             let what = format!(
-                "{MOST_OF_SOURCE} people at your location are waiting already; a supervisor has to admit some of them first"
+                "{MAX_PER_SOURCE} people at your location are waiting already; a supervisor has to admit some of them first"
             );
             return Err(Refusal::malformed(what).into());
         }
         if is_guarded {
-            plain(&door.station)?;
-            plain(&door.name)?;
+            check_printable(&request.station)?;
+            check_printable(&request.name)?;
         }
-        let code = &door.code;
+        let code = &request.code;
         let is_code =
             (3..=8).contains(&code.len()) && code.bytes().all(|byte| byte.is_ascii_digit());
         if !is_code {
             return Err(Refusal::malformed("a code is three to eight digits").into());
         }
-        door.station = line(door.station)?;
-        door.name = line(door.name)?;
-        self.put(DOORS, &door.code, &door);
+        request.station = line(request.station)?;
+        request.name = line(request.name)?;
+        self.put(ADMISSION_REQUESTS, &request.code, &request);
         Ok(Answer::DONE)
     }
 }

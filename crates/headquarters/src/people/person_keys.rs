@@ -4,14 +4,14 @@ use ledger::{RuleChange, Tables};
 
 use crate::answer::{Answer, Refusal};
 use crate::people::proof::DeskKey;
-use crate::people::staff::{Author, sound_key};
+use crate::people::staff::{Author, parse_key};
 use crate::state::person::Person;
 use crate::state::rows::Rows;
 use crate::state::security_key::SecurityKey;
 use crate::stop::Stop;
 
 /// Most signing keys of one person, who has one in each browser. The limit for security keys is the same.
-const MOST_KEYS: usize = 32;
+const MAX_KEYS: usize = 32;
 
 /// The longest credential of a security key, in bytes of JSON.
 const LONGEST_CREDENTIAL: usize = 4_096;
@@ -20,7 +20,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Adds a signing key to the author. `card` is a [`DeskKey`] in which the person's card vouches for it.
     pub(crate) fn offer_key(&mut self, vkey: String, card: Option<String>) -> Result<Answer, Stop> {
         if self.rows.follows(RuleChange::GuardedDesks)? {
-            self.just_signed_in()?;
+            self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
         self.rows.add_signing_key(&mut person, vkey, card)?;
@@ -32,10 +32,10 @@ impl<T: Tables> Author<'_, '_, T> {
 
     pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Stop> {
         if self.rows.follows(RuleChange::GuardedDesks)? {
-            self.just_signed_in()?;
+            self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
-        if credential.len() > LONGEST_CREDENTIAL || person.security_keys.len() >= MOST_KEYS {
+        if credential.len() > LONGEST_CREDENTIAL || person.security_keys.len() >= MAX_KEYS {
             return Err(Refusal::malformed("no more security keys can be added").into());
         }
         person.security_keys.push(credential);
@@ -46,7 +46,7 @@ impl<T: Tables> Author<'_, '_, T> {
     /// Removes one security key. The others still work.
     pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Stop> {
         self.rows.require(RuleChange::GuardedDesks)?;
-        self.just_signed_in()?;
+        self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
         let before = person.security_keys.len();
         person.security_keys.retain(|key| {
@@ -69,21 +69,21 @@ impl<T: Tables> Rows<'_, T> {
         vkey: String,
         card: Option<String>,
     ) -> Result<(), Stop> {
-        let key = sound_key(&vkey)?;
+        let key = parse_key(&vkey)?;
         // The key's name contains its owner's number. Every entry that it signs therefore names the right person.
         let election = self.ledger().manifests()?;
         let mut parts = key.name().as_str().split('/').skip(1);
         let (kind, number) = (parts.next(), parts.next());
         // Under a name of another form, the key would count as another person's.
-        let is_kind = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
+        let has_known_form = matches!(kind, Some("person" | "desk")) && parts.next().is_none()
             || !self.follows(RuleChange::OnePersonOneSigner)?;
-        let named = number == Some(&person.number.0.to_string()) && is_kind;
-        if election.is_empty() || !named {
+        let has_owner_name = number == Some(&person.number.0.to_string()) && has_known_form;
+        if election.is_empty() || !has_owner_name {
             let what = "the key is not named after the person who offers it";
             return Err(Refusal::malformed(what).into());
         }
         if !person.keys.contains(&vkey) {
-            if person.keys.len() >= MOST_KEYS {
+            if person.keys.len() >= MAX_KEYS {
                 let oldest = person.keys.remove(0);
                 person.vouched_keys.remove(&oldest);
             }

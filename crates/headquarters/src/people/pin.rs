@@ -9,7 +9,7 @@ use crate::state::pin_lock::PinLock;
 use crate::state::secret::SecretHash;
 
 /// Wrong PINs in a row that lock a card.
-const TRIES: u8 = 5;
+const MAX_TRIES: u8 = 5;
 
 /// Whether a PIN is one of those that a thief tries first: digits that repeat (`0000`, `4747`), that go up or down evenly
 /// (`1234`, `9876`, `2468`), or the number on the card (`0012`).
@@ -20,13 +20,13 @@ pub fn is_trivial(pin: &str, number: PersonNumber) -> bool {
         _ => 0,
     });
     let first = steps.next();
-    let goes_evenly = steps.all(|step| Some(step) == first);
+    let has_even_steps = steps.all(|step| Some(step) == first);
     let repeats = (1..=digits.len() / 2).any(|length| {
         let mut parts = digits.chunks(length);
         let first = parts.next();
         parts.all(|part| Some(part) == first)
     });
-    goes_evenly || repeats || pin.trim_start_matches('0') == number.0.to_string()
+    has_even_steps || repeats || pin.trim_start_matches('0') == number.0.to_string()
 }
 
 /// Checks a PIN and counts wrong ones. The first use of a card sets its PIN.
@@ -39,7 +39,7 @@ pub(crate) fn try_pin(person: &mut Person, pin: &SecretHash, now: u64) -> Result
         return Ok(());
     }
     person.wrong_pins = person.wrong_pins.saturating_add(1);
-    let left = TRIES.saturating_sub(person.wrong_pins);
+    let left = MAX_TRIES.saturating_sub(person.wrong_pins);
     if left > 0 {
         return Err(Refusal::WrongPin { left });
     }

@@ -132,7 +132,7 @@ impl Command {
         if let Self::Act { session, act } = self {
             Some((session.clone(), act.clone()))
         } else if let Self::ProvenAct { note } = self {
-            parse::<SessionAct>(note).map(|(_, says)| (says.session, says.act))
+            parse::<SessionAct>(note).map(|(_, payload)| (payload.session, payload.act))
         } else {
             None
         }
@@ -143,7 +143,7 @@ impl NewSession {
     /// The session that a proven sign-in asks for. No signature is verified.
     pub fn of(command: &Command) -> Option<Self> {
         if let Command::ProvenSignIn { note } = command {
-            parse(note).map(|(_, says)| says)
+            parse(note).map(|(_, payload)| payload)
         } else if let Command::ProvenTouch { text, .. } = command {
             parse_signed_text(text)
         } else {
@@ -154,16 +154,16 @@ impl NewSession {
 
 impl DeskKey {
     /// The key that a note names. This does not check who has signed the note.
-    pub(crate) fn named_by(note: &str) -> Option<String> {
-        parse::<Self>(note).map(|(_, says)| says.vkey)
+    pub(crate) fn key_in(note: &str) -> Option<String> {
+        parse::<Self>(note).map(|(_, payload)| payload.vkey)
     }
 
     /// Whether `note` vouches for the key `vkey` and is signed by the card with the public key `card`.
     pub fn is_vouched(note: &str, genesis: &str, vkey: &str, card: &str) -> bool {
-        parse::<Self>(note).is_some_and(|(note, says)| {
+        parse::<Self>(note).is_some_and(|(note, payload)| {
             let card = VerifierKey::parse(card);
-            says.genesis == genesis
-                && says.vkey == vkey
+            payload.genesis == genesis
+                && payload.vkey == vkey
                 && card.is_ok_and(|card| has_signed(&card, &note))
         })
     }

@@ -13,14 +13,14 @@ use crate::state::secret::SecretHash;
 use crate::stop::Stop;
 
 /// Wrong PINs in a row that locked a card permanently, before [`RuleChange::GuardedDesks`].
-const MOST_WRONG_PINS: u8 = 5;
+const MAX_WRONG_PINS: u8 = 5;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Ends a session, and puts the author's item back. For the mailbox's program, this ends all its sessions,
     /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
     /// unattended.
     pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Stop> {
-        self.rows.let_go(self.person.number)?;
+        self.rows.release_item(self.person.number)?;
         match self.person.role {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
@@ -32,8 +32,8 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Refuses the act unless the author has just entered the PIN. An abandoned desk therefore cannot be used to decide
     /// about people and keys.
-    pub(crate) const fn just_signed_in(&self) -> Result<(), Refusal> {
-        if self.session.is_young(self.rows.now) {
+    pub(crate) const fn require_fresh_sign_in(&self) -> Result<(), Refusal> {
+        if self.session.is_fresh(self.rows.now) {
             Ok(())
         } else {
             Err(Refusal::SignInAgain)
@@ -55,11 +55,11 @@ impl<'a, T: Tables> Rows<'a, T> {
             .ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         let before = person.clone();
-        let tried = self.try_pin(&mut person, pin)?;
+        let pin_result = self.try_pin(&mut person, pin)?;
         if person != before {
             self.put_person(&person);
         }
-        match tried {
+        match pin_result {
             Ok(()) => self.begin_session(number, session, station, None),
             Err(refusal) => Ok(Answer::Refused(refusal)),
         }
@@ -158,12 +158,12 @@ impl<'a, T: Tables> Rows<'a, T> {
 }
 
 fn try_pin_without_time(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
-    if person.wrong_pins >= MOST_WRONG_PINS {
+    if person.wrong_pins >= MAX_WRONG_PINS {
         return Err(Refusal::WrongPin { left: 0 });
     }
     if person.pin.get_or_insert_with(|| pin.clone()) != pin {
         person.wrong_pins = person.wrong_pins.saturating_add(1);
-        let left = MOST_WRONG_PINS.saturating_sub(person.wrong_pins);
+        let left = MAX_WRONG_PINS.saturating_sub(person.wrong_pins);
         return Err(Refusal::WrongPin { left });
     }
     person.wrong_pins = 0;

@@ -28,11 +28,11 @@ pub(crate) struct Author<'r, 'a, T> {
 pub(crate) const FIRST_WITHOUT_CARD: u32 = 10_001;
 
 /// How far a signer's clock may differ from the nodes' clocks, in milliseconds.
-pub(crate) const CLOCKS_DIFFER_MS: u64 = 10 * 60 * 1000;
+pub(crate) const MAX_CLOCK_SKEW_MS: u64 = 10 * 60 * 1000;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// A decision that this person takes now.
-    pub(crate) const fn decides(&self) -> Decision {
+    pub(crate) const fn decision_now(&self) -> Decision {
         Decision {
             by: self.person.number,
             at: self.rows.now,
@@ -40,7 +40,7 @@ impl<T: Tables> Author<'_, '_, T> {
     }
 
     /// Refuses an author who has another role.
-    pub(crate) fn acts_as(&self, role: Role) -> Result<(), Refusal> {
+    pub(crate) fn require_role(&self, role: Role) -> Result<(), Refusal> {
         if self.person.role == role {
             Ok(())
         } else {
@@ -52,8 +52,8 @@ impl<T: Tables> Author<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn list_people(&mut self, staff: Staff) -> Result<Answer, Stop> {
-        let by_proof = self.follows(RuleChange::ProvenActs)?;
-        let time = staff.time.filter(|_| by_proof);
+        let has_proofs = self.follows(RuleChange::ProvenActs)?;
+        let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for listed in staff.people {
             if listed.number.0 >= FIRST_WITHOUT_CARD {
@@ -64,7 +64,7 @@ impl<T: Tables> Rows<'_, T> {
                 self.require(RuleChange::Publishers)?;
             }
             let before = self.person(listed.number)?;
-            let (card, card_key) = known_by(listed.card, by_proof)?;
+            let (card, card_key) = card_identity(listed.card, has_proofs)?;
             let (mut queue, mut ended, mut lost_keys) = (None, 0, BTreeSet::new());
             if let Some(before) = before {
                 if (&before.card, &before.card_key) == (&card, &card_key) {
@@ -92,8 +92,8 @@ impl<T: Tables> Rows<'_, T> {
                 lost_keys,
                 ..Person::new(listed.number, line(listed.name)?, listed.role)
             };
-            if let (Some(note), true) = (listed.signing, by_proof) {
-                let vkey = DeskKey::named_by(&note).ok_or(Refusal::BadSignature)?;
+            if let (Some(note), true) = (listed.signing, has_proofs) {
+                let vkey = DeskKey::key_in(&note).ok_or(Refusal::BadSignature)?;
                 self.add_signing_key(&mut person, vkey, Some(note))?;
             }
             if let Some(card) = &person.card {
@@ -109,7 +109,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Refuses a registrar's list that is dated in the future.
     pub(crate) fn check_list_time(&self, time: u64) -> Result<(), Refusal> {
-        if time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
+        if time > self.now.saturating_add(MAX_CLOCK_SKEW_MS) {
             let what =
                 "the list is dated in the future; set the clock of the machine that signed it";
             return Err(Refusal::malformed(what));
@@ -130,14 +130,14 @@ impl<T: Tables> Rows<'_, T> {
 }
 
 /// How a listed card is identified: by the hash of its code or by its public key.
-fn known_by(
+fn card_identity(
     card: ListedCard,
-    by_proof: bool,
+    has_proofs: bool,
 ) -> Result<(Option<SecretHash>, Option<String>), Refusal> {
     match card {
         ListedCard::Code(hash) => Ok((Some(hash), None)),
-        ListedCard::Key(key) if by_proof => {
-            sound_key(&key)?;
+        ListedCard::Key(key) if has_proofs => {
+            parse_key(&key)?;
             Ok((None, Some(key)))
         }
         ListedCard::Key(_) => {
@@ -148,17 +148,17 @@ fn known_by(
 }
 
 /// Parses a public key, or refuses it.
-pub(crate) fn sound_key(vkey: &str) -> Result<VerifierKey, Refusal> {
+pub(crate) fn parse_key(vkey: &str) -> Result<VerifierKey, Refusal> {
     VerifierKey::parse(vkey).map_err(|error| Refusal::malformed(error.to_string()))
 }
 
 /// Refuses control characters and characters that change the direction of reading, for names that strangers type.
-pub(crate) fn plain(text: &str) -> Result<(), Refusal> {
-    let steers = |character: char| {
+pub(crate) fn check_printable(text: &str) -> Result<(), Refusal> {
+    let is_unsafe = |character: char| {
         character.is_control()
             || matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}')
     };
-    if text.contains(steers) {
+    if text.contains(is_unsafe) {
         let what = "this has characters that change the direction of reading; type it again";
         return Err(Refusal::malformed(what));
     }

@@ -6,7 +6,7 @@ use merkle::sha256;
 
 use crate::answer::{Answer, Refusal};
 use crate::people::proof::{NewSession, SessionAct, SignInWith};
-use crate::people::staff::{CLOCKS_DIFFER_MS, sound_key};
+use crate::people::staff::{MAX_CLOCK_SKEW_MS, parse_key};
 use crate::signed::parse_signed_text;
 use crate::state::person::Person;
 use crate::state::rows::{CARD_KEYS, Rows};
@@ -31,15 +31,15 @@ impl<T: Tables> Rows<'_, T> {
         let SignInWith::Card { pin, .. } = &new.with else {
             return Err(Refusal::BadSignature.into());
         };
-        if let Some(answer) = self.answer_before(&mut person, &new)? {
+        if let Some(answer) = self.replay_answer(&mut person, &new)? {
             return Ok(answer);
         }
         let before = person.clone();
-        let tried = self.try_pin(&mut person, pin)?;
-        if tried.is_ok() || person != before {
-            self.keep_sign_in(&mut person, &new);
+        let pin_result = self.try_pin(&mut person, pin)?;
+        if pin_result.is_ok() || person != before {
+            self.record_sign_in(&mut person, &new);
         }
-        match tried {
+        match pin_result {
             Ok(()) => self.open_session(&person, new),
             Err(refusal) => Ok(Answer::Refused(refusal)),
         }
@@ -64,40 +64,41 @@ impl<T: Tables> Rows<'_, T> {
         if person.dismissed {
             return Err(Refusal::Dismissed.into());
         }
-        if let Some(answer) = self.answer_before(&mut person, &new)? {
+        if let Some(answer) = self.replay_answer(&mut person, &new)? {
             return Ok(answer);
         }
-        self.keep_sign_in(&mut person, &new);
+        self.record_sign_in(&mut person, &new);
         self.open_session(&person, new)
     }
 
     /// The answer to a sign-in that came before or is too old, so that nobody can use a copy of it. The limit on its
     /// age also limits how long sign-ins must be stored.
-    fn answer_before(&self, person: &mut Person, new: &NewSession) -> Result<Option<Answer>, Stop> {
-        if new.time.abs_diff(self.now) > CLOCKS_DIFFER_MS {
+    fn replay_answer(&self, person: &mut Person, new: &NewSession) -> Result<Option<Answer>, Stop> {
+        if new.time.abs_diff(self.now) > MAX_CLOCK_SKEW_MS {
             return Err(Refusal::malformed("signing in took too long; try it again").into());
         }
         if person.sign_ins.contains_key(&new.session) {
             let session = self.session(&new.session)?;
-            let goes_on = session.is_some_and(|session| session.key.as_ref() == Some(&new.key));
-            return Ok(Some(if goes_on {
+            let is_same_session =
+                session.is_some_and(|session| session.key.as_ref() == Some(&new.key));
+            return Ok(Some(if is_same_session {
                 Answer::DONE
             } else {
                 Answer::Refused(Refusal::SignedOut)
             }));
         }
-        let is_young = |time: u64| self.now.saturating_sub(time) <= CLOCKS_DIFFER_MS;
-        person.sign_ins.retain(|_, time| is_young(*time));
+        let is_fresh = |time: u64| self.now.saturating_sub(time) <= MAX_CLOCK_SKEW_MS;
+        person.sign_ins.retain(|_, time| is_fresh(*time));
         Ok(None)
     }
 
-    fn keep_sign_in(&mut self, person: &mut Person, new: &NewSession) {
+    fn record_sign_in(&mut self, person: &mut Person, new: &NewSession) {
         person.sign_ins.insert(new.session.clone(), new.time);
         self.put_person(person);
     }
 
     fn open_session(&mut self, person: &Person, new: NewSession) -> Result<Answer, Stop> {
-        sound_key(&new.key)?;
+        parse_key(&new.key)?;
         self.begin_session(person.number, &new.session, new.station, Some(new.key))
     }
 }
@@ -121,8 +122,8 @@ pub(crate) fn act<T: Tables>(tables: &T, now: u64, note: &str) -> Result<(Answer
     if let Some(answer) = session.answer_to(number) {
         return Ok((answer, Changes::default()));
     }
-    let acted = rows.author(&hash)?.act(&hash, signed.act);
-    let answer = Stop::separate(acted)?.unwrap_or_else(|refusal| {
+    let outcome = rows.author(&hash)?.act(&hash, signed.act);
+    let answer = Stop::separate(outcome)?.unwrap_or_else(|refusal| {
         rows = Rows::new(tables, now);
         Answer::Refused(refusal)
     });

@@ -11,58 +11,62 @@ use crate::stop::Stop;
 
 /// A limit on the number of photographs and on their bytes.
 #[derive(Debug, Clone, Copy)]
-struct Most {
+struct Quota {
     images: usize,
     bytes: u64,
 }
 
 /// For one precinct or one sender. A volunteer may send the sheets of a whole county.
-const OF_ONE: Most = Most {
+const PER_SENDER: Quota = Quota {
     images: 200,
     bytes: 256 << 20,
 };
 
 /// For all photographs that come by mail.
-const BY_MAIL: Most = Most {
+const MAIL_TOTAL: Quota = Quota {
     images: 10_000,
     bytes: 8 << 30,
 };
 
 /// In total: ten for each of 2,000 precincts.
-const IN_ALL: Most = Most {
+const TOTAL: Quota = Quota {
     images: 20_000,
     bytes: 16 << 30,
 };
 
 /// The prefix of `KnownImage::from` for photographs that came by mail.
-const MAILED: &str = "mail ";
+const MAIL_PREFIX: &str = "mail ";
 
 impl<T: Tables> Rows<'_, T> {
     /// Refuses photographs that would exceed a limit.
-    pub(crate) fn check_volume(&self, origin: &str, sent: &[MailedImage]) -> Result<(), Stop> {
+    pub(crate) fn check_volume(
+        &self,
+        origin: &str,
+        new_images: &[MailedImage],
+    ) -> Result<(), Stop> {
         let known = self.all(IMAGES)?;
         let is_mailed = |image: &KnownImage| {
             image
                 .from
                 .as_ref()
-                .is_some_and(|from| from.starts_with(MAILED))
+                .is_some_and(|from| from.starts_with(MAIL_PREFIX))
         };
-        let is_of = |image: &KnownImage| image.from.as_deref() == Some(origin);
-        let full = |most: Most, counted: &dyn Fn(&KnownImage) -> bool| {
+        let is_same_origin = |image: &KnownImage| image.from.as_deref() == Some(origin);
+        let exceeds = |quota: Quota, counted: &dyn Fn(&KnownImage) -> bool| {
             let counted = known.iter().filter(|image| counted(image));
             let sizes = counted
                 .map(|image| image.bytes)
-                .chain(sent.iter().map(|image| image.bytes));
+                .chain(new_images.iter().map(|image| image.bytes));
             let (images, bytes) = sizes.fold((0_usize, 0_u64), |(images, bytes), size| {
                 (images.saturating_add(1), bytes.saturating_add(size))
             });
-            images > most.images || bytes > most.bytes
+            images > quota.images || bytes > quota.bytes
         };
-        let why = if full(OF_ONE, &is_of) {
+        let why = if exceeds(PER_SENDER, &is_same_origin) {
             "headquarters cannot accept more photographs from this sender; ask to be called instead"
-        } else if origin.starts_with(MAILED) && full(BY_MAIL, &is_mailed) {
+        } else if origin.starts_with(MAIL_PREFIX) && exceeds(MAIL_TOTAL, &is_mailed) {
             "headquarters cannot accept more photographs by mail; ask to be called instead"
-        } else if full(IN_ALL, &|_| true) {
+        } else if exceeds(TOTAL, &|_| true) {
             "headquarters cannot accept more photographs; ask to be called instead"
         } else {
             return Ok(());
@@ -82,7 +86,7 @@ impl<T: Tables> Rows<'_, T> {
 /// The sender's address or the precinct, whose limit the photographs count towards.
 pub(crate) fn origin(mail: Option<&Message>, unit: Option<&str>) -> String {
     match mail {
-        Some(Message { sender, .. }) => format!("{MAILED}{}", address(sender)),
+        Some(Message { sender, .. }) => format!("{MAIL_PREFIX}{}", address(sender)),
         None => format!("unit {}", unit.unwrap_or_default()),
     }
 }

@@ -10,7 +10,7 @@ use crate::state::rows::{ENDED, IMAGES, KnownImage, Rows, item_key};
 use crate::stop::Stop;
 
 /// Most sheets in one picture. More would be illegible.
-const MOST_SHEETS: usize = 12;
+const MAX_SHEETS: usize = 12;
 
 impl<T: Tables> Author<'_, '_, T> {
     /// Saves the display settings of an image, for this item and for later items with the same image.
@@ -20,7 +20,7 @@ impl<T: Tables> Author<'_, '_, T> {
         image: usize,
         shown: DisplaySettings,
     ) -> Result<Answer, Stop> {
-        let mut item = self.held(id)?;
+        let mut item = self.own_item(id)?;
         if let Some(image) = item.matter.images_mut().get_mut(image) {
             image.shown = shown;
             if let Some(known) = self.rows.get(IMAGES, &image.hash)? {
@@ -33,7 +33,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
     /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
     pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Stop> {
-        let item = self.held(id)?;
+        let item = self.own_item(id)?;
         if !matches!(item.matter, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
         }
@@ -42,9 +42,9 @@ impl<T: Tables> Author<'_, '_, T> {
         if sheets.is_empty() {
             sheets.push(id);
         }
-        if sheets.len() >= MOST_SHEETS {
+        if sheets.len() >= MAX_SHEETS {
             let what =
-                format!("a picture has at most {MOST_SHEETS} sheets; ask for another picture");
+                format!("a picture has at most {MAX_SHEETS} sheets; ask for another picture");
             return Err(Refusal::malformed(what).into());
         }
         let added = self.rows.new_item(item.matter, None)?.id;
@@ -73,11 +73,11 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Applies the display settings that people have saved for these images in other items.
-    pub(crate) fn show_as_left(&self, images: &mut [Image]) -> Result<(), Fault> {
+    pub(crate) fn apply_saved_display(&self, images: &mut [Image]) -> Result<(), Fault> {
         for image in images {
             let known = self.get(IMAGES, &image.hash)?;
-            let left = known.map(|known| known.shown);
-            if let Some(shown) = left.filter(|shown| *shown != DisplaySettings::default()) {
+            let saved = known.map(|known| known.shown);
+            if let Some(shown) = saved.filter(|shown| *shown != DisplaySettings::default()) {
                 image.shown = shown;
             }
         }

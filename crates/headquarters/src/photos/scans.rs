@@ -12,12 +12,12 @@ use ledger::{Fault, RuleChange, Tables};
 use merkle::Hash;
 use note::b64;
 use receipt::Leaf;
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 
 use crate::answer::{Answer, Refusal};
 use crate::command::MailedImage;
-use crate::people::staff::CLOCKS_DIFFER_MS;
+use crate::people::staff::MAX_CLOCK_SKEW_MS;
 use crate::signed::Signable;
 use crate::state::item::{DisplaySettings, Ending, ItemContent};
 use crate::state::rows::{ENDED, IMAGES, Kind, KnownImage, Rows};
@@ -30,7 +30,7 @@ pub(crate) const SCANS: Kind<Scan> = Kind::new("work/scan/");
 pub(crate) const SCAN_COPIES: Kind<String> = Kind::new("work/scan-copy/");
 
 /// How many people must sign to release a copy.
-const RELEASED_BY: usize = 2;
+const SIGNERS_TO_RELEASE: usize = 2;
 
 /// The largest copy, in bytes.
 const LARGEST_COPY: u64 = 8 << 20;
@@ -127,9 +127,9 @@ impl Scan {
     }
 
     /// Whether this repeats the latest signed text about the photograph.
-    fn is_known(&self, says: &ScanRelease) -> bool {
+    fn is_known(&self, release: &ScanRelease) -> bool {
         let latest = self.waiting.as_ref().or(self.released.as_ref());
-        says.time == self.time && latest.map(|latest| &latest.copy) == says.copy.as_ref()
+        release.time == self.time && latest.map(|latest| &latest.copy) == release.copy.as_ref()
     }
 
     fn view(&self, media_type: String) -> ScanView {
@@ -152,41 +152,41 @@ impl Scan {
 impl<T: Tables> Rows<'_, T> {
     /// The rows of released copies, which remain when personal data is deleted. Waiting copies are dropped.
     pub(crate) fn keep_released_scans(&mut self) -> Result<Vec<String>, Fault> {
-        let mut kept = Vec::new();
+        let mut retained = Vec::new();
         for mut scan in self.all(SCANS)? {
             scan.waiting = None;
             let Some(released) = &scan.released else {
                 continue;
             };
             let copy = &released.copy.hash;
-            kept.extend([
+            retained.extend([
                 SCANS.row(&scan.key()),
                 SCAN_COPIES.row(copy),
                 IMAGES.row(copy),
             ]);
             self.put(SCANS, &scan.key(), &scan);
         }
-        Ok(kept)
+        Ok(retained)
     }
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
     pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Stop> {
         self.require(RuleChange::ReleasedScans)?;
-        let mut keys = self.ledger().keys_of(Place::Publisher)?;
-        keys.extend(self.ledger().keys_of(Place::Reviewer)?);
-        let (says, signers) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
-        let unit = self.known_unit(&says.unit)?.to_string();
-        let key = format!("{unit}/{}", says.original);
+        let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
+        keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
+        let (release, signers) = self.verify::<ScanRelease>(note, 1, |_| Ok(keys))?;
+        let unit = self.known_unit(&release.unit)?.to_string();
+        let key = format!("{unit}/{}", release.original);
         let mut scan = self.get(SCANS, &key)?.unwrap_or_else(|| Scan {
             unit,
-            original: says.original.clone(),
+            original: release.original.clone(),
             ..Scan::default()
         });
-        if !scan.is_known(&says) {
-            self.check_scan(&scan, &says)?;
+        if !scan.is_known(&release) {
+            self.check_scan(&scan, &release)?;
         }
-        scan.time = says.time;
-        let Some(copy) = says.copy else {
+        scan.time = release.time;
+        let Some(copy) = release.copy else {
             if let Some(old) = scan.released.take() {
                 self.remove(SCAN_COPIES, &old.copy.hash);
             }
@@ -199,7 +199,7 @@ impl<T: Tables> Rows<'_, T> {
             copy,
             note: note.to_owned(),
         };
-        if signers >= RELEASED_BY {
+        if signers >= SIGNERS_TO_RELEASE {
             if let Some(old) = scan.released.take() {
                 self.remove(SCAN_COPIES, &old.copy.hash);
             }
@@ -218,13 +218,13 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Refuses a text that is older than the latest one, or about a photograph that the log does not have.
-    fn check_scan(&self, scan: &Scan, says: &ScanRelease) -> Result<(), Stop> {
-        if says.time <= scan.time || says.time > self.now.saturating_add(CLOCKS_DIFFER_MS) {
+    fn check_scan(&self, scan: &Scan, release: &ScanRelease) -> Result<(), Stop> {
+        if release.time <= scan.time || release.time > self.now.saturating_add(MAX_CLOCK_SKEW_MS) {
             let what =
                 "something newer was signed about this photograph, or a clock is wrong; sign again";
             return Err(Refusal::malformed(what).into());
         }
-        match b64::decode_hash(&says.original) {
+        match b64::decode_hash(&release.original) {
             Some(original) if self.shows_sheet(scan, &original)? => Ok(()),
             Some(_) | None => Err(Refusal::NotRecorded.into()),
         }
@@ -251,10 +251,10 @@ impl<T: Tables> Rows<'_, T> {
     /// Announces a copy, so that the nodes accept its bytes. Refuses photographs that came to headquarters, because
     /// their names are not covered.
     fn announce_copy(&mut self, copy: &MailedImage) -> Result<(), Stop> {
-        let is_sound = b64::decode_hash(&copy.hash).is_some()
+        let is_valid = b64::decode_hash(&copy.hash).is_some()
             && (1..=LARGEST_COPY).contains(&copy.bytes)
             && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());
-        if !is_sound {
+        if !is_valid {
             let what = "a copy is a JPEG, PNG or WebP picture of at most 8 MiB";
             return Err(Refusal::malformed(what).into());
         }
@@ -279,15 +279,15 @@ impl<T: Tables> Rows<'_, T> {
 impl<T: Tables> Headquarters<'_, T> {
     /// The released copies of a unit's sheets that a majority of the nodes has stored.
     pub fn released_scans(&self, unit: &str) -> Result<Vec<Scan>, Fault> {
-        let mut shown = Vec::new();
+        let mut scans = Vec::new();
         for scan in self.rows.under(SCANS, &format!("{unit}/"))? {
             if let Some(released) = &scan.released
                 && self.rows.is_stored(&released.copy.hash)?
             {
-                shown.push(scan);
+                scans.push(scan);
             }
         }
-        Ok(shown)
+        Ok(scans)
     }
 
     /// The scan whose released copy has this hash, in base64.
@@ -315,7 +315,7 @@ impl<T: Tables> Headquarters<'_, T> {
             for image in images {
                 let is_same = |scan: &Scan| scan.unit == unit && scan.original == image.hash;
                 let view = match signed.iter().position(is_same) {
-                    Some(place) => signed.swap_remove(place).view(image.media_type),
+                    Some(index) => signed.swap_remove(index).view(image.media_type),
                     None => ScanView {
                         unit: unit.clone(),
                         original: image.hash,

@@ -42,16 +42,17 @@ impl ClusterFacts {
             answer,
             record,
         } = self.machines;
-        let mut says = vec![format!("{answer} of {nodes} nodes respond")];
-        says.extend((!record).then(|| "nothing can be recorded".to_owned()));
-        says.extend(self.faults.iter().cloned());
-        let says = says.join("; ");
+        let mut evidence = vec![format!("{answer} of {nodes} nodes respond")];
+        evidence.extend((!record).then(|| "nothing can be recorded".to_owned()));
+        evidence.extend(self.faults.iter().cloned());
+        let evidence = evidence.join("; ");
         if answer < nodes || !record || !self.faults.is_empty() {
             let remedy = "run `tally doctor`, which names the cause and its remedy";
-            return Check::missing(Topic::Nodes, says, remedy);
+            return Check::missing(Topic::Nodes, evidence, remedy);
         }
-        let says = format!("{says}; their disks, certificates and versions were not checked");
-        Check::not_checked(Topic::Nodes, says, "run `tally doctor --readiness`")
+        let evidence =
+            format!("{evidence}; their disks, certificates and versions were not checked");
+        Check::not_checked(Topic::Nodes, evidence, "run `tally doctor --readiness`")
     }
 
     fn build(&self) -> Check {
@@ -97,14 +98,14 @@ impl CanaryReports {
                  roster; a signed election cannot gain the canary's county",
             );
         };
-        let says = match ages.as_slice() {
+        let evidence = match ages.as_slice() {
             [last, before, ..] if *before <= CANARY_SECONDS => {
                 let [last, before] = [*last, *before].map(age_in_words);
-                let says =
+                let evidence =
                     format!("the canary's last reports got receipts {last} and {before} ago");
                 return Check::proven(
                     Topic::Canary,
-                    says,
+                    evidence,
                     "that it uses the address that phones open",
                 );
             }
@@ -117,6 +118,6 @@ impl CanaryReports {
         };
         let remedy = "keep `tally canary --key canary.key` running (a rehearsal has the key in `chairs`); \
                       docs/monitoring.md says how it becomes a service";
-        Check::missing(Topic::Canary, says, remedy)
+        Check::missing(Topic::Canary, evidence, remedy)
     }
 }

@@ -14,13 +14,13 @@ use super::{Check, State, Topic};
 use crate::signed::Signable;
 
 /// How long a finding counts: from the eve to the night.
-const COUNTS_SECONDS: u64 = 24 * 3_600;
+const VALID_SECONDS: u64 = 24 * 3_600;
 
 /// How far the time of findings may be from the node's clock. An administrator's order is valid as long.
-const ARRIVES_SECONDS: u64 = 300;
+const MAX_SKEW_SECONDS: u64 = 300;
 
 /// The nodes judge the other topics themselves.
-const FROM_OUTSIDE: [Topic; 4] = [Topic::Nodes, Topic::Phones, Topic::Backup, Topic::Alerts];
+const EXTERNAL_TOPICS: [Topic; 4] = [Topic::Nodes, Topic::Phones, Topic::Backup, Topic::Alerts];
 
 /// What `tally doctor --readiness` has found.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,17 +72,17 @@ impl SharedFindings {
         if findings.genesis != genesis {
             return Err(UnusableFindings::OtherElection);
         }
-        if findings.time.abs_diff(now) > ARRIVES_SECONDS {
+        if findings.time.abs_diff(now) > MAX_SKEW_SECONDS {
             return Err(UnusableFindings::OtherTime);
         }
-        self.0.retain(|_, kept| counts(kept, now));
+        self.0.retain(|_, stored| is_current(stored, now));
         for mut check in findings.checks {
             check.checked = Some(findings.time);
-            let stays = self.0.get(&check.topic).is_some_and(|kept| {
-                kept.checked > check.checked
-                    || (kept.state, check.state) == (State::Proven, State::NotChecked)
+            let keeps_stored = self.0.get(&check.topic).is_some_and(|stored| {
+                stored.checked > check.checked
+                    || (stored.state, check.state) == (State::Proven, State::NotChecked)
             });
-            if FROM_OUTSIDE.contains(&check.topic) && !stays {
+            if EXTERNAL_TOPICS.contains(&check.topic) && !keeps_stored {
                 self.0.insert(check.topic, check);
             }
         }
@@ -93,14 +93,14 @@ impl SharedFindings {
     pub fn current(&self, now: u64) -> Vec<Check> {
         self.0
             .values()
-            .filter(|kept| counts(kept, now))
+            .filter(|stored| is_current(stored, now))
             .cloned()
             .collect()
     }
 }
 
-fn counts(check: &Check, now: u64) -> bool {
+fn is_current(check: &Check, now: u64) -> bool {
     check
         .checked
-        .is_some_and(|time| time.abs_diff(now) < COUNTS_SECONDS)
+        .is_some_and(|time| time.abs_diff(now) < VALID_SECONDS)
 }

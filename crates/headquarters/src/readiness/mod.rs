@@ -136,9 +136,9 @@ impl Readiness {
     /// The list if no node has sent one, with the cause and its remedy.
     pub fn unknown(cause: &str, remedy: &str) -> Self {
         let of_node = |topic| Check::not_checked(topic, cause, remedy);
-        let outside = |topic, says, flags| {
+        let outside = |topic, evidence, flags| {
             let remedy = format!("run `tally doctor --readiness {flags}`");
-            Check::not_checked(topic, says, remedy)
+            Check::not_checked(topic, evidence, remedy)
         };
         Self {
             verdict: Verdict::NotProven,
@@ -197,11 +197,11 @@ impl Readiness {
 
 impl Check {
     /// A proven item. `limit` completes the sentence "this does not show …".
-    pub fn proven(topic: Topic, says: impl Into<String>, limit: &str) -> Self {
+    pub fn proven(topic: Topic, evidence: impl Into<String>, limit: &str) -> Self {
         Self {
             topic,
             state: State::Proven,
-            says: says.into(),
+            says: evidence.into(),
             remedy: None,
             limit: Some(format!("this does not show {limit}")),
             checked: None,
@@ -209,11 +209,11 @@ impl Check {
     }
 
     /// A missing item, with how to fix it.
-    pub fn missing(topic: Topic, says: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn missing(topic: Topic, evidence: impl Into<String>, remedy: impl Into<String>) -> Self {
         Self {
             topic,
             state: State::Missing,
-            says: says.into(),
+            says: evidence.into(),
             remedy: Some(remedy.into()),
             limit: None,
             checked: None,
@@ -221,10 +221,14 @@ impl Check {
     }
 
     /// An item without enough evidence, with how to get it.
-    pub fn not_checked(topic: Topic, says: impl Into<String>, remedy: impl Into<String>) -> Self {
+    pub fn not_checked(
+        topic: Topic,
+        evidence: impl Into<String>,
+        remedy: impl Into<String>,
+    ) -> Self {
         Self {
             state: State::NotChecked,
-            ..Self::missing(topic, says, remedy)
+            ..Self::missing(topic, evidence, remedy)
         }
     }
 

@@ -105,8 +105,8 @@ impl<T: Tables> Headquarters<'_, T> {
             needed,
         };
         for person in holders.iter().filter(|person| person.role == role) {
-            let signs = |key| in_force.contains(key) && !person.lost_keys.contains(key);
-            if person.keys.iter().any(signs) {
+            let can_sign = |key| in_force.contains(key) && !person.lost_keys.contains(key);
+            if person.keys.iter().any(can_sign) {
                 cards.people += 1;
             } else {
                 cards.unadmitted += 1;
@@ -135,17 +135,17 @@ impl Headcount {
     fn chairs(&self) -> Check {
         let sum = |count: fn(&CountyChairs) -> u64| self.counties.iter().map(count).sum::<u64>();
         let (practised, chairs) = (sum(|it| it.practised), sum(|it| it.chairs));
-        let says = format!("{practised} of {chairs} chairs have practised");
+        let evidence = format!("{practised} of {chairs} chairs have practised");
         match self.counties.iter().filter(|it| it.lacking > 0).count() {
             0 => Check::proven(
                 Topic::Chairs,
-                format!("{says}, at least {PRACTISED_PERCENT}% in every county"),
+                format!("{evidence}, at least {PRACTISED_PERCENT}% in every county"),
                 "that their phones have a signal in the caucus rooms",
             ),
             behind => Check::missing(
                 Topic::Chairs,
                 format!(
-                    "{says}, fewer than {PRACTISED_PERCENT}% in {behind} of {} counties",
+                    "{evidence}, fewer than {PRACTISED_PERCENT}% in {behind} of {} counties",
                     self.counties.len()
                 ),
                 "ask them to open their cards and practise once; Chairs at /desk lists them, with the numbers from \
@@ -156,17 +156,17 @@ impl Headcount {
 
     fn staff(&self) -> Check {
         const REGISTRARS: &str = "--key REGISTRAR-1.key --key REGISTRAR-2.key";
-        let says: Vec<String> = self.roles.iter().map(RoleCards::in_words).collect();
-        let says = says.join(", ");
-        let short = || self.roles.iter().filter(|it| it.people < it.needed);
-        if short().next().is_none() {
+        let evidence: Vec<String> = self.roles.iter().map(RoleCards::describe).collect();
+        let evidence = evidence.join(", ");
+        let understaffed = || self.roles.iter().filter(|it| it.people < it.needed);
+        if understaffed().next().is_none() {
             return Check::proven(
                 Topic::Staff,
-                says,
+                evidence,
                 "that the cards are handed out, or that the people will come",
             );
         }
-        let remedy = if short().any(|it| it.unadmitted > 0) {
+        let remedy = if understaffed().any(|it| it.unadmitted > 0) {
             format!(
                 "admit their keys with `tally headquarters admit {REGISTRARS}`, or replace revoked cards"
             )
@@ -175,12 +175,12 @@ impl Headcount {
                 "list more people by name and role, and run `tally headquarters cards LIST --out CARDS.pdf {REGISTRARS}`"
             )
         };
-        Check::missing(Topic::Staff, says, remedy)
+        Check::missing(Topic::Staff, evidence, remedy)
     }
 }
 
 impl RoleCards {
-    fn in_words(&self) -> String {
+    fn describe(&self) -> String {
         let role = match self.role {
             Role::Operator => "operator",
             Role::Reviewer => "reviewer",

@@ -10,7 +10,7 @@ use crate::state::item::{Caller, Item, ItemContent};
 use crate::state::person::PersonNumber;
 
 /// The assumed length of a call, until enough calls have ended to compute it.
-pub(crate) const PLANNED: Duration = Duration::from_mins(8);
+pub(crate) const PLANNED_CALL_LENGTH: Duration = Duration::from_mins(8);
 
 /// Builds the queue. If the person who took a call is not `present`, the call waits again.
 pub(crate) fn queue<'a>(
@@ -22,7 +22,7 @@ pub(crate) fn queue<'a>(
         let ItemContent::Call { lane, .. } = &item.matter else {
             return None;
         };
-        let standing = match item.holder.filter(|_| item.is_held(present)) {
+        let state = match item.holder.filter(|_| item.is_being_worked_on(present)) {
             Some(holder) => CallState::Taken {
                 since: Duration::from_millis(holder.since),
             },
@@ -33,15 +33,15 @@ pub(crate) fn queue<'a>(
         Some(PlacedCall {
             id: CallId(item.id.0),
             lane: lane_of(*lane),
-            asked: Duration::from_millis(item.came),
-            standing,
+            requested_at: Duration::from_millis(item.came),
+            state,
         })
     });
     let [chairs, others, ..] = counts.ended;
     let history = History {
         turns: counts.turns,
-        chairs: taken(chairs),
-        others: taken(others),
+        chairs: count_and_duration(chairs),
+        others: count_and_duration(others),
     };
     hotline::Queue::restore(calls, history)
 }
@@ -53,6 +53,6 @@ const fn lane_of(caller: Caller) -> Lane {
     }
 }
 
-const fn taken(ended: EndedItems) -> (u32, Duration) {
+const fn count_and_duration(ended: EndedItems) -> (u32, Duration) {
     (ended.items, Duration::from_millis(ended.held_ms))
 }

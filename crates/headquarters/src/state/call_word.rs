@@ -140,11 +140,11 @@ const WORDS: [&str; 128] = [
 
 /// The code word of a call that came at this millisecond. A stranger does not know the millisecond and has to guess one
 /// word of 128.
-pub(crate) fn word_of(call: ItemId, came: u64) -> &'static str {
-    let hash = sha256(format!("tally-headquarters/word\0{}\0{came}", call.0).as_bytes());
+pub(crate) fn word_of(call: ItemId, arrived_ms: u64) -> &'static str {
+    let hash = sha256(format!("tally-headquarters/word\0{}\0{arrived_ms}", call.0).as_bytes());
     let [first, ..] = hash.as_bytes();
-    let at = usize::from(*first) % WORDS.len();
-    WORDS.get(at).copied().unwrap_or_default()
+    let index = usize::from(*first) % WORDS.len();
+    WORDS.get(index).copied().unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -157,7 +157,9 @@ mod tests {
     fn words_differ_and_every_one_has_its_turn() {
         let all: BTreeSet<&str> = WORDS.into_iter().collect();
         assert_eq!(all.len(), WORDS.len());
-        let seen: BTreeSet<&str> = (0..5_000).map(|came| word_of(ItemId(7), came)).collect();
+        let seen: BTreeSet<&str> = (0..5_000)
+            .map(|arrived_ms| word_of(ItemId(7), arrived_ms))
+            .collect();
         assert_eq!(seen, all);
         // Fixed for all releases.
         assert_eq!(word_of(ItemId(1), 1_700_000_000_000), "canal");

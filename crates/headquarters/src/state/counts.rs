@@ -19,7 +19,7 @@ pub(crate) struct Counts {
 
 impl Counts {
     /// The statistics for items of this kind. Listening to a call is not counted.
-    pub(crate) fn of(&mut self, matter: &ItemContent) -> Option<&mut EndedItems> {
+    pub(crate) fn totals_for(&mut self, matter: &ItemContent) -> Option<&mut EndedItems> {
         let [chairs, others, photos, reviews] = &mut self.ended;
         match matter {
             ItemContent::Call {

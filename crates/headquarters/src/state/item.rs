@@ -11,7 +11,7 @@ use crate::state::call_word::word_of;
 use crate::state::person::PersonNumber;
 
 /// Placeholder for a figure that cannot be read.
-pub(crate) const UNREAD: &str = "?";
+pub(crate) const ILLEGIBLE: &str = "?";
 
 /// A work item. At most one person works on it at a time.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -245,7 +245,7 @@ pub struct Holder {
 
 /// How long an item stays reserved for the person to whom a supervisor assigned it. This is longer than a call that the
 /// person may be on.
-const KEPT_FOR_MS: u64 = 10 * 60 * 1000;
+const RESERVATION_MS: u64 = 10 * 60 * 1000;
 
 /// The cells of a sheet, as last saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -368,7 +368,7 @@ impl Item {
     }
 
     /// Whether this person works on it.
-    pub(crate) fn is_with(&self, person: PersonNumber) -> bool {
+    pub(crate) fn is_worked_on_by(&self, person: PersonNumber) -> bool {
         self.holder.is_some_and(|holder| holder.person == person)
     }
 
@@ -378,24 +378,24 @@ impl Item {
     }
 
     /// Whether a person who is present works on it.
-    pub(crate) fn is_held(&self, present: &BTreeSet<PersonNumber>) -> bool {
+    pub(crate) fn is_being_worked_on(&self, present: &BTreeSet<PersonNumber>) -> bool {
         self.worker(present).is_some()
     }
 
     /// The person for whom it is still reserved, because a supervisor has assigned it.
     pub(crate) fn reserved_for(&self, now: u64) -> Option<PersonNumber> {
-        let given = self.given?;
-        (now.saturating_sub(given.since) < KEPT_FOR_MS).then_some(given.person)
+        let reservation = self.given?;
+        (now.saturating_sub(reservation.since) < RESERVATION_MS).then_some(reservation.person)
     }
 
     /// How long the current person has worked on it at `now`, in milliseconds.
-    pub(crate) fn held_for(&self, now: u64) -> u64 {
+    pub(crate) fn time_worked(&self, now: u64) -> u64 {
         self.holder
             .map_or(0, |holder| now.saturating_sub(holder.since))
     }
 
     /// Whether it is a call of a caller who has proved that she represents a precinct.
-    pub(crate) const fn is_of_chair(&self) -> bool {
+    pub(crate) const fn is_chair_call(&self) -> bool {
         matches!(
             self.matter,
             ItemContent::Call {
@@ -407,7 +407,7 @@ impl Item {
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.
     pub(crate) fn word(&self) -> Option<&'static str> {
-        self.is_of_chair().then(|| word_of(self.id, self.came))
+        self.is_chair_call().then(|| word_of(self.id, self.came))
     }
 
     /// Whether the chair has not been asked about it yet: the call is among the `open` items.
@@ -440,16 +440,20 @@ impl Item {
 
     /// Whether this person can take the item: the person has not entered its figures yet, or is one of two who must
     /// settle a difference. The person who looked at it last does not get it again.
-    pub(crate) fn suits(&self, person: PersonNumber, present: &BTreeSet<PersonNumber>) -> bool {
+    pub(crate) fn can_be_taken_by(
+        &self,
+        person: PersonNumber,
+        present: &BTreeSet<PersonNumber>,
+    ) -> bool {
         if self.reading_of(person).is_some() {
-            return self.settles(person);
+            return self.must_revisit(person);
         }
         let mut readers = self.readings.iter().map(|reading| reading.by);
-        self.readings.len() < 2 || !readers.any(|by| present.contains(&by) && self.settles(by))
+        self.readings.len() < 2 || !readers.any(|by| present.contains(&by) && self.must_revisit(by))
     }
 
     /// Whether a person who has already read the sheet must work on it again.
-    fn settles(&self, person: PersonNumber) -> bool {
+    fn must_revisit(&self, person: PersonNumber) -> bool {
         let is_last = self.readings.last().is_some_and(|last| last.by == person);
         let is_completed = self.reading_of(person).is_some_and(|own| own.is_completed);
         is_completed
@@ -475,8 +479,8 @@ impl Item {
     /// write a report has signed it.
     pub fn to_sign(&self, person: PersonNumber) -> Option<&str> {
         let other = self.agreeing_with(person)?;
-        let place = |by| self.readings.iter().position(|reading| reading.by == by);
-        let other_is_first = place(other.by) < place(person);
+        let position = |by| self.readings.iter().position(|reading| reading.by == by);
+        let other_is_first = position(other.by) < position(person);
         let own = self.reading_of(person)?;
         let is_written = other_is_first || own.note.is_none();
         other.note.as_deref().filter(|_| is_written)

@@ -238,18 +238,18 @@ pub(crate) struct AdmissionRequest {
 }
 
 /// How long a desk can wait for admission. After this time, it has to ask again.
-const KNOCKS_FOR_MS: u64 = 10 * 60 * 1000;
+const ADMISSION_WAIT_MS: u64 = 10 * 60 * 1000;
 
 impl AdmissionRequest {
     /// Whether the desk still waits.
     pub(crate) const fn waits(&self, now: u64) -> bool {
-        now.saturating_sub(self.since) < KNOCKS_FOR_MS
+        now.saturating_sub(self.since) < ADMISSION_WAIT_MS
     }
 }
 
 /// How long a browser may send nothing before the person's item goes back to its queue. By then it has missed three
 /// signs of life, or a tablet's battery is empty.
-const SILENT_MS: u64 = 3 * 60 * 1000;
+const ABSENT_AFTER_MS: u64 = 3 * 60 * 1000;
 
 /// How long a browser may send nothing before its session ends. The page sends signs of life until five minutes after
 /// the last touch, so a desk is signed out ten minutes after its user has left.
@@ -257,16 +257,16 @@ const IDLE_MS: u64 = 5 * 60 * 1000;
 
 /// How long after signing in a person may do what needs a fresh PIN, such as admitting people. This leaves time to look
 /// for a security key.
-const YOUNG_MS: u64 = 3 * 60 * 1000;
+const FRESH_SIGN_IN_MS: u64 = 3 * 60 * 1000;
 
 /// Signed acts of one session whose answers are stored. A page or a program never has so many in flight at a time.
-const ANSWERS: usize = 32;
+const MAX_STORED_ANSWERS: usize = 32;
 
 impl Session {
     /// The answer to the act with this number, if the act came before. An act that is older than all stored ones is
     /// refused.
     pub(crate) fn answer_to(&self, number: u64) -> Option<Answer> {
-        let is_too_old = self.answers.len() >= ANSWERS
+        let is_too_old = self.answers.len() >= MAX_STORED_ANSWERS
             && self
                 .answers
                 .keys()
@@ -283,7 +283,7 @@ impl Session {
     /// Stores the answer to an act.
     pub(crate) fn remember(&mut self, number: u64, answer: Answer) {
         self.answers.insert(number, answer);
-        while self.answers.len() > ANSWERS {
+        while self.answers.len() > MAX_STORED_ANSWERS {
             self.answers.pop_first();
         }
     }
@@ -294,12 +294,12 @@ impl Session {
     }
 
     /// Whether the person has just signed in.
-    pub(crate) const fn is_young(&self, now: u64) -> bool {
-        now.saturating_sub(self.since) < YOUNG_MS
+    pub(crate) const fn is_fresh(&self, now: u64) -> bool {
+        now.saturating_sub(self.since) < FRESH_SIGN_IN_MS
     }
 
     /// Whether the person is present.
     pub const fn is_live(&self, now: u64) -> bool {
-        now.saturating_sub(self.seen) < SILENT_MS
+        now.saturating_sub(self.seen) < ABSENT_AFTER_MS
     }
 }

@@ -29,10 +29,10 @@ impl PinLock {
     pub(crate) fn after(before: Option<Self>, now: u64) -> Self {
         let times = before.map_or(0, |lock| lock.times);
         let doubled = FIRST_LOCK_MS.checked_shl(times.into());
-        let lasts = doubled.unwrap_or(LONGEST_LOCK_MS).min(LONGEST_LOCK_MS);
+        let duration = doubled.unwrap_or(LONGEST_LOCK_MS).min(LONGEST_LOCK_MS);
         Self {
             times: times.saturating_add(1).min(32),
-            until: now.saturating_add(lasts),
+            until: now.saturating_add(duration),
         }
     }
 }

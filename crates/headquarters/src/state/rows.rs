@@ -42,11 +42,11 @@ pub(crate) const CARDS: Kind<PersonNumber> = Kind::new("work/card/");
 /// The number of a card's owner, by the card's public key.
 pub(crate) const CARD_KEYS: Kind<PersonNumber> = Kind::new("work/card-key/");
 pub(crate) const SESSIONS: Kind<Session> = Kind::new("work/session/");
-pub(crate) const DOORS: Kind<AdmissionRequest> = Kind::new("work/door/");
+pub(crate) const ADMISSION_REQUESTS: Kind<AdmissionRequest> = Kind::new("work/door/");
 pub(crate) const OPEN: Kind<Item> = Kind::new("work/open/");
 pub(crate) const TAKEN: Kind<ItemId> = Kind::new("work/taken/");
 /// The last item that a supervisor has assigned to a person.
-pub(crate) const GIVEN: Kind<ItemId> = Kind::new("work/given/");
+pub(crate) const RESERVED: Kind<ItemId> = Kind::new("work/given/");
 /// The item of the second person who listens to a call, by the call.
 pub(crate) const LISTENERS: Kind<ItemId> = Kind::new("work/listener/");
 pub(crate) const ENDED: Kind<Item> = Kind::new("work/ended/");
@@ -189,9 +189,9 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// The item that this person works on: the one taken last, unless it has ended, was put back or has gone to
     /// somebody else.
-    pub(crate) fn held_by(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
+    pub(crate) fn current_item(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
         let item = self.open_item_named(TAKEN, &person_key(person))?;
-        Ok(item.filter(|item| item.is_with(person)))
+        Ok(item.filter(|item| item.is_worked_on_by(person)))
     }
 
     /// Gives an item to a person.
@@ -203,16 +203,16 @@ impl<'a, T: Tables> Rows<'a, T> {
 
     /// The item that a supervisor has assigned to this person, if it still waits.
     pub(crate) fn given_to(&self, person: PersonNumber) -> Result<Option<Item>, Fault> {
-        let item = self.open_item_named(GIVEN, &person_key(person))?;
+        let item = self.open_item_named(RESERVED, &person_key(person))?;
         let waiting = item.filter(|item| item.holder.is_none());
         Ok(waiting.filter(|item| item.reserved_for(self.now) == Some(person)))
     }
 
     /// Reserves an item for a person.
-    pub(crate) fn keep_for(&mut self, item: &mut Item, to: Holder) {
+    pub(crate) fn reserve_for(&mut self, item: &mut Item, to: Holder) {
         item.given = Some(to);
         self.put_item(item);
-        self.put(GIVEN, &person_key(to.person), &item.id);
+        self.put(RESERVED, &person_key(to.person), &item.id);
     }
 
     /// The item of the second person who listens to a call.
@@ -248,26 +248,26 @@ impl<'a, T: Tables> Rows<'a, T> {
     /// Adds a command's changes, and counts it unless it has only kept a session alive.
     pub(crate) fn count_change(&mut self, changes: Changes) -> Result<(), Fault> {
         let (before, sessions) = (self.get(CHANGES, "")?.unwrap_or(0), SESSIONS.row(""));
-        let is_news = changes
+        let is_visible_change = changes
             .rows
             .iter()
             .any(|row| !row.key.starts_with(sessions.as_bytes()));
         self.overlay.absorb(changes);
-        if is_news && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
+        if is_visible_change && self.follows(RuleLevel::TASKS_FOLLOW_LOG)? {
             self.put(CHANGES, "", &before.wrapping_add(1));
         }
         Ok(())
     }
 
-    /// Removes every row of this crate except `kept`.
-    pub(crate) fn remove_all_but(&mut self, kept: &[String]) -> Result<(), Fault> {
+    /// Removes every row of this crate except `retained`.
+    pub(crate) fn remove_all_but(&mut self, retained: &[String]) -> Result<(), Fault> {
         let mut keys = Vec::new();
         self.overlay
             .scan(Table::Side, ALL.as_bytes(), &mut |key, _| {
                 keys.push(String::from_utf8_lossy(key).into_owned());
                 ControlFlow::Continue(())
             })?;
-        keys.retain(|key| !kept.contains(key));
+        keys.retain(|key| !retained.contains(key));
         for key in &keys {
             self.write(key, None);
         }
@@ -289,40 +289,40 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.under(kind, "")
     }
 
-    /// The rows of a kind whose keys begin with `beginning`.
+    /// The rows of a kind whose keys begin with `prefix`.
     pub(crate) fn under<V: DeserializeOwned>(
         &self,
         kind: Kind<V>,
-        beginning: &str,
+        prefix: &str,
     ) -> Result<Vec<V>, Fault> {
-        let mut found = Vec::new();
-        self.visit(kind, beginning, |_, value| found.push(value))?;
-        Ok(found)
+        let mut values = Vec::new();
+        self.visit(kind, prefix, |_, value| values.push(value))?;
+        Ok(values)
     }
 
     pub(crate) fn visit<V: DeserializeOwned>(
         &self,
         kind: Kind<V>,
-        beginning: &str,
-        mut see: impl FnMut(&str, V),
+        prefix: &str,
+        mut visitor: impl FnMut(&str, V),
     ) -> Result<(), Fault> {
-        let mut broken = None;
+        let mut first_fault = None;
         self.overlay.scan(
             Table::Side,
-            kind.row(beginning).as_bytes(),
+            kind.row(prefix).as_bytes(),
             &mut |key, value| match decode(value) {
                 Ok(value) => {
                     let key = String::from_utf8_lossy(key);
-                    see(key.strip_prefix(kind.0).unwrap_or_default(), value);
+                    visitor(key.strip_prefix(kind.0).unwrap_or_default(), value);
                     ControlFlow::Continue(())
                 }
                 Err(fault) => {
-                    broken = Some(fault);
+                    first_fault = Some(fault);
                     ControlFlow::Break(())
                 }
             },
         )?;
-        broken.map_or(Ok(()), Err)
+        first_fault.map_or(Ok(()), Err)
     }
 
     pub(crate) fn put<V: Serialize>(&mut self, kind: Kind<V>, key: &str, value: &V) {

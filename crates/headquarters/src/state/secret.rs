@@ -13,25 +13,25 @@ pub struct SecretHash(String);
 impl SecretHash {
     /// Hashes the code on a card.
     pub fn of_card(code: &str) -> Self {
-        Self::of("card", code)
+        Self::hash_secret("card", code)
     }
 
     /// Hashes a PIN together with its card's code. The same PIN has another hash with every card.
     pub fn of_pin(card: &str, pin: &str) -> Self {
-        Self::of("pin", &format!("{card}\0{pin}"))
+        Self::hash_secret("pin", &format!("{card}\0{pin}"))
     }
 
     /// Hashes the token of a browser's session.
     pub fn of_session(token: &str) -> Self {
-        Self::of("session", token)
+        Self::hash_secret("session", token)
     }
 
     /// Hashes the address that a request comes from.
     pub fn of_source(address: &str) -> Self {
-        Self::of("source", address)
+        Self::hash_secret("source", address)
     }
 
-    fn of(kind: &str, secret: &str) -> Self {
+    fn hash_secret(kind: &str, secret: &str) -> Self {
         let hash = sha256(format!("tally-headquarters/{kind}\0{secret}").as_bytes());
         Self(b64::encode_hash(&hash))
     }

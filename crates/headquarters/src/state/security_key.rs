@@ -11,7 +11,7 @@ use note::b64;
 use serde::{Deserialize, Serialize};
 
 /// The DER prefix of each supported kind of public key, with its signature algorithm.
-const KINDS: [(&[u8], &dyn VerificationAlgorithm); 2] = [
+const KEY_ALGORITHMS: [(&[u8], &dyn VerificationAlgorithm); 2] = [
     (
         b"\x30\x59\x30\x13\x06\x07\x2a\x86\x48\xce\x3d\x02\x01\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07\x03\x42\x00",
         &ECDSA_P256_SHA256_ASN1,
@@ -21,7 +21,7 @@ const KINDS: [(&[u8], &dyn VerificationAlgorithm); 2] = [
 
 /// The flags in a security key's answer that mean "user present" and "user verified", by a PIN of the key or a
 /// fingerprint. A person who finds a lost key therefore cannot use it.
-const TOUCHED_BY_OWNER: u8 = 0b101;
+const USER_VERIFIED_FLAGS: u8 = 0b101;
 
 /// A security key, as stored with its owner in JSON.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -80,9 +80,9 @@ impl SecurityKey {
     /// Checks a new credential. Returns the key and the challenge that the browser was given for it.
     pub fn added(added: &AddedKey) -> Option<(Self, Vec<u8>)> {
         let client = b64::decode(&added.client_data)?;
-        let (site, challenge) = read(&client, "webauthn.create")?;
-        is_touched(&b64::decode(&added.authenticator_data)?, &site)?;
-        known_kind(&b64::decode(&added.key)?)?;
+        let (site, challenge) = parse_client_data(&client, "webauthn.create")?;
+        check_user_verified(&b64::decode(&added.authenticator_data)?, &site)?;
+        split_algorithm(&b64::decode(&added.key)?)?;
         let key = Self {
             id: added.id.clone(),
             key: added.key.clone(),
@@ -96,12 +96,12 @@ impl SecurityKey {
     /// Verifies a signature by this key. Returns the signed challenge if the key's owner was verified.
     pub fn signed(&self, touch: &Touch) -> Option<Vec<u8>> {
         let client = b64::decode(&touch.client_data)?;
-        let (site, challenge) = read(&client, "webauthn.get")?;
+        let (site, challenge) = parse_client_data(&client, "webauthn.get")?;
         let mut signed = b64::decode(&touch.authenticator_data)?;
-        is_touched(&signed, &site)?;
+        check_user_verified(&signed, &site)?;
         signed.extend_from_slice(sha256(&client).as_bytes());
         let key = b64::decode(&self.key)?;
-        let (key, algorithm) = known_kind(&key)?;
+        let (key, algorithm) = split_algorithm(&key)?;
         let signature = b64::decode(&touch.signature)?;
         let verified = UnparsedPublicKey::new(algorithm, key).verify(&signed, &signature);
         let is_own = touch.id == self.id && site == self.site;
@@ -110,16 +110,16 @@ impl SecurityKey {
 }
 
 /// The site that the browser was on, and the challenge that it was given.
-fn read(client: &[u8], kind: &str) -> Option<(String, Vec<u8>)> {
+fn parse_client_data(client: &[u8], kind: &str) -> Option<(String, Vec<u8>)> {
     let data: ClientData = serde_json::from_slice(client).ok()?;
-    let challenge = from_url(&data.challenge)?;
+    let challenge = decode_base64url(&data.challenge)?;
     let (_, host) = data.origin.split_once("://")?;
     let site = host.rsplit_once(':').map_or(host, |(site, _)| site);
     (data.r#type == kind).then(|| (site.to_owned(), challenge))
 }
 
 /// Decodes base64url without padding.
-fn from_url(text: &str) -> Option<Vec<u8>> {
+fn decode_base64url(text: &str) -> Option<Vec<u8>> {
     let mut text = text.replace('-', "+").replace('_', "/");
     while !text.len().is_multiple_of(4) {
         text.push('=');
@@ -127,13 +127,13 @@ fn from_url(text: &str) -> Option<Vec<u8>> {
     b64::decode(&text)
 }
 
-fn is_touched(answer: &[u8], site: &str) -> Option<()> {
-    let (of_site, rest) = answer.split_at_checked(32)?;
-    let touched = rest.first()? & TOUCHED_BY_OWNER == TOUCHED_BY_OWNER;
-    (of_site == sha256(site.as_bytes()).as_bytes() && touched).then_some(())
+fn check_user_verified(authenticator_data: &[u8], site: &str) -> Option<()> {
+    let (site_hash, rest) = authenticator_data.split_at_checked(32)?;
+    let is_verified = rest.first()? & USER_VERIFIED_FLAGS == USER_VERIFIED_FLAGS;
+    (site_hash == sha256(site.as_bytes()).as_bytes() && is_verified).then_some(())
 }
 
-fn known_kind(key: &[u8]) -> Option<(&[u8], &'static dyn VerificationAlgorithm)> {
-    let mut kinds = KINDS.iter();
-    kinds.find_map(|(before, algorithm)| Some((key.strip_prefix(*before)?, *algorithm)))
+fn split_algorithm(key: &[u8]) -> Option<(&[u8], &'static dyn VerificationAlgorithm)> {
+    let mut kinds = KEY_ALGORITHMS.iter();
+    kinds.find_map(|(prefix, algorithm)| Some((key.strip_prefix(*prefix)?, *algorithm)))
 }

@@ -2,7 +2,7 @@
 
 use ledger::{Fault, Tables};
 use note::VerifierKey;
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 
 use crate::people::staff::FIRST_WITHOUT_CARD;
@@ -45,8 +45,8 @@ impl<T: Tables> Headquarters<'_, T> {
             })
             .collect();
         let mut numbers: Vec<PersonNumber> = holders.iter().map(|it| it.number).collect();
-        for place in [Place::Operator, Place::Reviewer, Place::Publisher] {
-            let keys = self.rows.ledger().keys_of(place)?;
+        for role in [KeyRole::Operator, KeyRole::Reviewer, KeyRole::Publisher] {
+            let keys = self.rows.ledger().keys_of(role)?;
             let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
             numbers.extend(keys.filter_map(|key| PersonNumber::of_key(key.name())));
         }

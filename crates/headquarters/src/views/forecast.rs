@@ -14,7 +14,7 @@ use crate::state::rows::PEOPLE;
 use crate::view::{Headquarters, count, sum};
 
 /// A shorter time without a report is chance, at any pace.
-const SHORTEST_STOP: Duration = Duration::from_mins(2);
+const MIN_PAUSE: Duration = Duration::from_mins(2);
 
 /// How fast reports have come in, according to the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -35,7 +35,7 @@ impl Pace {
     /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
     fn has_stopped(&self) -> bool {
         let came = u32::try_from(self.came).unwrap_or(u32::MAX);
-        let quiet = self.quiet.filter(|quiet| *quiet >= SHORTEST_STOP);
+        let quiet = self.quiet.filter(|quiet| *quiet >= MIN_PAUSE);
         quiet.is_some_and(|quiet| quiet.saturating_mul(came) > self.within.saturating_mul(5))
     }
 }
@@ -66,7 +66,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let [chairs, others, ..] = self.rows.counts()?.ended;
         let outstanding = Outstanding {
             missing: pace.expected.saturating_sub(pace.reported),
-            came: if pace.has_stopped() { 0 } else { pace.came },
+            recent_reports: if pace.has_stopped() { 0 } else { pace.came },
             within: pace.within,
             call: sum(chairs, others).length(),
         };
@@ -88,13 +88,13 @@ impl<T: Tables> Headquarters<'_, T> {
         let items = self.rows.open_items()?;
         let waiting = items.iter().filter(|item| {
             let is_call = matches!(item.matter, ItemContent::Call { .. });
-            is_call && !item.is_held(&present) && item.not_before <= self.rows.now
+            is_call && !item.is_being_worked_on(&present) && item.not_before <= self.rows.now
         });
         let people = self.rows.all(PEOPLE)?;
         let free = people.iter().filter(|person| {
             person.role == Role::Operator
                 && present.contains(&person.number)
-                && !items.iter().any(|item| item.is_with(person.number))
+                && !items.iter().any(|item| item.is_worked_on_by(person.number))
         });
         let free = count(free.count()).min(count(waiting.count()));
         Ok(u32::try_from(free).unwrap_or(u32::MAX))
@@ -105,6 +105,6 @@ impl EndedItems {
     /// The average time that people worked on one item, or the planned time if no item has ended.
     pub(crate) fn length(self) -> Duration {
         let each = self.held_ms.checked_div(u64::from(self.items));
-        each.map_or(call_order::PLANNED, Duration::from_millis)
+        each.map_or(call_order::PLANNED_CALL_LENGTH, Duration::from_millis)
     }
 }

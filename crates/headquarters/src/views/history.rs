@@ -37,14 +37,14 @@ impl<T: Tables> Headquarters<'_, T> {
         let items = items.filter(|item| {
             item.unit.as_deref() == Some(unit) && !matches!(item.matter, ItemContent::Listen { .. })
         });
-        let mut found = items
-            .map(|item| self.of_unit(item))
+        let mut history = items
+            .map(|item| self.history_entry(item))
             .collect::<Result<Vec<_>, _>>()?;
-        found.sort_by_key(|item| (item.came, item.id));
-        Ok(found)
+        history.sort_by_key(|item| (item.came, item.id));
+        Ok(history)
     }
 
-    fn of_unit(&self, item: Item) -> Result<ItemOfUnit, Fault> {
+    fn history_entry(&self, item: Item) -> Result<ItemOfUnit, Fault> {
         let by = match &item.end {
             Some(end) => end.by,
             None => item.holder.map(|holder| holder.person),

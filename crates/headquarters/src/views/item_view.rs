@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::chairs::phone_list::ChairView;
 use crate::item_id::ItemId;
 use crate::queue::Queue;
-use crate::state::item::{Image, Item, ItemContent, Question, Remark, TypedCells, UNREAD};
+use crate::state::item::{ILLEGIBLE, Image, Item, ItemContent, Question, Remark, TypedCells};
 use crate::state::person::PersonNumber;
 use crate::view::Headquarters;
 
@@ -132,11 +132,11 @@ pub struct QuestionView {
 impl<T: Tables> Headquarters<'_, T> {
     /// The item that this person works on.
     pub fn item_of(&self, person: PersonNumber) -> Result<Option<ItemView>, Fault> {
-        let item = self.rows.held_by(person)?;
-        item.map(|item| self.seen_by(item, person)).transpose()
+        let item = self.rows.current_item(person)?;
+        item.map(|item| self.item_view(item, person)).transpose()
     }
 
-    fn seen_by(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
+    fn item_view(&self, item: Item, person: PersonNumber) -> Result<ItemView, Fault> {
         // The listener's reading is stored with the call.
         let call = match item.matter {
             ItemContent::Listen { call, .. } => self.rows.open_item(call)?,
@@ -145,7 +145,7 @@ impl<T: Tables> Headquarters<'_, T> {
             }
         };
         let sheet = call.as_ref().unwrap_or(&item);
-        let own = sheet.reading_of(person).is_some();
+        let has_read = sheet.reading_of(person).is_some();
         let signed = sheet.readings.last().filter(|last| last.note.is_some());
         let remarks = item.remarks.iter().map(|remark| self.remark(remark));
         let remarks = remarks.collect::<Result<_, _>>()?;
@@ -156,10 +156,10 @@ impl<T: Tables> Headquarters<'_, T> {
             None => self.differences(sheet, person)?,
         };
         let mut matter = item.matter.clone();
-        self.rows.show_as_left(matter.images_mut())?;
+        self.rows.apply_saved_display(matter.images_mut())?;
         let sheets = item.sheets.iter().map(|id| self.sheet(*id));
         let sheets = sheets.collect::<Result<_, _>>()?;
-        let chair = item.unit_id().map(|unit| self.rows.view_of(&unit));
+        let chair = item.unit_id().map(|unit| self.rows.chair_view(&unit));
         Ok(ItemView {
             id: item.id,
             queue: item.queue(),
@@ -167,10 +167,10 @@ impl<T: Tables> Headquarters<'_, T> {
             unit: item.unit.clone(),
             typed: typed_for(&item, person),
             listener,
-            read: own,
+            read: has_read,
             last_signed_by: signed.map(|reading| reading.by),
             corrects: signed.and_then(|reading| corrected_by(reading.note.as_deref()?)),
-            read_by_others: sheet.readings.len().saturating_sub(usize::from(own)),
+            read_by_others: sheet.readings.len().saturating_sub(usize::from(has_read)),
             differs_in: differences
                 .iter()
                 .map(|figure| figure.name.clone())
@@ -198,13 +198,14 @@ impl<T: Tables> Headquarters<'_, T> {
         })
     }
 
-    fn question(&self, asks: &Question) -> Result<QuestionView, Fault> {
-        let about = self.rows.any_item(asks.about)?;
-        let mut images = about.map_or_else(Vec::new, |mut item| item.matter.images_mut().to_vec());
-        self.rows.show_as_left(&mut images)?;
+    fn question(&self, question: &Question) -> Result<QuestionView, Fault> {
+        let subject = self.rows.any_item(question.about)?;
+        let mut images =
+            subject.map_or_else(Vec::new, |mut item| item.matter.images_mut().to_vec());
+        self.rows.apply_saved_display(&mut images)?;
         Ok(QuestionView {
-            about: asks.about,
-            cells: asks.cells.clone(),
+            about: question.about,
+            cells: question.cells.clone(),
             images,
         })
     }
@@ -267,7 +268,7 @@ fn typed_for(item: &Item, person: PersonNumber) -> Option<TypedCells> {
         .unwrap_or_default();
     for (name, answer) in &item.answers {
         let cell = cells.entry(name.clone()).or_default();
-        if cell.is_empty() || cell == UNREAD {
+        if cell.is_empty() || cell == ILLEGIBLE {
             cell.clone_from(answer);
         }
     }

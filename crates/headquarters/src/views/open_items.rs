@@ -82,8 +82,8 @@ impl<T: Tables> Headquarters<'_, T> {
         let items = self.rows.open_items()?.into_iter();
         let items = items.map(|mut item| {
             // The items of people who have left are waiting again.
-            item.holder = item.holder.filter(|_| item.is_held(&present));
-            self.listed(item)
+            item.holder = item.holder.filter(|_| item.is_being_worked_on(&present));
+            self.summarize(item)
         });
         items.collect()
     }
@@ -91,20 +91,20 @@ impl<T: Tables> Headquarters<'_, T> {
     /// The item that a supervisor has assigned to this person, who has not taken it yet.
     pub fn given_to(&self, person: PersonNumber) -> Result<Option<OpenItem>, Fault> {
         let given = self.rows.given_to(person)?;
-        given.map(|item| self.listed(item)).transpose()
+        given.map(|item| self.summarize(item)).transpose()
     }
 
-    fn listed(&self, item: Item) -> Result<OpenItem, Fault> {
+    fn summarize(&self, item: Item) -> Result<OpenItem, Fault> {
         let roster = self.rows.ledger().shared_roster()?;
         let name = roster
             .zip(item.unit_id())
             .and_then(|(roster, unit)| Some(roster.unit(&unit)?.name.clone()));
-        let mut said = item
+        let mut notes = item
             .remarks
             .iter()
             .rev()
             .filter(|remark| !remark.is_question);
-        let handed_over = said.next().filter(|_| item.for_supervisor);
+        let handed_over = notes.next().filter(|_| item.for_supervisor);
         let (kind, from) = match &item.matter {
             ItemContent::Call { caller, .. } => (ItemKind::Call, caller.clone()),
             ItemContent::Listen { station, .. } => (ItemKind::Listen, station.clone()),
@@ -123,7 +123,7 @@ impl<T: Tables> Headquarters<'_, T> {
             came: item.came,
             name,
             from,
-            awaits: self.awaits(&item),
+            awaits: self.wait_reason(&item),
             waits_for_chair: question.flatten().is_some(),
             holder: item.holder.map(|holder| holder.person),
             given_to: item.reserved_for(self.rows.now),
@@ -133,7 +133,7 @@ impl<T: Tables> Headquarters<'_, T> {
         })
     }
 
-    fn awaits(&self, item: &Item) -> WaitReason {
+    fn wait_reason(&self, item: &Item) -> WaitReason {
         if item.for_supervisor {
             WaitReason::Supervisor
         } else if !item.is_whole() {

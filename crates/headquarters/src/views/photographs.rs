@@ -30,7 +30,7 @@ impl<T: Tables> Headquarters<'_, T> {
         let stored = self.images()?.into_iter().filter(|image| image.stored);
         let stored: Vec<_> = stored.collect();
         let hashes: BTreeSet<&String> = stored.iter().map(|image| &image.hash).collect();
-        let mut listed = Vec::new();
+        let mut photographs = Vec::new();
         for item in self
             .rows
             .all(ENDED)?
@@ -43,26 +43,26 @@ impl<T: Tables> Headquarters<'_, T> {
             let readers = item.readings.iter().map(|reading| reading.by);
             let readers = readers.chain(item.end.as_ref().and_then(|end| end.by));
             let images = images.iter().filter(|image| hashes.contains(&image.hash));
-            listed.extend(images.map(|image| Photograph {
+            photographs.extend(images.map(|image| Photograph {
                 hash: image.hash.clone(),
                 unit: item.unit.clone(),
                 came: Some(item.came),
                 readers: readers.clone().collect(),
             }));
         }
-        let in_items: BTreeSet<String> = listed.iter().map(|it| it.hash.clone()).collect();
+        let in_items: BTreeSet<String> = photographs.iter().map(|it| it.hash.clone()).collect();
         for image in stored.iter().filter(|it| !in_items.contains(&it.hash)) {
             let unit = image
                 .from
                 .as_deref()
                 .and_then(|it| it.strip_prefix("unit "));
-            listed.push(Photograph {
+            photographs.push(Photograph {
                 hash: image.hash.clone(),
                 unit: unit.filter(|it| !it.is_empty()).map(str::to_owned),
                 came: None,
                 readers: BTreeSet::new(),
             });
         }
-        Ok(listed)
+        Ok(photographs)
     }
 }

@@ -6,7 +6,7 @@ use text::has_any;
 use super::column_kind::header_words;
 
 /// Words that may stand in the heading of any part of a name.
-const IDLE: &str = "name names candidate candidates cand can of the s";
+const FILLER_WORDS: &str = "name names candidate candidates cand can of the s";
 
 /// The parts of a name in their order, by the other words of their headings.
 const PARTS: [&str; 4] = [
@@ -28,35 +28,35 @@ impl CandidateColumns {
 
     /// The columns of a table. `exact` is a column such as `Candidate`, and `vague` one such as `Name`.
     pub fn find(table: &Table, exact: Option<usize>, vague: Option<usize>) -> Option<Self> {
-        let filled = |place: &usize| table.rows().any(|row| !row.cell(*place).is_empty());
-        let place = |fits: &dyn Fn(&str) -> bool| {
+        let has_values = |index: &usize| table.rows().any(|row| !row.cell(*index).is_empty());
+        let find_column = |fits: &dyn Fn(&str) -> bool| {
             let all = table.header().iter().enumerate();
             all.filter(|(_, cell)| fits(cell))
-                .map(|(place, _)| place)
-                .find(filled)
+                .map(|(index, _)| index)
+                .find(has_values)
         };
         let whole = exact
-            .or_else(|| place(&is_ballot_name))
-            .or_else(|| place(&is_whole_name));
+            .or_else(|| find_column(&is_ballot_name))
+            .or_else(|| find_column(&is_whole_name));
         let parts = |fits: fn(&str, &str) -> bool| match PARTS
-            .map(|part| place(&|cell| fits(cell, part)))
+            .map(|part| find_column(&|cell| fits(cell, part)))
         {
             parts @ [Some(_), _, Some(_), _] => Some(parts.into_iter().flatten().collect()),
             _ => None,
         };
         // `pol_first_name` is a candidate's only if no other column is: `Treasurer first name` has the same form.
-        let has_prefix = |cell: &str, part: &str| matches!(&telling_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
-        let one = |place: Option<usize>| Some(vec![place?]);
-        one(whole)
+        let has_prefix = |cell: &str, part: &str| matches!(&distinctive_words(cell)[..], [_, last] if part.split(' ').any(|it| it == last));
+        let single_column = |index: Option<usize>| Some(vec![index?]);
+        single_column(whole)
             .or_else(|| parts(is_part))
-            .or_else(|| one(vague))
+            .or_else(|| single_column(vague))
             .or_else(|| parts(has_prefix))
             .map(Self)
     }
 
     /// A row's name on one line.
     pub fn name(&self, row: Row<'_>) -> String {
-        let parts = self.0.iter().map(|place| row.unwrapped(row.cell(*place)));
+        let parts = self.0.iter().map(|index| row.unwrapped(row.cell(*index)));
         parts
             .filter(|part| !part.is_empty())
             .collect::<Vec<_>>()
@@ -65,14 +65,14 @@ impl CandidateColumns {
 }
 
 /// The words of a heading that tell it from other names.
-fn telling_words(cell: &str) -> Vec<String> {
+fn distinctive_words(cell: &str) -> Vec<String> {
     let mut words = header_words(cell);
-    words.retain(|word| !IDLE.split(' ').any(|it| it == word));
+    words.retain(|word| !FILLER_WORDS.split(' ').any(|it| it == word));
     words
 }
 
 fn is_part(cell: &str, part: &str) -> bool {
-    matches!(&telling_words(cell)[..], words @ [_] if has_any(words, part))
+    matches!(&distinctive_words(cell)[..], words @ [_] if has_any(words, part))
 }
 
 /// `Name on ballot`, `Ballot Name`, or `Candidate's name as it will appear on the ballot`.
@@ -87,5 +87,5 @@ fn is_ballot_name(cell: &str) -> bool {
 
 fn is_whole_name(cell: &str) -> bool {
     is_part(cell, "full fullname display")
-        || telling_words(cell).is_empty() && has_any(&header_words(cell), "candidate cand")
+        || distinctive_words(cell).is_empty() && has_any(&header_words(cell), "candidate cand")
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{ContestId, Group, GroupId, TOKEN_MAX};
 use text::words;
 
-use super::ids::short;
+use super::ids::short_id;
 
 /// Names of the column with the candidates, the likeliest first.
 const HEADINGS: [&str; 14] = [
@@ -26,7 +26,7 @@ const HEADINGS: [&str; 14] = [
 ];
 
 /// Words that may follow a last name.
-const BEHIND: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
+const NAME_SUFFIXES: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
 
 /// How well a cell fits as the heading of the column with the candidates: the smaller, the better. `None`
 /// if it does not.
@@ -38,23 +38,26 @@ pub fn heading(cell: &str) -> Option<usize> {
 /// The groups of these candidates. An id is the last name, or the whole name if two candidates have the
 /// same last name. A name without Latin letters gets its position: `name-02`.
 pub fn groups(names: &[String]) -> Result<Vec<Group>, String> {
-    let ways: [fn(&str) -> String; 3] = [last_name, |it| latin(&without_marks(it)), latin];
-    let ids = ways.map(|way| names.iter().map(|name| way(name)).collect::<Vec<_>>());
-    let answers =
-        plain_answers(names).filter(|_| !names.iter().all(|name| caucus::is_answer(name)));
+    let id_makers: [fn(&str) -> String; 3] =
+        [last_name, |it| latin_id(&without_remarks(it)), latin_id];
+    let ids = id_makers.map(|make_id| names.iter().map(|name| make_id(name)).collect::<Vec<_>>());
+    let answers = answer_ids(names).filter(|_| !names.iter().all(|name| caucus::is_answer(name)));
     let mut groups: Vec<Group> = Vec::new();
-    for (at, name) in names.iter().enumerate() {
+    for (index, name) in names.iter().enumerate() {
         let is_unique =
-            |all: &&Vec<String>| all.iter().filter(|it| Some(*it) == all.get(at)).count() == 1;
-        let made = ids
+            |all: &&Vec<String>| all.iter().filter(|it| Some(*it) == all.get(index)).count() == 1;
+        let candidate_id = ids
             .iter()
             .find(is_unique)
             .or_else(|| ids.last())
-            .and_then(|all| all.get(at));
-        let id = match (answers.as_ref().and_then(|all| all.get(at)), made) {
+            .and_then(|all| all.get(index));
+        let id = match (
+            answers.as_ref().and_then(|all| all.get(index)),
+            candidate_id,
+        ) {
             (Some(answer), _) => (*answer).to_owned(),
             (None, Some(id)) if !id.is_empty() || words(name).is_empty() => id.clone(),
-            (None, _) => format!("name-{:02}", at.saturating_add(1)),
+            (None, _) => format!("name-{:02}", index.saturating_add(1)),
         };
         let id = GroupId::parse(&id)
             .map_err(|_| format!("`{name}` has no letter; write the candidate's name"))?;
@@ -120,12 +123,12 @@ pub fn is_no_candidate(name: &str) -> bool {
 pub(super) fn is_person_name(name: &str) -> bool {
     !is_write_ins(name)
         && !is_no_candidate(name)
-        && plain_answer(name).is_none()
+        && answer_id(name).is_none()
         && !caucus::is_answer(name)
 }
 
 /// `yes`, `no` or `abstain` for a name that begins or ends with such a word: `Approved`, `Bonds No`.
-fn plain_answer(name: &str) -> Option<&'static str> {
+fn answer_id(name: &str) -> Option<&'static str> {
     let all = words(name);
     let mut ends = [all.first(), all.last()].into_iter().flatten();
     ends.find_map(|word| match word.as_str() {
@@ -139,10 +142,10 @@ fn plain_answer(name: &str) -> Option<&'static str> {
 }
 
 /// The ids of these names, if they are one answer in favour, one against, and perhaps abstentions.
-fn plain_answers(names: &[String]) -> Option<Vec<&'static str>> {
+fn answer_ids(names: &[String]) -> Option<Vec<&'static str>> {
     let ids: Vec<_> = names
         .iter()
-        .map(|name| plain_answer(name))
+        .map(|name| answer_id(name))
         .collect::<Option<_>>()?;
     let kinds: BTreeSet<_> = ids.iter().copied().collect();
     (kinds.len() == ids.len() && kinds.contains("yes") && kinds.contains("no")).then_some(ids)
@@ -150,10 +153,10 @@ fn plain_answers(names: &[String]) -> Option<Vec<&'static str>> {
 
 /// Whether a name stands for the votes for all names that are not on the ballot.
 pub fn is_write_ins(name: &str) -> bool {
-    const IDLE: &str =
+    const FILLER_WORDS: &str =
         "all candidates misc miscellaneous other others total totals unassigned unresolved votes";
-    let mut own = words(name);
-    own.retain(|word| !IDLE.split(' ').any(|it| it == word));
+    let mut name_words = words(name);
+    name_words.retain(|word| !FILLER_WORDS.split(' ').any(|it| it == word));
     let names = [
         "writein",
         "writeins",
@@ -162,7 +165,7 @@ pub fn is_write_ins(name: &str) -> bool {
         "scattered",
         "candidatosnoregistrados",
     ];
-    names.contains(&own.concat().as_str())
+    names.contains(&name_words.concat().as_str())
 }
 
 /// Whether these are the answers to a question, such as `Yes` and `No`.
@@ -172,14 +175,14 @@ pub fn is_question(names: &[String]) -> bool {
         .filter(|name| !is_no_candidate(name) && !is_write_ins(name));
     let names: Vec<String> = names.cloned().collect();
     names.len() > 1 && names.iter().all(|name| caucus::is_answer(name))
-        || plain_answers(&names).is_some()
+        || answer_ids(&names).is_some()
 }
 
 /// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.
 pub(super) fn fit_into(contest: ContestId, groups: &mut [Group]) -> Result<(), String> {
     let short = groups.iter().map(|group| fitted(contest, &group.id));
     if short.collect::<BTreeSet<_>>().len() < groups.len() {
-        number(groups)?;
+        number_groups(groups)?;
     }
     for group in groups {
         group.id = fitted(contest, &group.id);
@@ -189,8 +192,8 @@ pub(super) fn fit_into(contest: ContestId, groups: &mut [Group]) -> Result<(), S
 
 /// As much of a candidate's id as fits behind the contest's id and a dot.
 pub fn fitted(contest: ContestId, id: &GroupId) -> GroupId {
-    let room = (TOKEN_MAX - 1).saturating_sub(contest.as_str().len());
-    let start: String = id.as_str().chars().take(room).collect();
+    let max_length = (TOKEN_MAX - 1).saturating_sub(contest.as_str().len());
+    let start: String = id.as_str().chars().take(max_length).collect();
     GroupId::parse(start.trim_end_matches('-')).unwrap_or_else(|_| id.clone())
 }
 
@@ -200,10 +203,10 @@ pub(super) fn keep_order(groups: &mut [Group]) -> Result<(), String> {
     if groups.is_sorted_by_key(|group| &group.id) {
         return Ok(());
     }
-    number(groups)
+    number_groups(groups)
 }
 
-fn number(groups: &mut [Group]) -> Result<(), String> {
+fn number_groups(groups: &mut [Group]) -> Result<(), String> {
     let people = groups.iter_mut().filter(|group| is_person(&group.id));
     for (number, group) in (1..).zip(people) {
         group.id = with_prefix(&format!("{number:02}"), &group.id)?;
@@ -216,7 +219,7 @@ pub fn added_id(name: &str, others: &[Group]) -> Option<GroupId> {
     let in_order = |text: String| continue_order(GroupId::parse(&text).ok()?, others);
     let last = Some(last_name(name)).filter(|id| !id.is_empty() || words(name).is_empty());
     let last = last.unwrap_or_else(|| format!("name-{:02}", others.len().saturating_add(1)));
-    let (id, whole) = (in_order(last)?, in_order(latin(name)));
+    let (id, whole) = (in_order(last)?, in_order(latin_id(name)));
     // Pages know the row of write-ins by its id.
     if others.iter().any(|other| other.id == id)
         || whole.as_ref().is_some_and(GroupId::is_write_ins)
@@ -232,10 +235,10 @@ fn continue_order(id: GroupId, others: &[Group]) -> Option<GroupId> {
         return Some(id);
     }
     let number = |group: &Group| group.id.as_str().split_once('-')?.0.parse::<u8>().ok();
-    let is_behind = others.iter().any(|it| it.id.is_write_ins() && it.id < id);
+    let is_after_write_ins = others.iter().any(|it| it.id.is_write_ins() && it.id < id);
     match others.iter().filter_map(number).max() {
         Some(last) => with_prefix(&format!("{:02}", last.saturating_add(1)), &id).ok(),
-        None if is_behind => with_prefix("w", &id).ok(),
+        None if is_after_write_ins => with_prefix("w", &id).ok(),
         None => Some(id),
     }
 }
@@ -250,7 +253,7 @@ fn with_prefix(prefix: &str, id: &GroupId) -> Result<GroupId, String> {
 }
 
 /// A name without remarks such as `(I)`, and without a running mate behind a slash.
-fn without_marks(name: &str) -> String {
+fn without_remarks(name: &str) -> String {
     let outside: Vec<&str> = name.split(['(', ')', '[', ']']).step_by(2).collect();
     let outside = outside.join(" ");
     let first = outside
@@ -261,32 +264,35 @@ fn without_marks(name: &str) -> String {
 }
 
 /// An id of the words that have Latin letters.
-fn latin(name: &str) -> String {
+fn latin_id(name: &str) -> String {
     let mut words = words(name);
     words.retain(|word| word.is_ascii());
-    short(&words)
+    short_id(&words)
 }
 
 /// `castro` for `Julián Castro Jr.`, for `Castro, Julián` and for `Julián Castro (I)`.
 fn last_name(name: &str) -> String {
-    let plain = without_marks(name);
+    let plain = without_remarks(name);
     let name = plain.as_str();
-    let before = name.split_once(',').map_or(name, |(last, first)| {
-        let is_behind = words(first)
+    let name_part = name.split_once(',').map_or(name, |(last, first)| {
+        let is_suffix = words(first)
             .iter()
-            .all(|word| BEHIND.contains(&word.as_str()));
-        if is_behind { name } else { last }
+            .all(|word| NAME_SUFFIXES.contains(&word.as_str()));
+        if is_suffix { name } else { last }
     });
-    let mut words = words(before);
+    let mut words = words(name_part);
     words.retain(|word| word.is_ascii());
     while words.len() > 1
         && words
             .last()
-            .is_some_and(|word| BEHIND.contains(&word.as_str()))
+            .is_some_and(|word| NAME_SUFFIXES.contains(&word.as_str()))
     {
         words.pop();
     }
-    words.pop().map(|word| short(&[word])).unwrap_or_default()
+    words
+        .pop()
+        .map(|word| short_id(&[word]))
+        .unwrap_or_default()
 }
 
 #[cfg(test)]

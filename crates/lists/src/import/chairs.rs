@@ -16,10 +16,10 @@ use super::columns::Columns;
 use super::list::NamedLine;
 use super::outline::outline;
 use super::phone;
-use super::places::Places;
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
 use super::sums;
+use super::unit_index::UnitIndex;
 
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
@@ -66,7 +66,7 @@ pub fn read_chairs(
     roster: &Roster,
     clock: &Clock,
 ) -> Result<ChairReading, Vec<Problem>> {
-    let places = Places::of(roster);
+    let unit_index = UnitIndex::new(roster);
     let other_phones = columns.unused_like(ColumnKind::Phone, table.header());
     let (mut chairs, mut problems) = (BTreeMap::new(), Vec::new());
     let mut reading = ChairReading::default();
@@ -77,7 +77,7 @@ pub fn read_chairs(
     let sums: BTreeSet<u64> = sums.iter().map(|sum| sum.line).collect();
     for (outlined, precinct) in outline.iter().zip(&precincts) {
         let (row, line) = (outlined.row, outlined.row.line());
-        let unit = places
+        let unit = unit_index
             .find(precinct)
             .map_err(|why| reader.damage(row).unwrap_or(why));
         if unit.is_err() && outlined.is_left_out() {
@@ -135,7 +135,7 @@ fn people(
     let numbers = if cell.contains(char::is_numeric) {
         phone::numbers(cell)?
     } else {
-        let mut others = other_phones.iter().map(|place| row.cell(*place).trim());
+        let mut others = other_phones.iter().map(|index| row.cell(*index).trim());
         others
             .find_map(|cell| phone::numbers(cell).ok())
             .unwrap_or_default()
@@ -145,11 +145,11 @@ fn people(
         phone,
     };
     let contacts = numbers.into_iter().map(contact).collect();
-    let own = text(ColumnKind::Ends);
-    let ends = if own.is_empty() {
+    let row_end = text(ColumnKind::Ends);
+    let ends = if row_end.is_empty() {
         clock.ends.as_deref()
     } else {
-        Some(own)
+        Some(row_end)
     };
     let ends = ends.map(|ends| clock.read(ends)).transpose()?;
     Ok((contacts, ends))
@@ -158,11 +158,11 @@ fn people(
 impl Clock {
     /// A time as people write it, in Unix milliseconds: `8:10 p.m.`, `20:10`, `2028-01-31 20:10`.
     fn read(&self, text: &str) -> Result<u64, String> {
-        let wrong =
+        let format_error =
             || format!("`{text}` is not a time; write it as 20:10, 8:10 PM or 2028-01-31 20:10");
         let plain = text.to_lowercase().replace(['.', '\u{a0}', '\u{202f}'], "");
         let plain = plain.replace(" am", "am").replace(" pm", "pm");
-        let of_day = |text: &str| {
+        let parse_time = |text: &str| {
             let forms = ["%H:%M", "%H:%M:%S", "%I:%M%p", "%I%p", "%I:%M:%S%p"];
             let mut read = forms.iter().map(|form| Time::strptime(form, text));
             read.find_map(Result::ok)
@@ -170,11 +170,11 @@ impl Clock {
         let moment = if let Some((day, time)) = plain.trim().split_once([' ', 't']) {
             let forms = ["%Y-%m-%d", "%m/%d/%Y"];
             let mut read = forms.iter().map(|form| Date::strptime(form, day));
-            let day = read.find_map(Result::ok).ok_or_else(wrong)?;
-            self.at(day.to_datetime(of_day(time).ok_or_else(wrong)?))
+            let day = read.find_map(Result::ok).ok_or_else(format_error)?;
+            self.timestamp(day.to_datetime(parse_time(time).ok_or_else(format_error)?))
         } else {
-            let time = of_day(plain.trim()).ok_or_else(wrong)?;
-            self.of_the_night(time, has_two_meanings(plain.trim(), time))
+            let time = parse_time(plain.trim()).ok_or_else(format_error)?;
+            self.resolve_time(time, is_ambiguous(plain.trim(), time))
                 .ok_or_else(|| {
                     format!("`{text}` may be morning or evening; write it as 8:00 PM or 20:00")
                 })
@@ -187,18 +187,18 @@ impl Clock {
             ));
         }
         let milliseconds = moment.map(|moment| u64::try_from(moment.as_millisecond()));
-        milliseconds.and_then(Result::ok).ok_or_else(wrong)
+        milliseconds.and_then(Result::ok).ok_or_else(format_error)
     }
 
     /// The first such time after the opening. If it may be morning or evening, it is the one before the election closes.
-    fn of_the_night(&self, time: Time, has_two_meanings: bool) -> Option<Timestamp> {
+    fn resolve_time(&self, time: Time, is_ambiguous: bool) -> Option<Timestamp> {
         let first_day = self.opens.to_zoned(self.zone.clone()).date();
         let after_opening = |time| {
             let days = first_day.series(1.day()).take(2);
-            let mut moments = days.filter_map(|day| self.at(day.to_datetime(time)));
+            let mut moments = days.filter_map(|day| self.timestamp(day.to_datetime(time)));
             moments.find(|moment| *moment >= self.opens)
         };
-        if !has_two_meanings {
+        if !is_ambiguous {
             return after_opening(time);
         }
         let both = [time, time.wrapping_add(12.hours())].into_iter();
@@ -212,14 +212,14 @@ impl Clock {
         zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
 
-    fn at(&self, time: DateTime) -> Option<Timestamp> {
+    fn timestamp(&self, time: DateTime) -> Option<Timestamp> {
         let zoned = time.to_zoned(self.zone.clone()).ok()?;
         Some(zoned.timestamp())
     }
 }
 
 /// Whether a time such as `8:00` lacks the AM or PM that it needs. `08:00` and `20:00` need none.
-fn has_two_meanings(text: &str, time: Time) -> bool {
+fn is_ambiguous(text: &str, time: Time) -> bool {
     (1..=12).contains(&time.hour()) && !text.starts_with('0') && !text.ends_with('m')
 }
 

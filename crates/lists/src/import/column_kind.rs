@@ -3,7 +3,7 @@
 use spreadsheet::Likeness;
 
 /// What is added to the fit of a header that has other words next to a known name.
-const OTHER_WORDS: usize = 200;
+const EXTRA_WORDS_PENALTY: usize = 200;
 
 /// What some states call a precinct, and a county. These names count only where the usual ones do not identify the
 /// precincts, because other states use the same words for other things.
@@ -146,9 +146,10 @@ impl ColumnKind {
             (Self::Name, LOCAL_PRECINCTS),
             (Self::County, LOCAL_COUNTIES),
         ];
-        let own = all.into_iter().filter(|(kind, _)| *kind == self);
+        let of_kind = all.into_iter().filter(|(kind, _)| *kind == self);
         let letters = header.concat();
-        own.flat_map(|(_, names)| names.split(", "))
+        of_kind
+            .flat_map(|(_, names)| names.split(", "))
             .any(|name| name.replace(' ', "") == letters)
     }
 
@@ -159,7 +160,7 @@ impl ColumnKind {
 
     /// How much a header looks like the name of such a column.
     pub(super) fn likeness(self, header: &[String]) -> Option<Likeness> {
-        let is_exact = self.fit(header)? < OTHER_WORDS;
+        let is_exact = self.fit(header)? < EXTRA_WORDS_PENALTY;
         Some(if is_exact {
             Likeness::Exact
         } else {
@@ -171,17 +172,19 @@ impl ColumnKind {
     pub(super) fn fit(self, header: &[String]) -> Option<usize> {
         // One stray cell can give a sheet thousands of columns without a name.
         header.first()?;
-        let [open, closed] = self.names();
-        let listed = |names: &'static str| names.split(", ").map(|name| name.split_whitespace());
+        let [partial_names, exact_names] = self.names();
+        let split_names =
+            |names: &'static str| names.split(", ").map(|name| name.split_whitespace());
         // Databases write `PRECINCTNAME`.
         let letters = || header.iter().flat_map(|word| word.chars());
-        let whole = listed(open)
-            .chain(listed(closed))
+        let exact_rank = split_names(partial_names)
+            .chain(split_names(exact_names))
             .position(|name| name.flat_map(str::chars).eq(letters()));
-        whole.or_else(|| {
-            let within = |name: Vec<&str>| header.windows(name.len()).any(|part| part == name);
-            let place = listed(open).position(|name| within(name.collect()))?;
-            Some(place.saturating_add(OTHER_WORDS))
+        exact_rank.or_else(|| {
+            let is_in_header =
+                |name: Vec<&str>| header.windows(name.len()).any(|part| part == name);
+            let rank = split_names(partial_names).position(|name| is_in_header(name.collect()))?;
+            Some(rank.saturating_add(EXTRA_WORDS_PENALTY))
         })
     }
 }
@@ -189,11 +192,11 @@ impl ColumnKind {
 /// The words of a column's name. A capital after a small letter begins a word, as in `PrecinctName`.
 pub(super) fn header_words(name: &str) -> Vec<String> {
     let mut spaced = String::new();
-    for sign in name.chars() {
-        if sign.is_uppercase() && spaced.ends_with(char::is_lowercase) {
+    for character in name.chars() {
+        if character.is_uppercase() && spaced.ends_with(char::is_lowercase) {
             spaced.push(' ');
         }
-        spaced.push(sign);
+        spaced.push(character);
     }
     text::words(&spaced)
 }

@@ -17,7 +17,7 @@ pub struct Choice {
     header: Option<String>,
 }
 
-/// The places of the columns in the header.
+/// The indexes of the columns in the header.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 
@@ -56,63 +56,64 @@ impl Choice {
     pub fn sheets_as_counties(table: &Table, chosen: &[Self]) -> Option<Self> {
         let kind = ColumnKind::County;
         let header = Some(Columns::label(table, sheet_column(table)?));
-        let is_county =
-            |column: &Profile<'_>| column.fit(kind).is_some() && !column.says("city town ciudad");
+        let is_county = |column: &Profile<'_>| {
+            column.fit(kind).is_some() && !column.has_heading_word("city town ciudad")
+        };
         let has_county = chosen.iter().any(|choice| choice.kind == kind)
             || Profile::all(table).iter().any(is_county);
         (!has_county).then_some(Self { kind, header })
     }
 
-    /// The places of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
-    fn places(&self, table: &Table) -> Result<Vec<usize>, String> {
+    /// The indexes of its columns. A name, an id or a county may be in several: `Ward+Precinct`.
+    fn indexes(&self, table: &Table) -> Result<Vec<usize>, String> {
         let Some(chosen) = &self.header else {
             return Ok(Vec::new());
         };
-        let place = |name: &str| {
+        let find_column = |name: &str| {
             let header = table.header();
-            let exact = header.iter().position(|own| own == name.trim());
+            let exact = header.iter().position(|cell| cell == name.trim());
             exact
-                .or_else(|| header.iter().position(|own| is_same(own, name)))
-                .or_else(|| (0..header.len()).find(|place| is_same(&by_letter(*place), name)))
+                .or_else(|| header.iter().position(|cell| is_same(cell, name)))
+                .or_else(|| (0..header.len()).find(|index| is_same(&letter_label(*index), name)))
                 .ok_or_else(|| format!("no column is called `{name}`"))
         };
-        match place(chosen) {
+        match find_column(chosen) {
             Err(_)
                 if matches!(
                     self.kind,
                     ColumnKind::Name | ColumnKind::Id | ColumnKind::County | ColumnKind::Contests
                 ) =>
             {
-                chosen.split('+').map(place).collect()
+                chosen.split('+').map(find_column).collect()
             }
-            whole => whole.map(|place| vec![place]),
+            whole => whole.map(|index| vec![index]),
         }
     }
 
-    fn names(&self, cell: &str) -> bool {
+    fn matches_heading(&self, cell: &str) -> bool {
         let mut names = self
             .header
             .iter()
-            .flat_map(|own| own.split('+').chain([own.as_str()]));
+            .flat_map(|header| header.split('+').chain([header.as_str()]));
         names.any(|name| is_same(name, cell))
     }
 }
 
-/// The place of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
+/// The index of the column with each row's sheet, which a table has if it joins the sheets of a workbook.
 pub(super) fn sheet_column(table: &Table) -> Option<usize> {
-    let place = table.header().iter().rposition(|name| name == "Sheet")?;
-    let is_full = table.rows().all(|row| !row.cell(place).is_empty());
-    is_full.then_some(place)
+    let index = table.header().iter().rposition(|name| name == "Sheet")?;
+    let is_full = table.rows().all(|row| !row.cell(index).is_empty());
+    is_full.then_some(index)
 }
 
 fn is_same(one: &str, other: &str) -> bool {
-    let own = words(one);
-    one == other || !own.is_empty() && own == words(other)
+    let one_words = words(one);
+    one == other || !one_words.is_empty() && one_words == words(other)
 }
 
 /// A column as a spreadsheet calls it: `column A`, `column AB`.
-fn by_letter(place: usize) -> String {
-    let digits = std::iter::successors(Some(place), |rest| (rest / 26).checked_sub(1));
+fn letter_label(index: usize) -> String {
+    let digits = std::iter::successors(Some(index), |number| (number / 26).checked_sub(1));
     let letters: Vec<char> = digits
         .filter_map(|digit| ('A'..='Z').nth(digit % 26))
         .collect();
@@ -123,12 +124,13 @@ impl Columns {
     /// How much a cell looks like the name of a column of one of these kinds.
     pub fn likeness(kinds: &[ColumnKind], cell: &str, chosen: &[Choice]) -> Option<Likeness> {
         let header = header_words(cell);
-        let is = |likeness| {
+        let has_likeness = |likeness| {
             kinds
                 .iter()
                 .any(|kind| kind.likeness(&header) == Some(likeness))
         };
-        if chosen.iter().any(|choice| choice.names(cell)) || is(Likeness::Exact) {
+        if chosen.iter().any(|choice| choice.matches_heading(cell)) || has_likeness(Likeness::Exact)
+        {
             return Some(Likeness::Exact);
         }
         // `Precinct 12` is a value, but `Voters 2024` is a name.
@@ -136,42 +138,43 @@ impl Columns {
             .iter()
             .any(|word| word.len() < 4 && word.parse::<u16>().is_ok());
         let is_local = kinds.iter().any(|kind| kind.is_local_name(&header));
-        (is_local || header.len() <= LONGEST_HEADER && !is_numbered && is(Likeness::Partial))
-            .then_some(Likeness::Partial)
+        (is_local
+            || header.len() <= LONGEST_HEADER && !is_numbered && has_likeness(Likeness::Partial))
+        .then_some(Likeness::Partial)
     }
 
     /// A column's name for people and for `--column`: its letter if it has no name of its own.
-    pub fn label(table: &Table, place: usize) -> String {
+    pub fn label(table: &Table, index: usize) -> String {
         let header = table.header();
-        let is_own = |name: &&String| {
-            !name.is_empty() && !header.iter().take(place).any(|before| before == *name)
+        let is_unique = |name: &&String| {
+            !name.is_empty() && !header.iter().take(index).any(|before| before == *name)
         };
         header
-            .get(place)
-            .filter(is_own)
+            .get(index)
+            .filter(is_unique)
             .cloned()
-            .unwrap_or_else(|| by_letter(place))
+            .unwrap_or_else(|| letter_label(index))
     }
 
     pub(super) fn chosen(table: &Table, chosen: &[Choice]) -> Result<Self, String> {
-        let places = chosen
+        let indexes = chosen
             .iter()
-            .map(|choice| Ok((choice.kind, choice.places(table)?)));
-        places.collect::<Result<_, _>>().map(Self)
+            .map(|choice| Ok((choice.kind, choice.indexes(table)?)));
+        indexes.collect::<Result<_, _>>().map(Self)
     }
 
-    pub(super) fn set(&mut self, kind: ColumnKind, places: Vec<usize>) {
-        self.0.insert(kind, places);
+    pub(super) fn set(&mut self, kind: ColumnKind, indexes: Vec<usize>) {
+        self.0.insert(kind, indexes);
     }
 
     /// Reads these columns as this kind, and no longer as the kinds that were guessed.
-    pub(super) fn reassign(&mut self, kind: ColumnKind, places: Vec<usize>) {
+    pub(super) fn reassign(&mut self, kind: ColumnKind, indexes: Vec<usize>) {
         self.0
-            .retain(|_, own| !own.iter().any(|place| places.contains(place)));
-        self.set(kind, places);
+            .retain(|_, current| !current.iter().any(|index| indexes.contains(index)));
+        self.set(kind, indexes);
     }
 
-    /// Stops reading the columns of this kind, and returns their places.
+    /// Stops reading the columns of this kind, and returns their indexes.
     pub fn remove(&mut self, kind: ColumnKind) -> Vec<usize> {
         self.0.remove(&kind).unwrap_or_default()
     }
@@ -184,11 +187,11 @@ impl Columns {
 
     /// A row's county, and its code or else its name, in lower case.
     pub(super) fn key_of(&self, row: Row<'_>) -> Option<[String; 2]> {
-        let mut own = [ColumnKind::Id, ColumnKind::Name]
+        let mut keys = [ColumnKind::Id, ColumnKind::Name]
             .into_iter()
             .map(|kind| self.text(row, kind));
-        let own = own.find(|text| !text.is_empty())?;
-        Some([self.text(row, ColumnKind::County), own].map(|text| text.to_lowercase()))
+        let key = keys.find(|text| !text.is_empty())?;
+        Some([self.text(row, ColumnKind::County), key].map(|text| text.to_lowercase()))
     }
 
     /// Whether it was decided that no column has this kind.
@@ -198,9 +201,9 @@ impl Columns {
 
     /// How many rows have the county and the key of an earlier row.
     pub fn repeats(&self, table: &Table) -> usize {
-        let mut seen = BTreeSet::new();
+        let mut keys_seen = BTreeSet::new();
         let keys = table.rows().filter_map(|row| self.key_of(row));
-        keys.map(|key| seen.insert(key))
+        keys.map(|key| keys_seen.insert(key))
             .filter(|is_new| !is_new)
             .count()
     }
@@ -226,19 +229,19 @@ impl Columns {
         }
     }
 
-    /// The place of a column in the header, if the list has it.
+    /// The index of a column in the header, if the list has it.
     pub fn place(&self, kind: ColumnKind) -> Option<usize> {
         self.places(kind).last().copied()
     }
 
-    /// The places of all columns that make up a value.
+    /// The indexes of all columns that make up a value.
     pub fn places(&self, kind: ColumnKind) -> &[usize] {
         self.0.get(&kind).map_or(&[], Vec::as_slice)
     }
 
-    /// Whether the column at this place has a meaning.
-    pub fn uses(&self, place: usize) -> bool {
-        self.0.values().any(|places| places.contains(&place))
+    /// Whether the column at this index has a meaning.
+    pub fn uses(&self, index: usize) -> bool {
+        self.0.values().any(|indexes| indexes.contains(&index))
     }
 
     /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
@@ -246,21 +249,21 @@ impl Columns {
         join(
             self.places(kind)
                 .iter()
-                .map(|place| row.unwrapped(row.cell(*place))),
+                .map(|index| row.unwrapped(row.cell(*index))),
         )
     }
 
-    /// The places of further columns that look like this kind and have no other use.
+    /// The indexes of further columns that look like this kind and have no other use.
     pub(super) fn unused_like(&self, kind: ColumnKind, header: &[String]) -> Vec<usize> {
-        let is_unused = |place: &usize| !self.uses(*place);
-        let alike = header.iter().enumerate();
-        let alike = alike.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
-        alike.map(|(place, _)| place).filter(is_unused).collect()
+        let is_unused = |index: &usize| !self.uses(*index);
+        let similar = header.iter().enumerate();
+        let similar = similar.filter(|(_, name)| kind.fit(&header_words(name)).is_some());
+        similar.map(|(index, _)| index).filter(is_unused).collect()
     }
 
     /// A row's cell in the column of this kind; empty if there is no such column.
     pub(super) fn cell<'r>(&self, row: Row<'r>, kind: ColumnKind) -> &'r str {
-        self.place(kind).map_or("", |place| row.cell(place))
+        self.place(kind).map_or("", |index| row.cell(index))
     }
 }
 
@@ -309,7 +312,7 @@ A,B | vote |
             let found = columns
                 .0
                 .iter()
-                .map(|(kind, places)| format!("{kind}={}", table.header()[places[0]]));
+                .map(|(kind, indexes)| format!("{kind}={}", table.header()[indexes[0]]));
             assert_eq!(found.collect::<Vec<_>>().join(" "), parts[2], "{case}");
         }
     }

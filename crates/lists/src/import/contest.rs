@@ -35,7 +35,7 @@ pub struct Contest {
 
 /// A contest on a sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Asked {
+pub(super) struct SheetContest {
     pub(super) id: ContestId,
     /// Whether only some voters of the sheet have it.
     pub(super) is_split: bool,
@@ -74,8 +74,8 @@ impl Contest {
             })
         });
         let sheets = rules.sheets().map(|(id, sheet)| {
-            let asked = sheet.parts().filter_map(|part| Some(part.contest()?.id));
-            (id.clone(), asked.collect())
+            let ids = sheet.parts().filter_map(|part| Some(part.contest()?.id));
+            (id.clone(), ids.collect())
         });
         (contests.collect(), sheets.collect())
     }

@@ -9,11 +9,11 @@ use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest::Contest;
-use super::contest_counties::{county_key, divide, places_contests};
+use super::contest_counties::{county_key, locates_contests, split_by_county};
 use super::contest_ids::key;
 use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
-use super::doubts::{ReadRow, unused_column, unused_numbers};
+use super::doubts::{ParsedRow, unused_column, unused_numbers};
 use super::winning::{Winning, other_method};
 
 const CODE: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
@@ -43,7 +43,7 @@ const DELEGATES: [&str; 4] = [
 ];
 const BLANK: &str = "blank ballots";
 
-/// The places of the columns in a table of contests.
+/// The indexes of the columns in a table of contests.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContestColumns {
     code: Option<usize>,
@@ -73,8 +73,8 @@ impl ContestColumns {
     /// The name of a column that puts the candidates of a table into different contests.
     pub fn dividing(table: &Table) -> Option<String> {
         let mut headings = table.header().iter().enumerate();
-        let (place, _) = headings.find(|(place, heading)| {
-            let cells = table.rows().map(|row| key(row.cell(*place)));
+        let (index, _) = headings.find(|(index, heading)| {
+            let cells = table.rows().map(|row| key(row.cell(*index)));
             let contests: BTreeSet<_> = cells.filter(|cell| !cell.is_empty()).collect();
             (rank(CONTEST, heading)
                 .or_else(|| rank(NAME, heading))
@@ -82,29 +82,29 @@ impl ContestColumns {
                 || may_be_contest(heading))
                 && contests.len() > 1
         })?;
-        Some(Columns::label(table, place))
+        Some(Columns::label(table, index))
     }
 
     /// What a table with the candidates of one contest says about how it is won.
     #[deprecated(note = "use `of_one_contest` and `terms`, which also return the doubts")]
     pub fn winning(table: &Table) -> Result<Winning, String> {
-        let places = [SEATS, MARKS, NEEDS].map(|names| place(table, names));
-        let office = place(table, CONTEST).or_else(|| place(table, NAME));
+        let indexes = [SEATS, MARKS, NEEDS].map(|names| find_column(table, names));
+        let office = find_column(table, CONTEST).or_else(|| find_column(table, NAME));
         table.rows().try_fold(Winning::default(), |all, row| {
-            let cell = |place: Option<usize>| place.map_or("", |place| row.cell(place));
-            all.and(Winning::of_cells(places.map(cell))?)?
+            let cell = |index: Option<usize>| index.map_or("", |index| row.cell(index));
+            all.and(Winning::of_cells(indexes.map(cell))?)?
                 .and(Winning::of_name(cell(office)))
         })
     }
 
     /// The columns, or which one is missing.
     pub fn find(table: &Table) -> Result<Self, &'static str> {
-        let place = |names| place(table, names);
-        let candidate = CandidateColumns::find(table, place(CANDIDATE), place(VAGUE));
+        let column = |names| find_column(table, names);
+        let candidate = CandidateColumns::find(table, column(CANDIDATE), column(VAGUE));
         let mut vague =
-            place(VAGUE).filter(|it| candidate.as_ref().is_none_or(|own| own.0 != [*it]));
+            column(VAGUE).filter(|it| candidate.as_ref().is_none_or(|names| names.0 != [*it]));
         // Beside first and last names, a column `Name` has the whole name if the contest has its own column.
-        vague.take_if(|_| place(CANDIDATE).is_none() && place(CONTEST).is_some());
+        vague.take_if(|_| column(CANDIDATE).is_none() && column(CONTEST).is_some());
         let likely = table.header().iter().position(|it| may_be_contest(it));
         // A column `id` that differs in every row numbers the candidates.
         let repeats = |it: &usize| {
@@ -115,32 +115,32 @@ impl ContestColumns {
                 .len()
                 < table.rows().count()
         };
-        let code = place(CODE).filter(|it| {
+        let code = column(CODE).filter(|it| {
             repeats(it)
-                || !place(CONTEST)
-                    .or_else(|| place(NAME))
+                || !column(CONTEST)
+                    .or_else(|| column(NAME))
                     .is_some_and(|it| repeats(&it))
         });
-        let (code, name) = match (code, place(CONTEST), place(NAME)) {
+        let (code, name) = match (code, column(CONTEST), column(NAME)) {
             (code, contest, Some(name)) => (code.or(contest), Some(name)),
             (Some(code), contest, None) => (Some(code), contest.or(vague).or(likely)),
             (None, Some(contest), None) if vague.is_some() => (Some(contest), vague),
             (None, contest, None) => (None, contest.or(vague).or(likely)),
         };
-        let name = name.or_else(|| place(DISTRICT).filter(|_| code.is_none()));
+        let name = name.or_else(|| column(DISTRICT).filter(|_| code.is_none()));
         code.or(name).ok_or("no column looks like the contests")?;
         let mut columns = Self {
             code,
             name,
-            district: place(DISTRICT).filter(|it| Some(*it) != name),
-            county: place(COUNTY),
-            blank: place(BLANK),
+            district: column(DISTRICT).filter(|it| Some(*it) != name),
+            county: column(COUNTY),
+            blank: column(BLANK),
             ..Self::of_one_contest(
                 table,
                 candidate.ok_or("no column looks like the candidates")?,
             )
         };
-        if !places_contests(&columns.written_rows(table)) {
+        if !locates_contests(&columns.written_rows(table)) {
             columns.county = None;
         }
         Ok(columns)
@@ -148,15 +148,15 @@ impl ContestColumns {
 
     /// The columns of a table with the candidates of one contest.
     pub fn of_one_contest(table: &Table, candidate: CandidateColumns) -> Self {
-        let place = |names| place(table, names);
+        let column = |names| find_column(table, names);
         Self {
             code: None,
-            name: place(CONTEST).or_else(|| place(NAME)),
+            name: column(CONTEST).or_else(|| column(NAME)),
             district: None,
             county: None,
-            winning: [SEATS, MARKS, NEEDS].map(place),
-            has_vague_threshold: place(NEEDS).is_some_and(|it| Some(it) == place("threshold")),
-            delegates: DELEGATES.map(place),
+            winning: [SEATS, MARKS, NEEDS].map(column),
+            has_vague_threshold: column(NEEDS).is_some_and(|it| Some(it) == column("threshold")),
+            delegates: DELEGATES.map(column),
             blank: None,
             candidate,
         }
@@ -188,7 +188,9 @@ impl ContestColumns {
         let mut doubts = Vec::from_iter(office.and_then(other_method));
         doubts.extend(unused_numbers(office.map(|it| (it, winning)).into_iter()));
         doubts.extend(
-            self.unused_doubts(table, &rows, |_| (office.unwrap_or("the contest"), winning)),
+            self.unused_column_warnings(table, &rows, |_| {
+                (office.unwrap_or("the contest"), winning)
+            }),
         );
         Ok((winning, delegates, doubts))
     }
@@ -204,21 +206,21 @@ impl ContestColumns {
         doubts.extend(unused_numbers(
             races.map(|it| (it.name.as_str(), it.winning)),
         ));
-        doubts.extend(self.unused_doubts(table, &rows, |row| {
-            let contest = contests.iter().find(|it| it.name == row.shown_name());
+        doubts.extend(self.unused_column_warnings(table, &rows, |row| {
+            let contest = contests.iter().find(|it| it.name == row.display_name());
             (
-                row.shown_name(),
+                row.display_name(),
                 contest.map(|it| it.winning).unwrap_or_default(),
             )
         }));
-        let behind_local = contests.iter().skip_while(|it| !it.is_local());
-        doubts.extend(behind_local.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
+        let after_local = contests.iter().skip_while(|it| !it.is_local());
+        doubts.extend(after_local.filter(|it| !it.is_local()).map(|Contest { name, .. }| {
             format!("`{name}` has no county, so every county gets it; if that is wrong, write the county into its rows")
         }));
         doubts
     }
 
-    fn unused_doubts<'r>(
+    fn unused_column_warnings<'r>(
         &self,
         table: &Table,
         rows: &'r [ContestRow],
@@ -226,28 +228,28 @@ impl ContestColumns {
     ) -> Vec<String> {
         let rows = rows.iter().map(|row| {
             let (contest, winning) = contest_of(row);
-            ReadRow {
+            ParsedRow {
                 contest,
                 winning,
                 candidate: &row.candidate,
             }
         });
-        let (rows, places) = (
+        let (rows, indexes) = (
             rows.collect::<Vec<_>>(),
-            self.unused_places(table).into_iter(),
+            self.unused_indexes(table).into_iter(),
         );
-        places
-            .flat_map(|place| unused_column(table, place, &rows))
+        indexes
+            .flat_map(|index| unused_column(table, index, &rows))
             .collect()
     }
 
     /// The names of the columns that have values and are not read.
     pub fn unused(&self, table: &Table) -> Vec<String> {
-        let places = self.unused_places(table).into_iter();
-        places.map(|place| Columns::label(table, place)).collect()
+        let indexes = self.unused_indexes(table).into_iter();
+        indexes.map(|index| Columns::label(table, index)).collect()
     }
 
-    fn unused_places(&self, table: &Table) -> Vec<usize> {
+    fn unused_indexes(&self, table: &Table) -> Vec<usize> {
         let named = [self.code, self.name, self.district, self.county, self.blank];
         let used = named
             .into_iter()
@@ -256,15 +258,15 @@ impl ContestColumns {
             .flatten();
         let used: Vec<usize> = used.chain(self.candidate.0.iter().copied()).collect();
         (0..table.header().len())
-            .filter(|place| !used.contains(place))
-            .filter(|place| table.rows().any(|row| !row.cell(*place).is_empty()))
+            .filter(|index| !used.contains(index))
+            .filter(|index| table.rows().any(|row| !row.cell(*index).is_empty()))
             .collect()
     }
 
     /// The rows, in which each county's contest has a name of its own.
     pub(super) fn rows(&self, table: &Table) -> Vec<ContestRow> {
         let mut rows = self.written_rows(table);
-        divide(&mut rows);
+        split_by_county(&mut rows);
         rows
     }
 
@@ -272,22 +274,22 @@ impl ContestColumns {
         let (mut above, mut county) =
             ([String::new(), String::new(), String::new()], String::new());
         let read = |row: Row<'_>| {
-            let cell = |place: Option<usize>| {
-                place.map_or_else(String::new, |place| row.unwrapped(row.cell(place)))
+            let cell = |index: Option<usize>| {
+                index.map_or_else(String::new, |index| row.unwrapped(row.cell(index)))
             };
-            let mut own = [self.code, self.name, self.district].map(cell);
+            let mut cells = [self.code, self.name, self.district].map(cell);
             // Data tools write whole numbers so if a column has empty cells.
-            if let Some(length) = own[2].strip_suffix(".0").map(str::len) {
-                own[2].truncate(length);
+            if let Some(length) = cells[2].strip_suffix(".0").map(str::len) {
+                cells[2].truncate(length);
             }
-            let has_name_only = own.each_ref().map(String::is_empty) == [true, false, true];
-            let now = repeated(own, &above);
-            if now != above || !cell(self.county).is_empty() {
+            let has_name_only = cells.each_ref().map(String::is_empty) == [true, false, true];
+            let filled = fill_from_above(cells, &above);
+            if filled != above || !cell(self.county).is_empty() {
                 county = Some(cell(self.county))
                     .filter(|it| !county_key(it).is_empty())
                     .unwrap_or_default();
             }
-            above = now;
+            above = filled;
             let [code, name, district] = &above;
             ContestRow {
                 line: row.line(),
@@ -309,7 +311,7 @@ impl ContestColumns {
         if name.is_empty() || words(name).ends_with(&words(district)) {
             return name.to_owned();
         }
-        let heading = self.district.and_then(|place| table.header().get(place));
+        let heading = self.district.and_then(|index| table.header().get(index));
         let noun = heading.and_then(|heading| header_words(heading).into_iter().next());
         match noun.filter(|_| district.len() <= 3) {
             Some(noun) => format!("{name}, {noun} {district}"),
@@ -319,11 +321,11 @@ impl ContestColumns {
 }
 
 /// Fills the blank ones among code, name and district from the row above, unless the row begins another contest.
-fn repeated(own: [String; 3], above: &[String; 3]) -> [String; 3] {
-    let ([code, name, district], [code_above, name_above, district_above]) = (&own, above);
-    let agrees = |own: &str, above: &str| own.is_empty() || key(own) == key(above);
+fn fill_from_above(cells: [String; 3], above: &[String; 3]) -> [String; 3] {
+    let ([code, name, district], [code_above, name_above, district_above]) = (&cells, above);
+    let agrees = |cell: &str, above: &str| cell.is_empty() || key(cell) == key(above);
     if !agrees(code, code_above) || !agrees(name, name_above) {
-        own
+        cells
     } else if !agrees(district, district_above) {
         [code.clone(), name_above.clone(), district.clone()]
     } else {
@@ -341,10 +343,10 @@ fn may_be_contest(heading: &str) -> bool {
     text::has_any(&words, "office contest race") && words.iter().all(is_plain)
 }
 
-fn place(table: &Table, names: &str) -> Option<usize> {
+fn find_column(table: &Table, names: &str) -> Option<usize> {
     let header = table.header().iter().enumerate();
-    let ranked = header.filter_map(|(place, cell)| Some((rank(names, cell)?, place)));
-    ranked.min().map(|(_, place)| place)
+    let ranked = header.filter_map(|(index, cell)| Some((rank(names, cell)?, index)));
+    ranked.min().map(|(_, index)| index)
 }
 
 fn rank(names: &str, cell: &str) -> Option<usize> {

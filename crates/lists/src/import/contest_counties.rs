@@ -21,13 +21,14 @@ pub(super) fn county_key(name: &str) -> Vec<String> {
 }
 
 /// Whether the column says where contests are held: some have no county, or a county's office or own field.
-pub(super) fn places_contests(rows: &[ContestRow]) -> bool {
+pub(super) fn locates_contests(rows: &[ContestRow]) -> bool {
     let contests = by_contest(rows);
     let has_county = |counties: &ByCounty| counties.keys().any(|it| !it.is_empty());
     let is_local = |(name, counties): (&Vec<String>, &ByCounty)| {
-        let has_fields = counties.len() > 1 && counties.values().all(|people| people.len() > 1);
+        let has_own_candidates =
+            counties.len() > 1 && counties.values().all(|people| people.len() > 1);
         !has_county(counties)
-            || has_fields
+            || has_own_candidates
             || name
                 .iter()
                 .any(|word| word == "county" || word == "condado")
@@ -36,23 +37,23 @@ pub(super) fn places_contests(rows: &[ContestRow]) -> bool {
 }
 
 /// Gives each county its own contest. A contest with the same candidate in several counties stays one.
-pub(super) fn divide(rows: &mut [ContestRow]) {
+pub(super) fn split_by_county(rows: &mut [ContestRow]) {
     let contests = by_contest(rows);
-    let mut seen = BTreeMap::new();
+    let mut first_counties = BTreeMap::new();
     for row in rows {
         let Some(counties) = contests.get(&contest_key(row)).filter(|it| it.len() > 1) else {
             continue;
         };
         let people: Vec<_> = counties.values().flatten().collect();
         if people.iter().collect::<BTreeSet<_>>().len() < people.len() {
-            let first = seen
+            let first = first_counties
                 .entry((contest_key(row), words(&row.candidate)))
                 .or_insert_with(|| row.county.clone());
             if *first != row.county {
                 row.candidate.clear();
             }
         } else if !county_key(&row.county).is_empty() {
-            row.name = format!("{}, {}", row.shown_name(), row.county);
+            row.name = format!("{}, {}", row.display_name(), row.county);
             if !row.code.is_empty() {
                 row.code = format!("{} {}", row.code, row.county);
             }
@@ -61,7 +62,7 @@ pub(super) fn divide(rows: &mut [ContestRow]) {
 }
 
 fn contest_key(row: &ContestRow) -> Vec<String> {
-    key(row.shown_name())
+    key(row.display_name())
 }
 
 fn by_contest(rows: &[ContestRow]) -> BTreeMap<Vec<String>, ByCounty> {

@@ -7,16 +7,16 @@ use spreadsheet::Table;
 
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::contest::{Asked, Contest};
+use super::contest::{Contest, SheetContest};
 use super::contest_ids::key;
 use super::districts::{District, numbers_in};
 
 /// What each such column says. Empty if the list has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ContestMarks(Vec<Marked>);
+pub struct ContestMarks(Vec<MarkColumn>);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum Marked {
+enum MarkColumn {
     /// The column is named like this contest, and has `x` where it is asked.
     Contest(ContestId),
     /// The column has districts, and each of these contests has one of them.
@@ -28,71 +28,77 @@ impl ContestMarks {
     /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
         let kinds = [ColumnKind::Name, ColumnKind::Id, ColumnKind::County];
-        let names_precincts = |place| {
+        let names_precincts = |index| {
             kinds
                 .iter()
-                .any(|kind| columns.places(*kind).contains(&place))
+                .any(|kind| columns.places(*kind).contains(&index))
         };
         let headings = table.header().iter().enumerate();
-        let found = headings.filter_map(|(place, heading)| {
-            let cells: Vec<&str> = table.rows().map(|row| row.cell(place)).collect();
-            let of_districts =
-                || of_districts(heading, &cells, contests).filter(|_| !names_precincts(place));
+        let found = headings.filter_map(|(index, heading)| {
+            let cells: Vec<&str> = table.rows().map(|row| row.cell(index)).collect();
+            let district_column =
+                || district_column(heading, &cells, contests).filter(|_| !names_precincts(index));
             Some((
-                place,
-                of_marks(heading, &cells, contests).or_else(of_districts)?,
+                index,
+                mark_column_for_contest(heading, &cells, contests).or_else(district_column)?,
             ))
         });
-        let (places, marked): (Vec<usize>, Vec<Marked>) = found.unzip();
+        let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found.unzip();
         let mut others = columns.places(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
-        let has_joint = |place: &usize| table.rows().any(|row| row.cell(*place).contains(';'));
-        let is_unclear = places.len() > 1 && places.iter().any(has_joint);
-        if places.is_empty() || is_unclear || others.any(|place| !places.contains(place)) {
+        let has_separator = |index: &usize| table.rows().any(|row| row.cell(*index).contains(';'));
+        let is_unclear = indexes.len() > 1 && indexes.iter().any(has_separator);
+        if indexes.is_empty() || is_unclear || others.any(|index| !indexes.contains(index)) {
             return Self::default();
         }
-        columns.reassign(ColumnKind::Contests, places);
-        Self(marked)
+        columns.reassign(ColumnKind::Contests, indexes);
+        Self(mark_columns)
     }
 
     /// The contests of a precinct whose cells are joined by `;`, for a split precinct row after row. Every precinct has
     /// the contests without a column. `None` if the list has no such columns.
-    pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<Asked>> {
-        let asked = contests.iter().filter_map(|&Contest { id, .. }| {
+    pub(super) fn read(&self, cells: &str, contests: &[Contest]) -> Option<Vec<SheetContest>> {
+        let entries = contests.iter().filter_map(|&Contest { id, .. }| {
             let (mut has_column, mut is_marked, mut districts) = (false, false, BTreeSet::new());
             let mut has_part = false;
-            for (cell, marked) in cells.split(';').zip(self.0.iter().cycle()) {
-                match marked {
-                    Marked::Contest(own) if *own == id => {
-                        is_marked |= mark(cell) == Some(true) || is_part(cell);
+            for (cell, mark_column) in cells.split(';').zip(self.0.iter().cycle()) {
+                match mark_column {
+                    MarkColumn::Contest(column_id) if *column_id == id => {
+                        is_marked |= parse_yes_no(cell) == Some(true) || is_part(cell);
                         has_part |= is_part(cell);
                     }
-                    Marked::Districts(numbers) if numbers.contains_key(&id) => {
+                    MarkColumn::Districts(numbers) if numbers.contains_key(&id) => {
                         districts.extend(numbers_in(cell));
                         is_marked |= numbers.get(&id).is_some_and(|it| districts.contains(it));
                     }
-                    Marked::Contest(_) | Marked::Districts(_) => continue,
+                    MarkColumn::Contest(_) | MarkColumn::Districts(_) => continue,
                 }
                 has_column = true;
             }
             let is_split = has_part || districts.len() > 1;
-            (is_marked || !has_column).then_some(Asked { id, is_split })
+            (is_marked || !has_column).then_some(SheetContest { id, is_split })
         });
-        (!self.0.is_empty()).then(|| asked.collect())
+        (!self.0.is_empty()).then(|| entries.collect())
     }
 }
 
-fn of_marks(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<Marked> {
+fn mark_column_for_contest(
+    heading: &str,
+    cells: &[&str],
+    contests: &[Contest],
+) -> Option<MarkColumn> {
     let contest = contests.iter().find(|it| is_named(it, heading))?;
     let marks: Vec<bool> = cells
         .iter()
-        .map(|cell| mark(cell).or_else(|| is_part(cell).then_some(true)))
+        .map(|cell| parse_yes_no(cell).or_else(|| is_part(cell).then_some(true)))
         .collect::<Option<_>>()?;
-    marks.contains(&true).then_some(Marked::Contest(contest.id))
+    marks
+        .contains(&true)
+        .then_some(MarkColumn::Contest(contest.id))
 }
 
 /// The heading must fit one office, or offices of single counties, and the cells must have a district of it.
-fn of_districts(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<Marked> {
+fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<MarkColumn> {
     let all = contests
         .iter()
         .filter_map(|it| Some((it, District::of_contest(&it.name)?)));
@@ -111,7 +117,7 @@ fn of_districts(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<M
         .iter()
         .map(|(contest, it)| (contest.id, it.number.clone()));
     let is_one_map = offices.len() <= 1 || District::is_legislative(heading);
-    (is_one_map && cells.iter().any(is_used)).then(|| Marked::Districts(numbers.collect()))
+    (is_one_map && cells.iter().any(is_used)).then(|| MarkColumn::Districts(numbers.collect()))
 }
 
 fn is_named(contest: &Contest, heading: &str) -> bool {
@@ -128,7 +134,7 @@ pub(super) fn is_part(text: &str) -> bool {
 }
 
 /// Whether a cell says yes. `None` if it says neither yes nor no.
-pub(super) fn mark(cell: &str) -> Option<bool> {
+pub(super) fn parse_yes_no(cell: &str) -> Option<bool> {
     match cell.trim().to_lowercase().as_str() {
         "x" | "yes" | "y" | "sí" | "si" | "1" | "true" | "✓" | "✔" => Some(true),
         "" | "no" | "n" | "0" | "false" | "-" | "–" | "n/a" => Some(false),

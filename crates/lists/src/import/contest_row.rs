@@ -21,7 +21,7 @@ pub(super) struct ContestRow {
 
 impl ContestRow {
     /// The name, or the code in a table without names.
-    pub(super) fn shown_name(&self) -> &str {
+    pub(super) fn display_name(&self) -> &str {
         if self.name.is_empty() {
             &self.code
         } else {

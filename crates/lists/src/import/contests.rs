@@ -19,14 +19,14 @@ use super::contest::Contest;
 use super::contest_columns::ContestColumns;
 use super::contest_counties::county_key;
 use super::contest_ids::{ids, key};
-use super::contest_marks::mark;
+use super::contest_marks::parse_yes_no;
 use super::contest_row::ContestRow;
 use super::damage::damage;
 use super::delegates::DelegateSettings;
 use super::winning::Winning;
 
 /// A contest that has no id yet.
-struct Listed {
+struct DraftContest {
     line: u64,
     code: String,
     name: String,
@@ -43,31 +43,31 @@ pub fn contests(
     columns: &ContestColumns,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<Vec<Contest>, Vec<Problem>> {
-    let (mut listed, mut problems) = (Vec::new(), Vec::new());
+    let (mut drafts, mut problems) = (Vec::new(), Vec::new());
     for row in columns.rows(table) {
-        let added = check_cells(&row, &name_fault).and_then(|()| add(&mut listed, &row));
+        let added = check_cells(&row, &name_fault).and_then(|()| add(&mut drafts, &row));
         problems.extend(added.err().map(|what| Problem::new(row.line, what)));
     }
     // A refused row would cause further problems that are not the table's.
     if problems.is_empty() {
-        problems.extend(listed.iter().filter_map(check_candidates));
-        for it in listed.iter_mut().filter(|_| columns.has_vague_threshold) {
+        problems.extend(drafts.iter().filter_map(check_candidates));
+        for it in drafts.iter_mut().filter(|_| columns.has_vague_threshold) {
             it.delegates.take_threshold(&mut it.winning.needs);
         }
         problems.extend(
-            listed
+            drafts
                 .iter_mut()
                 .filter_map(|it| complete_winning(it).err()),
         );
-        problems.extend(check_all(&listed));
+        problems.extend(check_all(&drafts));
     }
     if !problems.is_empty() {
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let headings = listed.iter().map(|it| (it.code.as_str(), it.name.as_str()));
+    let headings = drafts.iter().map(|it| (it.code.as_str(), it.name.as_str()));
     let ids = ids(&headings.collect::<Vec<_>>());
-    let contests = listed.into_iter().zip(ids).map(|(it, id)| Contest {
+    let contests = drafts.into_iter().zip(ids).map(|(it, id)| Contest {
         line: it.line,
         id,
         code: it.code,
@@ -115,14 +115,14 @@ fn check_cells(
     Ok(())
 }
 
-fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
+fn add(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), String> {
     let candidates = candidates_in(&row.candidate)?;
-    let place = place_of(listed, row)?;
-    if place == listed.len() {
-        listed.push(Listed {
+    let index = contest_index(drafts, row)?;
+    if index == drafts.len() {
+        drafts.push(DraftContest {
             line: row.line,
             code: row.code.clone(),
-            name: row.shown_name().to_owned(),
+            name: row.display_name().to_owned(),
             candidates: Vec::new(),
             winning: Winning::default(),
             delegates: DelegateSettings::default(),
@@ -130,27 +130,27 @@ fn add(listed: &mut Vec<Listed>, row: &ContestRow) -> Result<(), String> {
             counties: BTreeSet::new(),
         });
     }
-    if let Some(contest) = listed.get_mut(place) {
+    if let Some(contest) = drafts.get_mut(index) {
         let candidates = candidates.into_iter().map(|name| (row.line, name));
         contest.candidates.extend(candidates);
         contest.counties.insert(county_key(&row.county));
         let stated = Winning::of_cells(row.winning.each_ref().map(String::as_str))?;
-        let within = |what| format!("in `{}`, {what}", contest.name);
-        contest.winning = contest.winning.and(stated).map_err(within)?;
+        let in_contest = |what| format!("in `{}`, {what}", contest.name);
+        contest.winning = contest.winning.and(stated).map_err(in_contest)?;
         let stated = DelegateSettings::of_cells(row.delegates.each_ref().map(String::as_str))?;
-        contest.delegates = contest.delegates.clone().and(stated).map_err(within)?;
+        contest.delegates = contest.delegates.clone().and(stated).map_err(in_contest)?;
         if !row.blank.is_empty() {
-            let stated = mark(&row.blank).filter(|it| contest.has_blank != Some(!it));
+            let stated = parse_yes_no(&row.blank).filter(|it| contest.has_blank != Some(!it));
             let what = "write either `yes` or `no` under `blank ballots`, or rename that column";
-            contest.has_blank = Some(stated.ok_or_else(|| within(what.to_owned()))?);
+            contest.has_blank = Some(stated.ok_or_else(|| in_contest(what.to_owned()))?);
         }
     }
     Ok(())
 }
 
 /// Adds what the contest's name says about how it is won.
-fn complete_winning(contest: &mut Listed) -> Result<(), Problem> {
-    let wrong = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
+fn complete_winning(contest: &mut DraftContest) -> Result<(), Problem> {
+    let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
     let names: Vec<String> = contest
         .candidates
         .iter()
@@ -161,14 +161,14 @@ fn complete_winning(contest: &mut Listed) -> Result<(), Problem> {
         // The text of a question may speak of seats.
         (named.seats, named.marks) = (None, None);
         if stated.seats.max(stated.marks) > Some(1) {
-            return Err(wrong(
+            return Err(problem(
                 "a question has several seats or marks; leave those cells empty",
             ));
         }
     }
-    let all = stated.and(named).map_err(|what| wrong(&what))?;
+    let all = stated.and(named).map_err(|what| problem(&what))?;
     if all.seats.is_some() && all.marks > all.seats {
-        return Err(wrong(
+        return Err(problem(
             "a voter has more marks than there are seats; correct one of the numbers",
         ));
     }
@@ -176,8 +176,8 @@ fn complete_winning(contest: &mut Listed) -> Result<(), Problem> {
     Ok(())
 }
 
-/// The place of a row's contest; after the last one if it is new.
-fn place_of(listed: &[Listed], row: &ContestRow) -> Result<usize, String> {
+/// The index of a row's contest; after the last one if it is new.
+fn contest_index(drafts: &[DraftContest], row: &ContestRow) -> Result<usize, String> {
     let ContestRow { code, name, .. } = row;
     if code.is_empty() && name.is_empty() {
         return Err(format!(
@@ -185,22 +185,22 @@ fn place_of(listed: &[Listed], row: &ContestRow) -> Result<usize, String> {
             row.candidate
         ));
     }
-    let find = |wanted: &str, own: fn(&Listed) -> &String| {
-        let (wanted, mut all) = (key(wanted), listed.iter().enumerate());
-        all.find(|(_, it)| !own(it).is_empty() && key(own(it)) == wanted)
+    let find = |wanted: &str, field: fn(&DraftContest) -> &String| {
+        let (wanted, mut all) = (key(wanted), drafts.iter().enumerate());
+        all.find(|(_, it)| !field(it).is_empty() && key(field(it)) == wanted)
     };
-    let shown = row.shown_name();
-    match (find(code, |it| &it.code), find(shown, |it| &it.name)) {
+    let display_name = row.display_name();
+    match (find(code, |it| &it.code), find(display_name, |it| &it.name)) {
         (Some((_, it)), _) if !name.is_empty() && key(name) != key(&it.name) => Err(format!(
             "`{code}` is called `{name}` here and `{}` in line {}; write one name, or give each contest its own id",
             it.name, it.line
         )),
         (None, Some((_, it))) if !code.is_empty() => Err(format!(
-            "`{shown}` is the name of another contest in line {}; give each contest one id and its own name",
+            "`{display_name}` is the name of another contest in line {}; give each contest one id and its own name",
             it.line
         )),
-        (Some((place, _)), _) | (None, Some((place, _))) => Ok(place),
-        (None, None) => Ok(listed.len()),
+        (Some((index, _)), _) | (None, Some((index, _))) => Ok(index),
+        (None, None) => Ok(drafts.len()),
     }
 }
 
@@ -220,7 +220,7 @@ fn candidates_in(cell: &str) -> Result<Vec<String>, String> {
     Ok(vec![cell.to_owned()])
 }
 
-fn check_candidates(contest: &Listed) -> Option<Problem> {
+fn check_candidates(contest: &DraftContest) -> Option<Problem> {
     let (name, all) = (&contest.name, &contest.candidates);
     let people = all
         .iter()
@@ -238,7 +238,7 @@ fn check_candidates(contest: &Listed) -> Option<Problem> {
         };
         return Some(Problem::new(contest.line, format!("`{name}` {what}")));
     }
-    let twice = all.iter().find_map(|(line, candidate)| {
+    let duplicate = all.iter().find_map(|(line, candidate)| {
         let mut earlier = all.iter().take_while(|(other, _)| other < line);
         let (first, _) = earlier.find(|(_, other)| words(other) == words(candidate))?;
         let what = format!(
@@ -247,23 +247,23 @@ fn check_candidates(contest: &Listed) -> Option<Problem> {
         );
         Some(Problem::new(*line, what))
     });
-    twice.or_else(|| {
+    duplicate.or_else(|| {
         let what = groups(&people).err()?;
         Some(Problem::new(contest.line, format!("in `{name}`, {what}")))
     })
 }
 
-fn check_all(listed: &[Listed]) -> Option<Problem> {
-    if let Some(extra) = listed.get(MAX_CONTESTS) {
+fn check_all(drafts: &[DraftContest]) -> Option<Problem> {
+    if let Some(extra) = drafts.get(MAX_CONTESTS) {
         let what = format!(
             "an election has at most {MAX_CONTESTS} contests; hold a second one for `{}` and those below",
             extra.name
         );
         return Some(Problem::new(extra.line, what));
     }
-    let has_one_row = |it: &Listed| it.candidates.iter().all(|(line, _)| *line == it.line);
-    let unopposed = listed.iter().find(|it| it.candidates.len() == 1);
-    match (listed, unopposed) {
+    let has_one_row = |it: &DraftContest| it.candidates.iter().all(|(line, _)| *line == it.line);
+    let unopposed = drafts.iter().find(|it| it.candidates.len() == 1);
+    match (drafts, unopposed) {
         ([], _) => Some(Problem::new(
             1,
             "the file has no contest; add a row for each candidate",
@@ -276,7 +276,7 @@ fn check_all(listed: &[Listed]) -> Option<Problem> {
             ),
         )),
         // The other candidates may be in the same cell, or in further columns.
-        (_, Some(first)) if listed.iter().all(has_one_row) => Some(Problem::new(
+        (_, Some(first)) if drafts.iter().all(has_one_row) => Some(Problem::new(
             first.line,
             format!(
                 "every contest has one row, so `{}` would have one candidate; write each candidate into a row of its \

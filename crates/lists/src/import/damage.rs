@@ -5,21 +5,21 @@ const MONTHS: [&str; 16] = [
     "Abr", "Ago", "Dic",
 ];
 
-const RETYPE: &str = "set the column's format to Text, and type the codes again";
+const RETYPE_ADVICE: &str = "set the column's format to Text, and type the codes again";
 
 /// What has happened to a name or code, and the remedy. `None` if it looks sound.
 pub(super) fn damage(cell: &str) -> Option<String> {
     if is_date(cell) {
         Some(format!(
-            "`{cell}` is a date that a spreadsheet made of a code such as 3-2; {RETYPE}"
+            "`{cell}` is a date that a spreadsheet made of a code such as 3-2; {RETYPE_ADVICE}"
         ))
     } else if is_time(cell) {
         Some(format!(
-            "`{cell}` is a time that a spreadsheet made of a code such as 3:2; {RETYPE}"
+            "`{cell}` is a time that a spreadsheet made of a code such as 3:2; {RETYPE_ADVICE}"
         ))
     } else if is_power_of_ten(cell) {
         Some(format!(
-            "`{cell}` is a code that a spreadsheet has rounded to a power of ten; {RETYPE}"
+            "`{cell}` is a code that a spreadsheet has rounded to a power of ten; {RETYPE_ADVICE}"
         ))
     } else if is_error(cell) {
         Some(format!(
@@ -32,12 +32,12 @@ pub(super) fn damage(cell: &str) -> Option<String> {
 
 /// `3-2`, `1-2-14`, `1/2/3` and `MAR-01` are real codes of precincts.
 fn is_date(cell: &str) -> bool {
-    let within = |text: &str, least, most| {
+    let is_in_range = |text: &str, min, max| {
         text.parse::<u16>()
-            .is_ok_and(|it| (least..=most).contains(&it))
+            .is_ok_and(|it| (min..=max).contains(&it))
     };
-    let is_day = |text: &str| text.len() <= 2 && within(text, 1, 31);
-    let is_year = |text: &str| within(text, 1900, 2099);
+    let is_day = |text: &str| text.len() <= 2 && is_in_range(text, 1, 31);
+    let is_year = |text: &str| is_in_range(text, 1900, 2099);
     let is_month = |text: &str| {
         MONTHS
             .iter()
@@ -53,13 +53,13 @@ fn is_date(cell: &str) -> bool {
         .collect::<Vec<_>>()
     {
         [day, month] | [day, month, _] if is_month(month) => is_day(day),
-        [month, year] => MONTHS.contains(&month) && year.len() == 2 && within(year, 0, 99),
+        [month, year] => MONTHS.contains(&month) && year.len() == 2 && is_in_range(year, 0, 99),
         [year, month, day] if is_year(year) => is_day(month) && is_day(day),
         [one, other, year] => {
             // A spreadsheet adds the current year.
             let is_short_year = date.contains('/')
-                && within(year, 24, 40)
-                && (within(one, 1, 12) || within(other, 1, 12));
+                && is_in_range(year, 24, 40)
+                && (is_in_range(one, 1, 12) || is_in_range(other, 1, 12));
             is_day(one) && is_day(other) && (is_year(year) || is_short_year)
         }
         _ => false,

@@ -23,8 +23,9 @@ impl District {
     /// Reads `State House, district 12`, `Council Ward 3` or `4th District Delegate`. `Question 2` is no district.
     pub(super) fn of_contest(name: &str) -> Option<Self> {
         let mut words = key(name.split(['(', '[']).next()?);
-        let is_number = |at: &usize| words.get(*at).is_some_and(|word| number(word).is_some());
-        let at = match words
+        let is_number =
+            |index: &usize| words.get(*index).is_some_and(|word| number(word).is_some());
+        let index = match words
             .iter()
             .rposition(|word| NOUNS.contains(&word.as_str()))
         {
@@ -39,11 +40,11 @@ impl District {
                 words
                     .len()
                     .checked_sub(1)
-                    .filter(|at| is_number(at) && !is_seat)?
+                    .filter(|index| is_number(index) && !is_seat)?
             }
             None => return None,
         };
-        let number = number(&words.remove(at))?;
+        let number = number(&words.remove(index))?;
         Some(Self {
             office: office(&words),
             number,
@@ -53,15 +54,15 @@ impl District {
     /// Whether a column with this heading may have the districts of this office.
     pub(super) fn fits(&self, heading: &str) -> bool {
         let words = key(heading);
-        let named = office(&words);
-        if named.is_empty() {
+        let heading_office = office(&words);
+        if heading_office.is_empty() {
             return words.iter().any(|word| NOUNS.contains(&word.as_str()))
                 && !self.office.contains("ward");
         }
         let is_chamber = ["house", "senate", "assembly"]
             .iter()
             .any(|it| self.office.contains(*it));
-        named.is_subset(&self.office) || is_chamber && Self::is_legislative(heading)
+        heading_office.is_subset(&self.office) || is_chamber && Self::is_legislative(heading)
     }
 
     /// Whether a heading is such as `Leg. District`. Both chambers of such a state have the same districts.
@@ -78,7 +79,7 @@ pub(super) fn numbers_in(cell: &str) -> BTreeSet<String> {
 
 /// `12` for `012`, `hd12` and `12th`. `12a` and `b` stay.
 fn number(word: &str) -> Option<String> {
-    let Some(start) = word.find(|sign: char| sign.is_ascii_digit()) else {
+    let Some(start) = word.find(|character: char| character.is_ascii_digit()) else {
         return (word.len() == 1).then(|| word.to_owned());
     };
     let digits = word.get(start..)?.trim_start_matches('0');
@@ -93,7 +94,7 @@ fn number(word: &str) -> Option<String> {
 
 /// The words of an office in one spelling. Congress has one word, so that it never passes for a state's house.
 fn office(words: &[String]) -> BTreeSet<String> {
-    let spelled = words.iter().filter_map(|word| match word.as_str() {
+    let normalized = words.iter().filter_map(|word| match word.as_str() {
         "district" | "dist" | "distrito" | "state" | "no" | "number" | "of" | "for" | "in"
         | "the" => None,
         "hd" | "rep" | "representative" | "representatives" => Some("house"),
@@ -102,7 +103,7 @@ fn office(words: &[String]) -> BTreeSet<String> {
         "cd" | "congressional" | "us" | "united" => Some("congress"),
         other => Some(other),
     });
-    let mut words: BTreeSet<String> = spelled.map(str::to_owned).collect();
+    let mut words: BTreeSet<String> = normalized.map(str::to_owned).collect();
     if words.contains("congress") {
         words.retain(|word| !["house", "states"].contains(&word.as_str()));
     }

@@ -10,20 +10,20 @@ use super::candidates::{is_no_candidate, is_person_name, is_question, is_write_i
 use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest_ids::key;
-use super::contest_marks::mark;
+use super::contest_marks::parse_yes_no;
 use super::winning::{Winning, number, other_method};
 
 /// The beginnings of words about seats and marks.
-const STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
+const SEAT_STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
                      escano elig elij";
 
 /// Words that a ballot has, and the name of a person has not.
-const NOT_OF_NAMES: &str = "no none not nobody any all other others of the and or for against vote votes voters ballot \
+const NON_NAME_WORDS: &str = "no none not nobody any all other others of the and or for against vote votes voters ballot \
                             ballots write writein candidate candidates filed preference total blank open vacant tbd \
                             withdrawn ninguno ninguna otros";
 
 /// How many names a warning lists.
-const NAMED: usize = 12;
+const MAX_LISTED: usize = 12;
 
 /// A warning if names have a number of seats or marks that their contests do not have.
 pub fn unused_numbers<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
@@ -31,49 +31,49 @@ pub fn unused_numbers<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) ->
     Some(format!(
         "the number in {} is not read as seats; if several people are elected, write how many into a column `seats`, or \
          give --seats for one contest",
-        quoted(names.map(|(name, _)| name))?
+        quote_names(names.map(|(name, _)| name))?
     ))
 }
 
 fn has_unused_number(name: &str, winning: Winning) -> bool {
     let mut spaced = String::new();
-    for sign in name.chars() {
+    for character in name.chars() {
         spaced.extend(
-            (sign.is_alphabetic() && spaced.ends_with(|it: char| it.is_ascii_digit()))
+            (character.is_alphabetic() && spaced.ends_with(|it: char| it.is_ascii_digit()))
                 .then_some(' '),
         );
-        spaced.push(sign);
+        spaced.push(character);
     }
     let all = words(&spaced);
     let is_used = |count: u8| count == 1 || [winning.seats, winning.marks].contains(&Some(count));
-    let is_near_stem = |at: usize| {
+    let is_near_stem = |index: usize| {
         // `District 3` has its own noun, and so has `Seat 3` if a column gives the seats.
-        let before = at
+        let before = index
             .checked_sub(1)
-            .and_then(|at| all.get(at..=at))
+            .and_then(|index| all.get(index..=index))
             .unwrap_or_default();
         let is_label = has_any(before, "district dist ward precinct zone area division")
             || winning.seats.is_some() && has_any(before, "seat position");
         !is_label
             && all
                 .iter()
-                .take(at + 4)
-                .skip(at.saturating_sub(6))
+                .take(index + 4)
+                .skip(index.saturating_sub(6))
                 .any(|it| has_stem(it))
     };
-    let mut alone = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
+    let mut bracketed = name.split(['(', ')', '[', ']']).skip(1).step_by(2);
     all.iter()
         .enumerate()
-        .any(|(at, word)| number(word).is_some_and(|it| !is_used(it)) && is_near_stem(at))
-        || alone.any(|it| number(it.trim()).is_some_and(|it| !is_used(it)))
+        .any(|(index, word)| number(word).is_some_and(|it| !is_used(it)) && is_near_stem(index))
+        || bracketed.any(|it| number(it.trim()).is_some_and(|it| !is_used(it)))
 }
 
 fn has_stem(word: &str) -> bool {
-    STEMS.split(' ').any(|stem| word.starts_with(stem))
+    SEAT_STEMS.split(' ').any(|stem| word.starts_with(stem))
 }
 
 /// One row of a table, as the import has read it.
-pub(super) struct ReadRow<'r> {
+pub(super) struct ParsedRow<'r> {
     pub(super) contest: &'r str,
     pub(super) winning: Winning,
     pub(super) candidate: &'r str,
@@ -83,22 +83,22 @@ pub(super) struct ReadRow<'r> {
 const LONGEST_VALUE: usize = 8;
 
 /// Warnings about a column that is not used. `rows` are all rows of the table.
-pub(super) fn unused_column(table: &Table, place: usize, rows: &[ReadRow<'_>]) -> Vec<String> {
-    let cells = table.rows().map(|row| row.cell(place)).zip(rows);
+pub(super) fn unused_column(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
+    let cells = table.rows().map(|row| row.cell(index)).zip(rows);
     let cells: Vec<_> = cells
         .filter(|(cell, _)| (1..=LONGEST_VALUE).contains(&words(cell).len()))
         .collect();
     let heading = table
         .header()
-        .get(place)
+        .get(index)
         .map(|it| header_words(it))
         .unwrap_or_default();
-    let column = Columns::label(table, place);
-    let mut doubts = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
+    let column = Columns::label(table, index);
+    let mut warnings = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
     if may_have_seats(&heading, &cells) {
-        doubts.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
+        warnings.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
     }
-    let is_out = |word: &String| {
+    let is_withdrawal = |word: &String| {
         ["withdr", "disqual", "drop"]
             .iter()
             .any(|it| word.starts_with(it))
@@ -108,27 +108,27 @@ pub(super) fn unused_column(table: &Table, place: usize, rows: &[ReadRow<'_>]) -
             .windows(2)
             .any(|it| matches!(it, [one, other] if one.0 != other.0));
     if has_statuses
-        || heading.iter().any(is_out)
+        || heading.iter().any(is_withdrawal)
         || cells
             .iter()
-            .any(|(cell, _)| words(cell).first().is_some_and(is_out))
+            .any(|(cell, _)| words(cell).first().is_some_and(is_withdrawal))
     {
-        doubts.push(format!(
+        warnings.push(format!(
             "the column `{column}` may say that people have left the race, but every row is a candidate; delete the rows \
              of those who are not on the ballot"
         ));
     }
-    doubts.extend(quoted(divided(&cells).into_iter()).map(|names| {
+    warnings.extend(quote_names(divided_contests(&cells).into_iter()).map(|names| {
         format!(
             "all candidates for {names} run against each other, although the column `{column}` divides them; if these are \
              separate contests, add the `{column}` to each contest's name"
         )
     }));
-    doubts
+    warnings
 }
 
 /// Whether a column has one small number for each contest, or words such as `vote for 2`.
-fn may_have_seats(heading: &[String], cells: &[(&str, &ReadRow<'_>)]) -> bool {
+fn may_have_seats(heading: &[String], cells: &[(&str, &ParsedRow<'_>)]) -> bool {
     let mut values: BTreeMap<&str, BTreeSet<Option<u8>>> = BTreeMap::new();
     let mut differs = false;
     for (cell, row) in cells {
@@ -152,10 +152,10 @@ fn may_have_seats(heading: &[String], cells: &[(&str, &ReadRow<'_>)]) -> bool {
 }
 
 /// The contests in which a column has several groups that would each be a race. Yes and no name no groups.
-fn divided<'r>(cells: &[(&str, &ReadRow<'r>)]) -> Vec<&'r str> {
+fn divided_contests<'r>(cells: &[(&str, &ParsedRow<'r>)]) -> Vec<&'r str> {
     let mut groups: BTreeMap<(&str, Vec<String>), (u8, u8)> = BTreeMap::new();
     for (cell, row) in cells.iter().filter(|(cell, row)| {
-        is_person_name(row.candidate) && (mark(cell).is_none() || *cell == "1")
+        is_person_name(row.candidate) && (parse_yes_no(cell).is_none() || *cell == "1")
     }) {
         let seats = row.winning.seats.or(row.winning.marks).unwrap_or(1);
         let (people, _) = groups.entry((row.contest, key(cell))).or_insert((0, seats));
@@ -178,17 +178,17 @@ pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
         .flat_map(|it| *it)
         .any(|it| is_person_name(it) && outside_brackets(it).len() > 1);
     let is_doubtful = |name: &&String| {
-        let own = outside_brackets(name);
-        let has_digits = own
+        let name_words = outside_brackets(name);
+        let has_digits = name_words
             .iter()
             .any(|word| word.contains(|it: char| it.is_ascii_digit()));
         let is_repeated = races().filter(|names| names.contains(name)).count() > 1;
-        let is_ticket = name.contains(" and ") && own.len() > 3;
-        own != ["uncommitted"]
-            && (own.len() == 1 && has_full_names
+        let is_ticket = name.contains(" and ") && name_words.len() > 3;
+        name_words != ["uncommitted"]
+            && (name_words.len() == 1 && has_full_names
                 || has_digits
                 || is_repeated
-                || !is_ticket && has_any(&own, NOT_OF_NAMES))
+                || !is_ticket && has_any(&name_words, NON_NAME_WORDS))
     };
     let lines = races()
         .flat_map(|it| *it)
@@ -198,20 +198,20 @@ pub fn other_lines(contests: &[&[String]]) -> Vec<String> {
             .first()
             .is_some_and(|word| word.starts_with("abst"))
     });
-    let doubtful = quoted(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
+    let doubtful = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
         format!(
             "each of these lines counts as one candidate, who can win: {names}; if one stands for many names, call it \
              `Write-ins`; if it must never win, call it `Abstain` or delete it"
         )
     });
     let joined = races().filter_map(|names| {
-        let own: Vec<&str> = names
+        let write_ins: Vec<&str> = names
             .iter()
             .map(String::as_str)
             .filter(|it| is_write_ins(it))
             .collect();
-        let own = quoted(own.iter().copied()).filter(|_| own.len() > 1)?;
-        Some(format!("{own} become one line for write-ins"))
+        let write_ins = quote_names(write_ins.iter().copied()).filter(|_| write_ins.len() > 1)?;
+        Some(format!("{write_ins} become one line for write-ins"))
     });
     doubtful
         .into_iter()
@@ -227,13 +227,13 @@ fn outside_brackets(name: &str) -> Vec<String> {
 }
 
 /// Each name once. `None` without any.
-fn quoted<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
+fn quote_names<'n>(names: impl Iterator<Item = &'n str>) -> Option<String> {
     let names: BTreeSet<&str> = names.collect();
-    let mut shown: Vec<String> = names
+    let mut labels: Vec<String> = names
         .iter()
-        .take(NAMED)
+        .take(MAX_LISTED)
         .map(|it| format!("`{it}`"))
         .collect();
-    shown.extend((names.len() > NAMED).then(|| format!("{} more", names.len() - NAMED)));
-    (!shown.is_empty()).then(|| caucus::listed(&shown, "and"))
+    labels.extend((names.len() > MAX_LISTED).then(|| format!("{} more", names.len() - MAX_LISTED)));
+    (!labels.is_empty()).then(|| caucus::listed(&labels, "and"))
 }

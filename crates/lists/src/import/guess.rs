@@ -29,25 +29,25 @@ impl Columns {
     /// A warning if the guessed column of the voters may be the wrong one.
     pub fn doubt_about_voters(&self, table: &Table) -> Option<String> {
         let profiles = Profile::all(table);
-        let own = profiles.get(self.place(Voters)?)?;
+        let voters = profiles.get(self.place(Voters)?)?;
         let numbers = || {
             profiles
                 .iter()
-                .filter(|it| !self.uses(it.place) && it.sum().is_some())
+                .filter(|it| !self.uses(it.index) && it.sum().is_some())
         };
-        let described = |it: &Profile<'_>| {
+        let describe = |it: &Profile<'_>| {
             format!(
                 "`{}` ({} in all)",
-                Self::label(table, it.place),
+                Self::label(table, it.index),
                 it.sum().unwrap_or(0)
             )
         };
         let others: Vec<String> = numbers()
             .filter(|it| it.may_count_voters())
-            .map(described)
+            .map(describe)
             .collect();
         let doubt = match others.len() {
-            0 if own.says_only("total") && numbers().count() > 1 => {
+            0 if voters.has_only_heading_words("total") && numbers().count() > 1 => {
                 "it may have the votes cast".to_owned()
             }
             0 => return None,
@@ -56,17 +56,17 @@ impl Columns {
         Some(format!(
             "the voters are read from {}, but {doubt}; with too few voters, an outcome is called too early; choose with \
              --column voters=HEADER, or give --column voters= for none",
-            described(own)
+            describe(voters)
         ))
     }
 
     /// As [`Self::guess`], for a list with columns of these kinds.
     pub fn among(kinds: &[ColumnKind], table: &Table, chosen: &[Choice]) -> Result<Self, String> {
-        let is_open = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
+        let is_unchosen = |kind: &ColumnKind| chosen.iter().all(|choice| choice.kind != *kind);
         let mut guess = Guess {
             table,
             profiles: &Profile::all(table),
-            open: kinds.iter().copied().filter(is_open).collect(),
+            unchosen: kinds.iter().copied().filter(is_unchosen).collect(),
             columns: Self::chosen(table, chosen)?,
         };
         guess.reserve_contests();
@@ -76,7 +76,7 @@ impl Columns {
         guess.by_values();
         guess.by_local_names();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
-        guess.tell_apart(!kinds.contains(&Phone));
+        guess.resolve_repeats(!kinds.contains(&Phone));
         guess.by_local_county();
         Ok(guess.columns)
     }
@@ -86,7 +86,7 @@ struct Guess<'a> {
     table: &'a Table,
     profiles: &'a [Profile<'a>],
     /// The kinds that no person has chosen.
-    open: Vec<ColumnKind>,
+    unchosen: Vec<ColumnKind>,
     columns: Columns,
 }
 
@@ -94,9 +94,9 @@ impl<'a> Guess<'a> {
     /// Takes every column with such a name before other kinds can, because a lost one changes what chairs are asked.
     fn reserve_contests(&mut self) {
         let named = self.unused().filter(|it| it.fit(Contests).is_some());
-        let places: Vec<usize> = named.map(|column| column.place).collect();
-        if !places.is_empty()
-            && let Some(columns) = self.revised(Contests, places)
+        let indexes: Vec<usize> = named.map(|column| column.index).collect();
+        if !indexes.is_empty()
+            && let Some(columns) = self.with_columns(Contests, indexes)
         {
             self.columns = columns;
         }
@@ -104,14 +104,14 @@ impl<'a> Guess<'a> {
 
     fn by_names(&mut self) {
         let mut fits = Vec::new();
-        for kind in &self.open {
+        for kind in &self.unchosen {
             let all = self.profiles.iter();
-            fits.extend(all.filter_map(|column| Some((column.fit(*kind)?, column.place, *kind))));
+            fits.extend(all.filter_map(|column| Some((column.fit(*kind)?, column.index, *kind))));
         }
         fits.sort_unstable();
-        for (_, place, kind) in fits {
-            if self.of(kind).is_none() && !self.columns.uses(place) {
-                self.columns.set(kind, vec![place]);
+        for (_, index, kind) in fits {
+            if self.column_for(kind).is_none() && !self.columns.uses(index) {
+                self.columns.set(kind, vec![index]);
             }
         }
     }
@@ -119,15 +119,17 @@ impl<'a> Guess<'a> {
     /// Beside the chairs' surnames, a column `Name` has their first names, if another column has the precincts.
     fn first_names(&mut self) {
         let has_precincts =
-            self.of(Id).is_some() || self.unused().any(|it| it.has_local_name(Name));
-        let is_open = self.open.contains(&Name) && self.open.contains(&Chair);
+            self.column_for(Id).is_some() || self.unused().any(|it| it.has_local_name(Name));
+        let is_unchosen = self.unchosen.contains(&Name) && self.unchosen.contains(&Chair);
         if has_precincts
-            && is_open
-            && self.of(Surname).is_some()
-            && self.of(Chair).is_none()
-            && let Some(name) = self.of(Name).filter(|it| it.says_only("name nombre"))
+            && is_unchosen
+            && self.column_for(Surname).is_some()
+            && self.column_for(Chair).is_none()
+            && let Some(name) = self
+                .column_for(Name)
+                .filter(|it| it.has_only_heading_words("name nombre"))
         {
-            self.columns.reassign(Chair, vec![name.place]);
+            self.columns.reassign(Chair, vec![name.index]);
         }
     }
 
@@ -136,32 +138,35 @@ impl<'a> Guess<'a> {
         let is_ward = |it: &Profile<'_>| {
             it.is_area() && !it.has_names() && it.distinct < self.table.rows().count()
         };
-        if self.of(Name).is_some_and(is_ward) && !self.open.contains(&Chair) {
-            self.take(Name, |it| {
-                it.says("name nombre") && it.says_only("name nombre") && it.has_names()
+        if self.column_for(Name).is_some_and(is_ward) && !self.unchosen.contains(&Chair) {
+            self.assign_first(Name, |it| {
+                it.has_heading_word("name nombre")
+                    && it.has_only_heading_words("name nombre")
+                    && it.has_names()
             });
         }
     }
 
     fn by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
-        if self.of(self.columns.key()).is_none() && self.table.has_header() {
-            self.take(Name, |column| column.has_names() && column.is_building());
-            self.take(Name, Profile::has_precincts);
+        if self.column_for(self.columns.key()).is_none() && self.table.has_header() {
+            self.assign_first(Name, |column| column.has_names() && column.is_building());
+            self.assign_first(Name, Profile::has_precincts);
         }
-        if self.of(Phone).is_none() {
-            self.take(Phone, Profile::has_phones);
+        if self.column_for(Phone).is_none() {
+            self.assign_first(Phone, Profile::has_phones);
         }
         let last = self.columns.place(Name).max(self.columns.place(Id));
-        let is_before = |column: &Profile<'_>| Some(column.place) < last;
+        let is_before = |column: &Profile<'_>| Some(column.index) < last;
         // A town after the precinct is part of its address.
-        let is_postal =
-            |county: &Profile<'_>| county.says("city town ciudad") && !is_before(county);
-        if self.of(County).is_none_or(is_postal) {
-            self.take(County, |column| {
-                let is_vague = column.says_only("name nombre district co cty");
+        let is_postal = |county: &Profile<'_>| {
+            county.has_heading_word("city town ciudad") && !is_before(county)
+        };
+        if self.column_for(County).is_none_or(is_postal) {
+            self.assign_first(County, |column| {
+                let is_vague = column.has_only_heading_words("name nombre district co cty");
                 column.fit(County).is_some()
-                    && column.says("county locality jurisdiction")
+                    && column.has_heading_word("county locality jurisdiction")
                     && column.has_names()
                     || column.has_counties()
                     || is_vague && is_before(column) && column.has_names() && column.has_blocks()
@@ -170,20 +175,20 @@ impl<'a> Guess<'a> {
     }
 
     fn by_local_names(&mut self) {
-        if self.of(self.columns.key()).is_some() {
+        if self.column_for(self.columns.key()).is_some() {
             return;
         }
-        self.take(Name, |column| column.has_local_name(Name));
-        if self.of(Name).is_some() && self.of(County).is_none() {
-            self.take(County, |column| column.has_local_name(County));
+        self.assign_first(Name, |column| column.has_local_name(Name));
+        if self.column_for(Name).is_some() && self.column_for(County).is_none() {
+            self.assign_first(County, |column| column.has_local_name(County));
         }
     }
 
     /// Takes a column such as `CO` for the county, if that tells precincts apart.
     fn by_local_county(&mut self) {
         let column = self.unused().find(|it| it.has_local_name(County));
-        if self.of(County).is_none()
-            && let Some(columns) = column.and_then(|it| self.revised(County, vec![it.place]))
+        if self.column_for(County).is_none()
+            && let Some(columns) = column.and_then(|it| self.with_columns(County, vec![it.index]))
             && columns.repeats(self.table) < self.columns.repeats(self.table)
         {
             self.columns = columns;
@@ -191,7 +196,7 @@ impl<'a> Guess<'a> {
     }
 
     /// Takes the first revision that leaves no repeats, or else the one that leaves a few for people to correct.
-    fn tell_apart(&mut self, has_one_row_each: bool) {
+    fn resolve_repeats(&mut self, has_one_row_each: bool) {
         let repeats = self.columns.repeats(self.table);
         if repeats == 0 {
             return;
@@ -201,7 +206,7 @@ impl<'a> Guess<'a> {
             .unused()
             .find(|it| it.is_area() && it.fit(Name).is_some() && it.has_names());
         let mut revisions =
-            Vec::from_iter(ward.and_then(|ward| self.revised(Name, vec![ward.place])));
+            Vec::from_iter(ward.and_then(|ward| self.with_columns(Name, vec![ward.index])));
         revisions.extend(self.with_first_column());
         revisions.extend(self.with_areas());
         revisions.extend(self.without_id());
@@ -211,8 +216,8 @@ impl<'a> Guess<'a> {
         let counted = revisions
             .into_iter()
             .map(|columns| (columns.repeats(self.table), columns));
-        if let Some((left, columns)) = counted.min_by_key(|(left, _)| *left)
-            && (left.saturating_mul(2) < repeats || !has_one_row_each && left < repeats)
+        if let Some((remaining, columns)) = counted.min_by_key(|(remaining, _)| *remaining)
+            && (remaining.saturating_mul(2) < repeats || !has_one_row_each && remaining < repeats)
         {
             self.columns = columns;
         }
@@ -223,100 +228,106 @@ impl<'a> Guess<'a> {
         let first = self
             .unused()
             .next()
-            .filter(|it| it.place == 0 && it.has_names())?;
+            .filter(|it| it.index == 0 && it.has_names())?;
         let is_unnamed = self.table.header().first().is_some_and(String::is_empty);
-        let mut columns = self.revised(Id, Vec::new())?;
-        columns.set(Name, vec![first.place]);
-        (is_unnamed && self.of(Name).is_none() && self.open.contains(&Name)).then_some(columns)
+        let mut columns = self.with_columns(Id, Vec::new())?;
+        columns.set(Name, vec![first.index]);
+        (is_unnamed && self.column_for(Name).is_none() && self.unchosen.contains(&Name))
+            .then_some(columns)
     }
 
     /// The precinct with one or two areas in front, such as its town and ward.
     fn with_areas(&self) -> Vec<Columns> {
         let kind = self.columns.key();
-        let Some(own) = self.columns.place(kind) else {
+        let Some(key_index) = self.columns.place(kind) else {
             return Vec::new();
         };
         let areas = self
             .unused()
-            .filter(|it| it.is_area() && (it.place < own || it.says("ward")));
+            .filter(|it| it.is_area() && (it.index < key_index || it.has_heading_word("ward")));
         // `Ward` passes for the name if the precinct has only a number.
-        let ward = self.of(Name).filter(|name| kind == Id && name.is_area());
+        let ward = self
+            .column_for(Name)
+            .filter(|name| kind == Id && name.is_area());
         let areas: Vec<usize> = areas
-            .take(MOST_TRIED)
+            .take(MAX_TRIED_COLUMNS)
             .chain(ward)
-            .map(|area| area.place)
+            .map(|area| area.index)
             .collect();
-        let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, own]).collect();
+        let mut keys: Vec<Vec<usize>> = areas.iter().map(|area| vec![*area, key_index]).collect();
         for outer in &areas {
             let inner = areas.iter().filter(|inner| *inner > outer);
-            keys.extend(inner.map(|inner| vec![*outer, *inner, own]));
+            keys.extend(inner.map(|inner| vec![*outer, *inner, key_index]));
         }
         keys.into_iter()
-            .filter_map(|places| self.revised(kind, places))
+            .filter_map(|indexes| self.with_columns(kind, indexes))
             .collect()
     }
 
     /// A column `Code` that changes only with the county has the county's code.
     fn without_id(&self) -> Option<Columns> {
-        let (id, county) = (self.of(Id)?, self.of(County)?);
-        let counties = self.revised(Id, vec![county.place])?;
-        let is_of_county = !id.says("precinct pct")
+        let (id, county) = (self.column_for(Id)?, self.column_for(County)?);
+        let counties = self.with_columns(Id, vec![county.index])?;
+        let is_of_county = !id.has_heading_word("precinct pct")
             && counties.repeats(self.table) == self.columns.repeats(self.table);
-        self.revised(Id, Vec::new())
-            .filter(|_| is_of_county && self.of(Name).is_some())
+        self.with_columns(Id, Vec::new())
+            .filter(|_| is_of_county && self.column_for(Name).is_some())
     }
 
     /// Other counties, other ids or none, and other names.
     fn with_other_columns(&self) -> Vec<Columns> {
         let counties = self
             .unused()
-            .filter(|it| self.of(County).is_none() && it.has_blocks())
-            .filter(|it| !it.says("candidate choice office contest race"));
-        let counties = counties.map(|column| (County, vec![column.place]));
-        let no_id = self.of(Name).map(|_| (Id, Vec::new()));
-        let own = self
-            .unused()
-            .filter(|it| it.fit(Id).is_some() || it.says("precinct pct") && it.fit(Name).is_some());
-        let own = own.filter(|column| !column.says("split")).map(|column| {
-            let kind = if column.fit(Id).is_none() && column.has_names() {
-                Name
-            } else {
-                Id
-            };
-            (kind, vec![column.place])
+            .filter(|it| self.column_for(County).is_none() && it.has_blocks())
+            .filter(|it| !it.has_heading_word("candidate choice office contest race"));
+        let counties = counties.map(|column| (County, vec![column.index]));
+        let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
+        let keys = self.unused().filter(|it| {
+            it.fit(Id).is_some() || it.has_heading_word("precinct pct") && it.fit(Name).is_some()
         });
+        let keys = keys
+            .filter(|column| !column.has_heading_word("split"))
+            .map(|column| {
+                let kind = if column.fit(Id).is_none() && column.has_names() {
+                    Name
+                } else {
+                    Id
+                };
+                (kind, vec![column.index])
+            });
         let changes = counties
-            .take(MOST_TRIED)
-            .chain(own.take(MOST_TRIED))
+            .take(MAX_TRIED_COLUMNS)
+            .chain(keys.take(MAX_TRIED_COLUMNS))
             .chain(no_id);
         changes
-            .filter_map(|(kind, places)| self.revised(kind, places))
+            .filter_map(|(kind, indexes)| self.with_columns(kind, indexes))
             .collect()
     }
 
-    fn revised(&self, kind: ColumnKind, places: Vec<usize>) -> Option<Columns> {
+    fn with_columns(&self, kind: ColumnKind, indexes: Vec<usize>) -> Option<Columns> {
         let mut columns = self.columns.clone();
-        columns.set(kind, places);
-        self.open.contains(&kind).then_some(columns)
+        columns.set(kind, indexes);
+        self.unchosen.contains(&kind).then_some(columns)
     }
 
-    fn take(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
+    fn assign_first(&mut self, kind: ColumnKind, fits: impl Fn(&Profile<'a>) -> bool) {
         let column = self.unused().find(|column| fits(column));
-        if let Some(columns) = column.and_then(|column| self.revised(kind, vec![column.place])) {
+        if let Some(columns) = column.and_then(|column| self.with_columns(kind, vec![column.index]))
+        {
             self.columns = columns;
         }
     }
 
-    fn of(&self, kind: ColumnKind) -> Option<&'a Profile<'a>> {
+    fn column_for(&self, kind: ColumnKind) -> Option<&'a Profile<'a>> {
         self.profiles.get(self.columns.place(kind)?)
     }
 
     fn unused(&self) -> impl Iterator<Item = &'a Profile<'a>> {
         self.profiles
             .iter()
-            .filter(|column| !self.columns.uses(column.place))
+            .filter(|column| !self.columns.uses(column.index))
     }
 }
 
 /// How many columns are tried for one purpose. Each try reads the whole list.
-const MOST_TRIED: usize = 4;
+const MAX_TRIED_COLUMNS: usize = 4;

@@ -12,36 +12,36 @@ use super::Problem;
 use super::precinct::Precinct;
 
 /// The greatest length of an id that is made from names, because people type ids from a card. An id is
-/// longer only if its words would otherwise have fewer than [`LEGIBLE`] letters.
-const SHORT: usize = 24;
-const LEGIBLE: usize = 3;
+/// longer only if its words would otherwise have fewer than [`MIN_WORD_LETTERS`] letters.
+const MAX_ID_LENGTH: usize = 24;
+const MIN_WORD_LETTERS: usize = 3;
 
 /// Words that the name of any precinct could have.
-const IDLE: [&str; 5] = ["precinct", "precincts", "pct", "prec", "recinto"];
+const FILLER_WORDS: [&str; 5] = ["precinct", "precincts", "pct", "prec", "recinto"];
 
 /// The id of every precinct, in the order of the list.
 pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
-    let as_written = precincts.iter().map(|precinct| usable(&precinct.code));
+    let as_written = precincts.iter().map(|precinct| code_as_id(&precinct.code));
     let as_written: Option<Vec<UnitId>> = as_written.collect();
     if let Some(ids) = as_written
-        && doubles(precincts, &ids).is_empty()
+        && duplicates(precincts, &ids).is_empty()
     {
         return Ok(ids);
     }
     let mut problems = Vec::new();
     let mut ids = Vec::new();
-    let made: Vec<Option<UnitId>> = precincts.iter().map(made).collect();
-    let mut seen = BTreeSet::new();
-    let shared: BTreeSet<&UnitId> = made
+    let generated: Vec<Option<UnitId>> = precincts.iter().map(generate_id).collect();
+    let mut ids_seen = BTreeSet::new();
+    let shared: BTreeSet<&UnitId> = generated
         .iter()
         .flatten()
-        .filter(|id| !seen.insert(*id))
+        .filter(|id| !ids_seen.insert(*id))
         .collect();
-    for (precinct, id) in precincts.iter().zip(&made) {
+    for (precinct, id) in precincts.iter().zip(&generated) {
         match id
             .clone()
             .filter(|id| !shared.contains(id))
-            .or_else(|| numbered(precinct))
+            .or_else(|| hashed_id(precinct))
         {
             Some(id) => ids.push(id),
             None => problems.push(Problem::new(
@@ -54,7 +54,7 @@ pub(super) fn ids(precincts: &[Precinct]) -> Result<Vec<UnitId>, Vec<Problem>> {
         }
     }
     if problems.is_empty() {
-        problems = doubles(precincts, &ids);
+        problems = duplicates(precincts, &ids);
     }
     if problems.is_empty() {
         Ok(ids)
@@ -70,7 +70,7 @@ pub fn unusable_code(precincts: &[Precinct]) -> Option<Problem> {
         .find(|precinct| !precinct.code.is_empty())?;
     let mut lines = BTreeMap::new();
     precincts.iter().find_map(|Precinct { line, code, .. }| {
-        let what = match usable(code) {
+        let what = match code_as_id(code) {
             None if code.is_empty() => "the code is missing".to_owned(),
             None => format!("the code `{code}` cannot be an id"),
             Some(_) => format!(
@@ -84,43 +84,44 @@ pub fn unusable_code(precincts: &[Precinct]) -> Option<Problem> {
 
 /// The ids that a precinct of a list may have in an election that was made from such a list, the
 /// likeliest first.
-pub(super) fn candidates(precinct: &Precinct) -> impl Iterator<Item = UnitId> {
+pub(super) fn possible_ids(precinct: &Precinct) -> impl Iterator<Item = UnitId> {
     [
-        usable(&precinct.code),
-        usable(&precinct.name),
-        numbered(precinct),
-        made(precinct),
+        code_as_id(&precinct.code),
+        code_as_id(&precinct.name),
+        hashed_id(precinct),
+        generate_id(precinct),
     ]
     .into_iter()
     .flatten()
 }
 
 /// A code that can be an id without changes.
-pub(super) fn usable(code: &str) -> Option<UnitId> {
-    let says_something = code.contains(|sign: char| sign.is_ascii_alphanumeric());
-    UnitId::parse(code).ok().filter(|_| says_something)
+pub(super) fn code_as_id(code: &str) -> Option<UnitId> {
+    let has_alphanumeric = code.contains(|character: char| character.is_ascii_alphanumeric());
+    UnitId::parse(code).ok().filter(|_| has_alphanumeric)
 }
 
 /// Makes an id from the county and the code, or from the county and the name if there is no code.
-pub(super) fn made(precinct: &Precinct) -> Option<UnitId> {
-    UnitId::parse(&short(&id_words(precinct)?)).ok()
+pub(super) fn generate_id(precinct: &Precinct) -> Option<UnitId> {
+    UnitId::parse(&short_id(&id_words(precinct)?)).ok()
 }
 
 /// An id for a name that is too long, or that is shortened to the id of another one. It ends in six digits that
-/// follow from the whole name. A name in another script is [`coded`].
-pub(super) fn numbered(precinct: &Precinct) -> Option<UnitId> {
+/// follow from the whole name. A name in another script is [`non_latin_id`].
+pub(super) fn hashed_id(precinct: &Precinct) -> Option<UnitId> {
     let words = id_words(precinct)?;
     let whole = words.join("-");
     let number =
         u32::from_be_bytes(*merkle::sha256(whole.as_bytes()).as_bytes().first_chunk()?) % 1_000_000;
-    let start: String = whole.chars().take(SHORT).collect();
+    let start: String = whole.chars().take(MAX_ID_LENGTH).collect();
     let id = UnitId::parse(&format!("{}-{number:06}", start.trim_end_matches('-')));
-    id.ok().or_else(|| UnitId::parse(&coded("p", &words)?).ok())
+    id.ok()
+        .or_else(|| UnitId::parse(&non_latin_id("p", &words)?).ok())
 }
 
 /// An id for words in any script: a prefix, those of the words that have only Latin letters and digits, and ten digits
 /// that follow from all words. With ten, two of 10,000 names share their digits in one list of 200.
-pub(super) fn coded(prefix: &str, words: &[String]) -> Option<String> {
+pub(super) fn non_latin_id(prefix: &str, words: &[String]) -> Option<String> {
     let hash = merkle::sha256(words.join("-").as_bytes());
     let number = u64::from_be_bytes(*hash.as_bytes().first_chunk()?) % 10_000_000_000;
     let latin = words
@@ -128,26 +129,29 @@ pub(super) fn coded(prefix: &str, words: &[String]) -> Option<String> {
         .map(String::as_str)
         .filter(|word| word.is_ascii());
     let latin: Vec<&str> = std::iter::once(prefix).chain(latin).collect();
-    let start: String = latin.join("-").chars().take(SHORT / 2).collect();
+    let start: String = latin.join("-").chars().take(MAX_ID_LENGTH / 2).collect();
     (!words.is_empty()).then(|| format!("{}-{number:010}", start.trim_end_matches('-')))
 }
 
 fn id_words(precinct: &Precinct) -> Option<Vec<String>> {
     let county = county_words(&precinct.county);
-    let own = if precinct.code.is_empty() {
+    let precinct_words = if precinct.code.is_empty() {
         &precinct.name
     } else {
         &precinct.code
     };
-    let mut own = words(own);
-    if own.iter().any(|word| !IDLE.contains(&word.as_str())) {
-        own.retain(|word| !IDLE.contains(&word.as_str()));
+    let mut precinct_words = words(precinct_words);
+    if precinct_words
+        .iter()
+        .any(|word| !FILLER_WORDS.contains(&word.as_str()))
+    {
+        precinct_words.retain(|word| !FILLER_WORDS.contains(&word.as_str()));
     }
     // `Dubuque 33` in Dubuque.
-    if own.len() > county.len() && own.starts_with(&county) {
-        own.drain(..county.len());
+    if precinct_words.len() > county.len() && precinct_words.starts_with(&county) {
+        precinct_words.drain(..county.len());
     }
-    (!own.is_empty()).then(|| [county, own].concat())
+    (!precinct_words.is_empty()).then(|| [county, precinct_words].concat())
 }
 
 /// The words of a county's name that distinguish it from others.
@@ -161,10 +165,10 @@ pub(super) fn county_words(name: &str) -> Vec<String> {
 
 /// Joins the words, and cuts all of them to the same number of letters so that they fit. Words with a
 /// digit stay whole, because they distinguish precincts.
-pub(super) fn short(words: &[String]) -> String {
-    let cut = |letters: usize| {
+pub(super) fn short_id(words: &[String]) -> String {
+    let abbreviate = |letters: usize| {
         let words = words.iter().map(|word| {
-            if word.contains(|sign: char| sign.is_ascii_digit()) {
+            if word.contains(|character: char| character.is_ascii_digit()) {
                 word.clone()
             } else {
                 word.chars().take(letters).collect()
@@ -172,30 +176,30 @@ pub(super) fn short(words: &[String]) -> String {
         });
         words.collect::<Vec<_>>().join("-")
     };
-    let legible = (LEGIBLE..=SHORT).rev().map(cut);
-    let all = (1..=SHORT).rev().map(cut);
+    let legible = (MIN_WORD_LETTERS..=MAX_ID_LENGTH).rev().map(abbreviate);
+    let all = (1..=MAX_ID_LENGTH).rev().map(abbreviate);
     let mut fitting = legible
-        .filter(|id| id.len() <= SHORT)
+        .filter(|id| id.len() <= MAX_ID_LENGTH)
         .chain(all.filter(|id| id.len() <= TOKEN_MAX));
-    fitting.next().unwrap_or_else(|| cut(1))
+    fitting.next().unwrap_or_else(|| abbreviate(1))
 }
 
 /// Finds precincts with the id of another one. Ids that differ only in capitals count as equal, because
 /// people would confuse them on the telephone.
-fn doubles(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
+fn duplicates(precincts: &[Precinct], ids: &[UnitId]) -> Vec<Problem> {
     let mut first: BTreeMap<String, &Precinct> = BTreeMap::new();
     let mut problems = Vec::new();
     for (precinct, id) in precincts.iter().zip(ids) {
         let id = id.as_str().to_lowercase();
-        let Some(before) = first.get(&id) else {
+        let Some(earlier) = first.get(&id) else {
             first.insert(id, precinct);
             continue;
         };
-        let line = before.line;
-        let what = if precinct.code.is_empty() || before.code.is_empty() {
+        let line = earlier.line;
+        let what = if precinct.code.is_empty() || earlier.code.is_empty() {
             format!(
                 "`{}` cannot be told from `{}` in line {line}; different precincts need different names or codes",
-                precinct.name, before.name
+                precinct.name, earlier.name
             )
         } else {
             format!(

@@ -38,31 +38,35 @@ pub(super) struct PartColumns {
 }
 
 impl PartColumns {
-    pub(super) fn of(table: &Table) -> Self {
+    pub(super) fn new(table: &Table) -> Self {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
-        for (place, name) in table.header().iter().enumerate() {
+        for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
-            let says = |known| text::has_any(&header, known);
-            let is_candidate = says(CANDIDATE) && table.rows().any(|row| has_word(row.cell(place)));
+            let has_heading_word = |keywords| text::has_any(&header, keywords);
+            let is_candidate =
+                has_heading_word(CANDIDATE) && table.rows().any(|row| has_word(row.cell(index)));
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
-            if says("split") {
-                splits.push(place);
-            } else if is_candidate || says(RESULT) || !results.is_empty() && says("district") {
-                results.push(place);
+            if has_heading_word("split") {
+                splits.push(index);
+            } else if is_candidate
+                || has_heading_word(RESULT)
+                || !results.is_empty() && has_heading_word("district")
+            {
+                results.push(index);
             }
         }
         results.retain(|_| has_candidates);
         Self { results, splits }
     }
 
-    pub(super) fn contains(&self, place: usize) -> bool {
-        self.results.contains(&place) || self.splits.contains(&place)
+    pub(super) fn contains(&self, index: usize) -> bool {
+        self.results.contains(&index) || self.splits.contains(&index)
     }
 
     pub(super) fn cells<'a>(&self, row: Row<'a>) -> Vec<&'a str> {
-        let places = self.results.iter().chain(&self.splits);
-        places.map(|place| row.cell(*place)).collect()
+        let indexes = self.results.iter().chain(&self.splits);
+        indexes.map(|index| row.cell(*index)).collect()
     }
 }
 
@@ -75,13 +79,13 @@ pub(super) struct RowGroups<'a> {
 }
 
 impl<'a> RowGroups<'a> {
-    pub(super) fn of(table: &'a Table, precincts: &'a [Precinct]) -> Self {
-        let mut places = BTreeMap::new();
+    pub(super) fn new(table: &'a Table, precincts: &'a [Precinct]) -> Self {
+        let mut group_indexes = BTreeMap::new();
         let mut groups: Vec<Vec<&Precinct>> = Vec::new();
         for part in precincts {
             let key = [&part.county, &part.code, &part.name].map(|text| text.to_lowercase());
-            let place = *places.entry(key).or_insert(groups.len());
-            match groups.get_mut(place) {
+            let index = *group_indexes.entry(key).or_insert(groups.len());
+            match groups.get_mut(index) {
                 Some(group) => group.push(part),
                 None => groups.push(vec![part]),
             }
@@ -89,7 +93,7 @@ impl<'a> RowGroups<'a> {
         Self {
             rows: table.rows().collect(),
             width: table.header().len(),
-            columns: PartColumns::of(table),
+            columns: PartColumns::new(table),
             groups,
         }
     }
@@ -101,9 +105,10 @@ impl<'a> RowGroups<'a> {
             && self.repeated().flatten().all(|part| part.size.is_none());
         // Two precincts with one name would have the same candidates.
         let has_each_result_once = |group: &Vec<&'a Precinct>| {
-            let mut seen = BTreeSet::new();
+            let mut results_seen = BTreeSet::new();
             let mut rows = group.iter().filter_map(|part| self.rows.get(part.row));
-            rows.all(|row| seen.insert(self.columns.cells(*row))) && once(group).is_ok()
+            rows.all(|row| results_seen.insert(self.columns.cells(*row)))
+                && repeated_size(group).is_ok()
         };
         let are_results = !self.columns.results.is_empty()
             && self.repeated().count().saturating_mul(2) >= self.groups.len()
@@ -120,41 +125,41 @@ impl<'a> RowGroups<'a> {
     }
 
     /// One precinct for each group, with the contests of all its rows.
-    pub(super) fn join(&self, how: JoinRows, problems: &mut Vec<Problem>) -> Vec<Precinct> {
+    pub(super) fn join(&self, mode: JoinRows, problems: &mut Vec<Problem>) -> Vec<Precinct> {
         let has_several_districts = self.has_several_districts();
         let mut precincts = Vec::new();
         for group in &self.groups {
-            let Some(mut whole) = group.first().copied().cloned() else {
+            let Some(mut precinct) = group.first().copied().cloned() else {
                 continue;
             };
-            match how {
-                JoinRows::Add => whole.size = self.added(group),
-                JoinRows::Once => match once(group) {
-                    Ok(size) => whole.size = size,
+            match mode {
+                JoinRows::Add => precinct.size = self.summed_size(group),
+                JoinRows::Once => match repeated_size(group) {
+                    Ok(size) => precinct.size = size,
                     Err(problem) => problems.push(problem),
                 },
             }
             for part in group.iter().skip(1) {
-                whole.contests.extend([";", part.contests.as_str()]);
-                whole.convention = whole.convention.or(part.convention);
-                whole.state_delegates = whole.state_delegates.or(part.state_delegates);
+                precinct.contests.extend([";", part.contests.as_str()]);
+                precinct.convention = precinct.convention.or(part.convention);
+                precinct.state_delegates = precinct.state_delegates.or(part.state_delegates);
             }
             if has_several_districts {
-                whole.district.clear();
+                precinct.district.clear();
             }
-            precincts.push(whole);
+            precincts.push(precinct);
         }
         precincts
     }
 
     /// Adds up the parts. Results repeat them for each candidate, and a row with their total repeats them too.
-    fn added(&self, group: &[&Precinct]) -> Option<u64> {
+    fn summed_size(&self, group: &[&Precinct]) -> Option<u64> {
         let mut sums: BTreeMap<(bool, Vec<&str>), u64> = BTreeMap::new();
         for part in group {
             if let (Some(size), Some(row)) = (part.size, self.rows.get(part.row)) {
                 let is_total =
-                    (0..self.width).any(|place| is_sum_label(&words(row.cell(place)), |_| false));
-                let result = self.columns.results.iter().map(|place| row.cell(*place));
+                    (0..self.width).any(|index| is_sum_label(&words(row.cell(index)), |_| false));
+                let result = self.columns.results.iter().map(|index| row.cell(*index));
                 let sum = sums.entry((is_total, result.collect())).or_default();
                 *sum = sum.saturating_add(size);
             }
@@ -168,12 +173,12 @@ impl<'a> RowGroups<'a> {
 }
 
 /// The number that the rows of one precinct repeat. Rows without a number are ignored.
-fn once(group: &[&Precinct]) -> Result<Option<u64>, Problem> {
-    let mut known = group.iter().filter_map(|part| Some((part.size?, *part)));
-    let Some((size, first)) = known.next() else {
+fn repeated_size(group: &[&Precinct]) -> Result<Option<u64>, Problem> {
+    let mut sizes = group.iter().filter_map(|part| Some((part.size?, *part)));
+    let Some((size, first)) = sizes.next() else {
         return Ok(None);
     };
-    let Some((other, part)) = known.find(|(other, _)| *other != size) else {
+    let Some((other, part)) = sizes.find(|(other, _)| *other != size) else {
         return Ok(Some(size));
     };
     let what = format!(

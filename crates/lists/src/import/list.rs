@@ -84,9 +84,9 @@ pub fn read_precincts(
     let outline = outline(table, columns);
     let (rows, mut problems) = read_rows(table, columns, night, &outline);
     let (sums, parts) = sums::split(&rows);
-    let groups = RowGroups::of(table, &parts);
+    let groups = RowGroups::new(table, &parts);
     let join = join.or_else(|| groups.are_precincts().then_some(JoinRows::Once));
-    let precincts = join.map_or_else(|| parts.clone(), |how| groups.join(how, &mut problems));
+    let precincts = join.map_or_else(|| parts.clone(), |mode| groups.join(mode, &mut problems));
     for precinct in &precincts {
         let fault = fault(precinct, columns, &name_fault);
         problems.extend(fault.map(|what| Problem::new(precinct.line, what)));
@@ -104,7 +104,7 @@ pub fn read_precincts(
         return Err(problems);
     }
     let splits = parts.len().saturating_sub(precincts.len());
-    let named = |it: &OutlinedRow<'_>| NamedLine {
+    let named_line = |it: &OutlinedRow<'_>| NamedLine {
         line: it.row.line(),
         text: it.row.unwrapped(it.text),
     };
@@ -116,8 +116,8 @@ pub fn read_precincts(
             sums,
             splits,
         },
-        left_out: left_out.map(named).collect(),
-        doubtful: doubtful.map(named).collect(),
+        left_out: left_out.map(named_line).collect(),
+        doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&outline, columns),
         join: join.filter(|_| splits > 0),
         has_dropped_districts: join.is_some() && groups.has_several_districts(),
@@ -207,7 +207,7 @@ fn with_numbers(
 ) -> Result<Precinct, Problem> {
     // A ward may pass for the name, and a town without wards leaves it empty.
     let codes = columns.places(ColumnKind::Id);
-    let is_code = |place| precinct.name.is_empty() && codes.contains(&place);
+    let is_code = |index| precinct.name.is_empty() && codes.contains(&index);
     if columns.place(ColumnKind::Name).is_none_or(is_code) {
         precinct.name.clone_from(&precinct.code);
     }
@@ -217,7 +217,7 @@ fn with_numbers(
         ColumnKind::Voters
     };
     let contests = columns.places(ColumnKind::Contests).iter();
-    let contests: Vec<&str> = contests.map(|place| row.cell(*place)).collect();
+    let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
         contests: contests.join(";"),
         size: number(row, columns, size)?,
@@ -258,9 +258,9 @@ fn number(row: Row<'_>, columns: &Columns, kind: ColumnKind) -> Result<Option<u6
 
 /// Whether `7.000` may be 7. If the file implies no decimal mark, only voters are taken to be thousands.
 fn may_have_decimals(text: &str, mark: Option<DecimalMark>, kind: ColumnKind) -> bool {
-    let has_three_after = |sign: char| {
-        text.split_once(sign)
-            .is_some_and(|(_, rest)| rest.len() == 3)
+    let has_three_after = |character: char| {
+        text.split_once(character)
+            .is_some_and(|(_, fraction)| fraction.len() == 3)
     };
     match mark {
         Some(mark) => has_three_after(mark.sign()),

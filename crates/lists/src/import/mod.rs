@@ -36,7 +36,6 @@ mod list;
 mod night;
 mod outline;
 mod phone;
-mod places;
 mod precinct;
 mod precinct_reader;
 mod profile;
@@ -46,6 +45,7 @@ mod sheets;
 mod staff;
 mod sums;
 mod unit_finder;
+mod unit_index;
 mod winning;
 mod wording;
 

@@ -230,14 +230,14 @@ impl Night {
         sheets: &Sheets,
         ballot: &Ballot,
     ) -> Result<Rules, String> {
-        let usual = ballot.for_lines(contests.iter().flat_map(|it| &it.candidates));
+        let default_ballot = ballot.for_lines(contests.iter().flat_map(|it| &it.candidates));
         let has_blank = |it: &Contest| {
             it.has_blank
-                .unwrap_or(usual.blank || self == Self::Observers)
+                .unwrap_or(default_ballot.blank || self == Self::Observers)
         };
         let form = self.form_of_contests(&Ballot {
             blank: contests.iter().any(has_blank),
-            ..usual.clone()
+            ..default_ballot.clone()
         });
         let mut lines = vec![form.clone()];
         for contest in contests {

@@ -14,7 +14,7 @@ use super::profile::has_word;
 use super::wording::{Wording, begins_as_note, is_sentence};
 
 /// If rows usually have this many values, a precinct with only a name is rare.
-const WIDE: usize = 3;
+const MIN_WIDE_VALUES: usize = 3;
 
 /// What a row is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -38,7 +38,7 @@ pub(super) struct OutlinedRow<'a> {
     /// The county in the heading above it; empty if the headings do not give the counties.
     pub(super) county: &'a str,
     /// The column of its first value.
-    place: usize,
+    column: usize,
     values: usize,
 }
 
@@ -47,9 +47,9 @@ pub(super) fn outline<'a>(table: &'a Table, columns: &Columns) -> Vec<OutlinedRo
     let sheet = sheet_column(table);
     let rows = table.rows().map(|row| OutlinedRow::new(row, table, sheet));
     let mut rows: Vec<OutlinedRow<'a>> = rows.collect();
-    let layout = Layout::of(&rows, columns);
+    let layout = Layout::new(&rows, columns);
     let is_same_sheet = |one: &OutlinedRow<'a>, next: &OutlinedRow<'a>| {
-        sheet.is_none_or(|place| one.row.cell(place) == next.row.cell(place))
+        sheet.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
     let parts = rows.chunk_by(is_same_sheet);
     let headings: BTreeSet<Wording> = parts.flat_map(|part| layout.headings(part)).collect();
@@ -69,13 +69,13 @@ impl<'a> OutlinedRow<'a> {
     fn new(row: Row<'a>, table: &Table, sheet: Option<usize>) -> Self {
         let header = table.header().iter().enumerate();
         let filled: Vec<(usize, &String)> = header
-            .filter(|(place, _)| Some(*place) != sheet && !row.cell(*place).is_empty())
+            .filter(|(column, _)| Some(*column) != sheet && !row.cell(*column).is_empty())
             .collect();
         let column_names = filled
             .iter()
-            .take_while(|(place, name)| row.cell(*place).eq_ignore_ascii_case(name));
+            .take_while(|(column, name)| row.cell(*column).eq_ignore_ascii_case(name));
         let is_header = column_names.count() > filled.len() / 2;
-        let place = filled.first().map_or(0, |(place, _)| *place);
+        let column = filled.first().map_or(0, |(column, _)| *column);
         Self {
             row,
             role: if is_header {
@@ -83,9 +83,9 @@ impl<'a> OutlinedRow<'a> {
             } else {
                 Role::Precinct
             },
-            text: row.cell(place),
+            text: row.cell(column),
             county: "",
-            place,
+            column,
             values: filled.len(),
         }
     }
@@ -103,7 +103,7 @@ impl<'a> OutlinedRow<'a> {
 /// How the precincts of a list usually look.
 struct Layout<'c> {
     /// The columns in which a lone value can be a precinct.
-    naming: &'c [usize],
+    name_columns: &'c [usize],
     /// How many values they have. Contests do not count, because many precincts have no mark.
     width: usize,
     wordings: BTreeSet<Wording>,
@@ -111,11 +111,11 @@ struct Layout<'c> {
 }
 
 impl<'c> Layout<'c> {
-    fn of(rows: &[OutlinedRow<'_>], columns: &'c Columns) -> Self {
+    fn new(rows: &[OutlinedRow<'_>], columns: &'c Columns) -> Self {
         let kind = columns.place(Name).map_or(Id, |_| Name);
         let widths = rows.iter().map(|it| {
             let contests = columns.places(Contests).iter();
-            let marks = contests.filter(|place| !it.row.cell(**place).is_empty());
+            let marks = contests.filter(|column| !it.row.cell(**column).is_empty());
             it.values.saturating_sub(marks.count())
         });
         let mut widths: Vec<usize> = widths.filter(|width| *width > 1).collect();
@@ -123,7 +123,7 @@ impl<'c> Layout<'c> {
         let are_common = widths.len().saturating_mul(3) >= rows.len();
         let median = widths.get(widths.len() / 2).copied();
         let mut layout = Self {
-            naming: columns.places(kind),
+            name_columns: columns.places(kind),
             width: median.filter(|_| are_common).unwrap_or(1),
             wordings: BTreeSet::new(),
             has_sentences: false,
@@ -131,7 +131,7 @@ impl<'c> Layout<'c> {
         for row in rows {
             if !layout.is_lone(row) {
                 let name = columns.text(row.row, kind);
-                layout.wordings.insert(Wording::of(&name));
+                layout.wordings.insert(Wording::new(&name));
                 layout.has_sentences |= is_sentence(&name);
             }
         }
@@ -140,22 +140,23 @@ impl<'c> Layout<'c> {
 
     /// In a list that has only names, only the name of a county stands out.
     fn is_lone(&self, row: &OutlinedRow<'_>) -> bool {
-        row.values == 1 && (self.width > 1 || Wording::of(row.text).is_county)
+        row.values == 1 && (self.width > 1 || Wording::new(row.text).is_county)
     }
 
     /// The wordings of the rows that are surely headings. Other lone rows with such a wording are headings too.
     fn headings(&self, rows: &[OutlinedRow<'_>]) -> Vec<Wording> {
-        let needed = if self.width >= WIDE { 2 } else { 3 };
+        let needed = if self.width >= MIN_WIDE_VALUES { 2 } else { 3 };
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
         let lone = pairs.filter(|(_, (row, _))| self.is_lone(row) && !has_sum_word(row.text));
         let found = lone.filter_map(|(index, (row, next))| {
-            let wording = Wording::of(row.text);
+            let wording = Wording::new(row.text);
             let before = index.checked_sub(1).and_then(|index| rows.get(index));
-            let is_apart =
+            let has_gap =
                 before.is_none_or(|before| before.has_gap_before(row)) || row.has_gap_before(next);
-            let signs = wording.signs(&self.wordings);
-            let has_rows = !self.is_lone(next) || Wording::of(next.text) != wording;
-            (has_rows && signs.saturating_add(usize::from(is_apart)) >= needed).then_some(wording)
+            let heading_score = wording.heading_score(&self.wordings);
+            let has_rows = !self.is_lone(next) || Wording::new(next.text) != wording;
+            (has_rows && heading_score.saturating_add(usize::from(has_gap)) >= needed)
+                .then_some(wording)
         });
         found.collect()
     }
@@ -165,25 +166,26 @@ impl<'c> Layout<'c> {
         let last = rows.iter().rposition(|row| row.values > 1);
         let start = last.and_then(|last| {
             let start = last.saturating_add(1);
-            let (full, first) = (rows.get(last)?, rows.get(start)?);
-            let is_apart = full.has_gap_before(first) && words(first.text).len() > 2;
-            (self.width >= WIDE && (is_apart || has_sum_word(full.text))).then_some(start)
+            let (last_row, first) = (rows.get(last)?, rows.get(start)?);
+            let has_gap = last_row.has_gap_before(first) && words(first.text).len() > 2;
+            (self.width >= MIN_WIDE_VALUES && (has_gap || has_sum_word(last_row.text)))
+                .then_some(start)
         });
         start.unwrap_or(rows.len())
     }
 
     /// The role of a row with one value.
     fn role(&self, row: &OutlinedRow<'_>, headings: &BTreeSet<Wording>, is_footer: bool) -> Role {
-        let (text, is_name) = (row.text, self.naming.contains(&row.place));
+        let (text, is_name) = (row.text, self.name_columns.contains(&row.column));
         if begins_as_note(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
             Role::Note
         } else if has_sum_word(text) || !is_name && !has_word(text) {
             Role::Precinct
         } else if is_footer && !is_numbered(text) {
             Role::Note
-        } else if !is_name || headings.contains(&Wording::of(text)) {
+        } else if !is_name || headings.contains(&Wording::new(text)) {
             Role::Heading
-        } else if self.width >= WIDE || self.width > 1 && Wording::of(text).is_county {
+        } else if self.width >= MIN_WIDE_VALUES || self.width > 1 && Wording::new(text).is_county {
             Role::Doubtful
         } else {
             Role::Precinct
@@ -196,8 +198,8 @@ fn assign_counties(rows: &mut [OutlinedRow<'_>], columns: &Columns) {
     let names_county = |row: &OutlinedRow<'_>| {
         row.role == Role::Heading
             && match columns.place(County) {
-                Some(place) => place == row.place,
-                None => Wording::of(row.text).is_county,
+                Some(column) => column == row.column,
+                None => Wording::new(row.text).is_county,
             }
     };
     let first = rows
@@ -222,7 +224,7 @@ fn has_sum_word(text: &str) -> bool {
 /// Whether a text ends like `Ames 3` or `Ward 12B`, and not in a year.
 fn is_numbered(text: &str) -> bool {
     let last = words(text).pop().unwrap_or_default();
-    last.len() < 4 && last.contains(|sign: char| sign.is_ascii_digit())
+    last.len() < 4 && last.contains(|character: char| character.is_ascii_digit())
 }
 
 #[cfg(test)]

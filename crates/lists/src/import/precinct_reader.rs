@@ -8,33 +8,33 @@ use super::damage::damage;
 use super::outline::OutlinedRow;
 use super::precinct::Precinct;
 
-const NAMING: [ColumnKind; 4] = [Name, Id, County, District];
+const NAME_KINDS: [ColumnKind; 4] = [Name, Id, County, District];
 
 pub(super) struct PrecinctReader<'a> {
     columns: &'a Columns,
-    /// The places of columns whose codes were saved as decimals, such as `101.0`. Next to `101.1` that is a real code.
+    /// The indexes of columns whose codes were saved as decimals, such as `101.0`. Next to `101.1` that is a real code.
     decimals: Vec<usize>,
 }
 
 impl<'a> PrecinctReader<'a> {
     pub(super) fn new(table: &Table, columns: &'a Columns) -> Self {
-        let has_no_fraction = |place: &usize| {
-            let mut numbers = table.rows().filter_map(|row| decimal(row.cell(*place)));
+        let has_no_fraction = |index: &usize| {
+            let mut numbers = table.rows().filter_map(|row| decimal(row.cell(*index)));
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
-        let places = NAMING.iter().flat_map(|kind| columns.places(*kind));
-        let decimals = places.copied().filter(has_no_fraction).collect();
+        let indexes = NAME_KINDS.iter().flat_map(|kind| columns.places(*kind));
+        let decimals = indexes.copied().filter(has_no_fraction).collect();
         Self { columns, decimals }
     }
 
     /// The precinct without its numbers.
     pub(super) fn read(&self, row: Row<'_>) -> Precinct {
-        let part = |place: &usize| match decimal(row.cell(*place)) {
-            Some((whole, _)) if self.decimals.contains(place) => whole.to_owned(),
-            Some(_) | None => row.unwrapped(without_dash(row.cell(*place))),
+        let part = |index: &usize| match decimal(row.cell(*index)) {
+            Some((whole, _)) if self.decimals.contains(index) => whole.to_owned(),
+            Some(_) | None => row.unwrapped(without_dash(row.cell(*index))),
         };
         let [name, code, county, district] =
-            NAMING.map(|kind| join(self.columns.places(kind).iter().map(part)));
+            NAME_KINDS.map(|kind| join(self.columns.places(kind).iter().map(part)));
         Precinct {
             line: row.line(),
             name,
@@ -56,8 +56,10 @@ impl<'a> PrecinctReader<'a> {
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
     pub(super) fn damage(&self, row: Row<'_>) -> Option<String> {
-        let mut places = NAMING.iter().flat_map(|kind| self.columns.places(*kind));
-        places.find_map(|place| damage(row.cell(*place)))
+        let mut indexes = NAME_KINDS
+            .iter()
+            .flat_map(|kind| self.columns.places(*kind));
+        indexes.find_map(|index| damage(row.cell(*index)))
     }
 }
 

@@ -8,19 +8,19 @@ use super::column_kind::{ColumnKind, header_words};
 use super::phone;
 
 /// Fewer rows can all differ by chance.
-const TELLING_ROWS: usize = 5;
+const MIN_ROWS_FOR_UNIQUE: usize = 5;
 
 /// A header with one of these words is about a precinct's building or people, and names no precinct or county.
-const DETAILS: &str =
+const DETAIL_WORDS: &str =
     "address street zip hours status type phone email chair captain direccion telefono";
 
 /// Areas that may number their precincts anew.
-const AREAS: &str =
+const AREA_WORDS: &str =
     "ward wd town city township municipality jurisdiction district village distrito seccion zona";
 
 /// One column.
 pub(super) struct Profile<'a> {
-    pub(super) place: usize,
+    pub(super) index: usize,
     header: Vec<String>,
     /// Its cells that are not empty.
     values: Vec<&'a str>,
@@ -31,11 +31,11 @@ pub(super) struct Profile<'a> {
 
 impl<'a> Profile<'a> {
     pub(super) fn all(table: &'a Table) -> Vec<Self> {
-        let profile = |(place, name): (usize, &String)| {
-            let cells = table.rows().map(|row| row.cell(place));
+        let profile = |(index, name): (usize, &String)| {
+            let cells = table.rows().map(|row| row.cell(index));
             let values: Vec<&str> = cells.filter(|cell| !cell.is_empty()).collect();
             Self {
-                place,
+                index,
                 header: header_words(name),
                 distinct: values.iter().collect::<BTreeSet<_>>().len(),
                 values,
@@ -48,16 +48,18 @@ impl<'a> Profile<'a> {
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn fit(&self, kind: ColumnKind) -> Option<usize> {
         let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
-        let can_name =
-            (is_exact || !self.says(DETAILS)) && (self.rows == 0 || !self.values.is_empty());
+        let can_name = (is_exact || !self.has_heading_word(DETAIL_WORDS))
+            && (self.rows == 0 || !self.values.is_empty());
         let is_possible = match kind {
             ColumnKind::Name | ColumnKind::Id => can_name,
             // A party may hold one caucus in each county.
-            ColumnKind::County if is_exact && self.says("county parish condado") => can_name,
+            ColumnKind::County if is_exact && self.has_heading_word("county parish condado") => {
+                can_name
+            }
             ColumnKind::County => {
                 can_name
                     && !self.is_nearly_unique()
-                    && (is_exact || !self.says("precinct location"))
+                    && (is_exact || !self.has_heading_word("precinct location"))
             }
             // `Active` may hold `yes`, and `State` may hold `IA`.
             ColumnKind::Voters | ColumnKind::Convention | ColumnKind::StateDelegates => {
@@ -83,15 +85,15 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether its name has one of these words.
-    pub(super) fn says(&self, words: &str) -> bool {
+    pub(super) fn has_heading_word(&self, words: &str) -> bool {
         text::has_any(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
-    pub(super) fn says_only(&self, words: &str) -> bool {
+    pub(super) fn has_only_heading_words(&self, words: &str) -> bool {
         self.header
             .iter()
-            .all(|own| words.split(' ').any(|word| own == word))
+            .all(|heading_word| words.split(' ').any(|word| heading_word == word))
     }
 
     /// Whether its name speaks of voters, or of a number without saying which.
@@ -111,40 +113,40 @@ impl<'a> Profile<'a> {
                 .ok()
         };
         let numbers = self.values.iter().filter_map(|value| number(value));
-        self.mostly(|value| number(value).is_some())
+        self.most_values(|value| number(value).is_some())
             .then(|| numbers.fold(0, u64::saturating_add))
     }
 
     pub(super) fn is_building(&self) -> bool {
-        self.says("place location site")
-            && self.says_only("poll polling voting caucus place location site name")
+        self.has_heading_word("place location site")
+            && self.has_only_heading_words("poll polling voting caucus place location site name")
     }
 
     pub(super) fn is_area(&self) -> bool {
-        self.says(AREAS) && !self.says("code id")
+        self.has_heading_word(AREA_WORDS) && !self.has_heading_word("code id")
     }
 
     /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
     pub(super) fn has_blocks(&self) -> bool {
         let blocks = self.values.chunk_by(|one, next| one == next).count();
-        self.mostly(|_| true)
+        self.most_values(|_| true)
             && blocks == self.distinct
             && (2..=self.rows.div_ceil(2)).contains(&blocks)
     }
 
     pub(super) fn has_names(&self) -> bool {
-        self.mostly(has_word)
+        self.most_values(has_word)
     }
 
     pub(super) fn has_counties(&self) -> bool {
-        self.mostly(|value| {
+        self.most_values(|value| {
             let value = value.to_lowercase();
             value.ends_with(" county") || value.ends_with(" parish")
         })
     }
 
     pub(super) fn has_precincts(&self) -> bool {
-        self.mostly(|value| {
+        self.most_values(|value| {
             text::words(value)
                 .iter()
                 .any(|word| matches!(word.as_str(), "precinct" | "pct" | "recinto"))
@@ -153,8 +155,8 @@ impl<'a> Profile<'a> {
 
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
     pub(super) fn has_phones(&self) -> bool {
-        !self.says("fax")
-            && self.mostly(|value| {
+        !self.has_heading_word("fax")
+            && self.most_values(|value| {
                 value.chars().filter(char::is_ascii_digit).count() >= 10
                     && value.contains(['-', '(', '+'])
                     && !value.contains(':')
@@ -163,11 +165,11 @@ impl<'a> Profile<'a> {
     }
 
     fn is_nearly_unique(&self) -> bool {
-        self.rows >= TELLING_ROWS && self.is_most(self.distinct)
+        self.rows >= MIN_ROWS_FOR_UNIQUE && self.is_most(self.distinct)
     }
 
-    fn mostly(&self, holds: impl Fn(&str) -> bool) -> bool {
-        self.is_most(self.values.iter().filter(|value| holds(value)).count())
+    fn most_values(&self, predicate: impl Fn(&str) -> bool) -> bool {
+        self.is_most(self.values.iter().filter(|value| predicate(value)).count())
     }
 
     /// More than four rows in five.
@@ -178,5 +180,9 @@ impl<'a> Profile<'a> {
 
 /// Whether a value is more than a code such as `12B`.
 pub(super) fn has_word(value: &str) -> bool {
-    value.chars().filter(|sign| sign.is_alphabetic()).count() >= 3
+    value
+        .chars()
+        .filter(|character| character.is_alphabetic())
+        .count()
+        >= 3
 }

@@ -8,7 +8,7 @@ use caucus::{
 use text::words;
 
 use super::Problem;
-use super::ids::{coded, county_words, ids, short};
+use super::ids::{county_words, ids, non_latin_id, short_id};
 use super::kept_ids::kept_ids;
 use super::night::Night;
 use super::precinct::Precinct;
@@ -33,14 +33,14 @@ pub fn roster(
     let mut problems = Vec::new();
     for (words, precincts) in areas {
         let area = Area::new(words, precincts.iter().map(|(precinct, _)| *precinct));
-        let of_area = match area.counties(night) {
-            Ok(of_area) => of_area,
+        let area_counties = match area.counties(night) {
+            Ok(area_counties) => area_counties,
             Err(problem) => {
                 problems.push(problem);
                 continue;
             }
         };
-        for ((precinct, id), county) in precincts.into_iter().zip(of_area) {
+        for ((precinct, id), county) in precincts.into_iter().zip(area_counties) {
             units.push(area.unit(precinct, id, &county));
             let before = counties
                 .entry(county.id.clone())
@@ -130,7 +130,7 @@ impl<'a> Area<'a> {
             })?;
             elected = elected.saturating_add(size);
         }
-        let convention = self.said("convention", |precinct| precinct.convention)?;
+        let convention = self.stated_number("convention", |precinct| precinct.convention)?;
         let convention = convention.unwrap_or_else(|| (elected, self.line()));
         if convention.0 != elected {
             let what = format!(
@@ -141,7 +141,7 @@ impl<'a> Area<'a> {
             );
             return Err(Problem::new(convention.1, what));
         }
-        let state = self.said("state-delegates", |precinct| precinct.state_delegates)?;
+        let state = self.stated_number("state-delegates", |precinct| precinct.state_delegates)?;
         let state = match (state, night) {
             (Some((state, _)), _) => state,
             // Nevada's result was the delegates to the county conventions, each worth the same.
@@ -164,26 +164,26 @@ impl<'a> Area<'a> {
 
     /// The county's number according to its rows, and the first line that has it. Rows without the number
     /// are ignored.
-    fn said(
+    fn stated_number(
         &self,
         column: &str,
         number: impl Fn(&Precinct) -> Option<u64>,
     ) -> Result<Option<(u64, u64)>, Problem> {
-        let mut said = None;
+        let mut stated = None;
         for precinct in &self.precincts {
-            match (number(precinct), said) {
-                (Some(here), Some((before, line))) if here != before => {
+            match (number(precinct), stated) {
+                (Some(value), Some((before, line))) if value != before => {
                     let what = format!(
-                        "`{column}` of {} is {here} here and {before} in line {line}; write one number into all its rows",
+                        "`{column}` of {} is {value} here and {before} in line {line}; write one number into all its rows",
                         self.name()
                     );
                     return Err(Problem::new(precinct.line, what));
                 }
-                (Some(here), None) => said = Some((here, precinct.line)),
+                (Some(value), None) => stated = Some((value, precinct.line)),
                 (Some(_) | None, _) => {}
             }
         }
-        Ok(said)
+        Ok(stated)
     }
 
     /// The county that a precinct counts for. A county in several districts is listed once for each.
@@ -203,9 +203,9 @@ impl<'a> Area<'a> {
             id.push(district.to_string().to_lowercase());
             name = format!("{name} (district {district})");
         }
-        let id = CountyId::parse(&short(&id))
+        let id = CountyId::parse(&short_id(&id))
             .ok()
-            .or_else(|| CountyId::parse(&coded("c", &id)?).ok());
+            .or_else(|| CountyId::parse(&non_latin_id("c", &id)?).ok());
         Ok(County {
             id: id.ok_or_else(|| no_id("county", self.name()))?,
             worth,
@@ -257,10 +257,10 @@ fn district(name: &str) -> Result<Option<DistrictId>, &str> {
     }
     let mut words = words(name);
     words.retain(|word| !matches!(word.as_str(), "congressional" | "district" | "distrito"));
-    let id = DistrictId::parse(name).or_else(|_| DistrictId::parse(&short(&words)));
+    let id = DistrictId::parse(name).or_else(|_| DistrictId::parse(&short_id(&words)));
     let id = id
         .ok()
-        .or_else(|| DistrictId::parse(&coded("d", &words)?).ok());
+        .or_else(|| DistrictId::parse(&non_latin_id("d", &words)?).ok());
     id.map(Some).ok_or(name)
 }
 

@@ -11,14 +11,14 @@ use super::precinct::Precinct;
 use super::profile::Profile;
 
 /// How many columns are tried alone, and how many in pairs. Each try may read the whole list.
-const MOST_ALONE: usize = 24;
-const MOST_PAIRED: usize = 6;
+const MAX_SINGLE_COLUMNS: usize = 24;
+const MAX_PAIRED_COLUMNS: usize = 6;
 
 /// How many ways are returned.
-const MOST_FOUND: usize = 3;
+const MAX_SEPARATIONS: usize = 3;
 
 /// Columns with these words are private or have results, so they are never part of a name.
-const UNFIT: &str = "chair captain contact first last surname phone email votes ballots voters total turnout candidate office contest";
+const EXCLUDED_WORDS: &str = "chair captain contact first last surname phone email votes ballots voters total turnout candidate office contest";
 
 /// A choice of columns under which the precincts differ.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,15 +34,15 @@ pub struct Separation {
 
 /// The likeliest choices under which only copies of a whole row repeat. Empty if nothing else repeats now.
 pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> Vec<Separation> {
-    let parts = PartColumns::of(table);
+    let parts = PartColumns::new(table);
     let rows: Vec<Row<'_>> = table.rows().collect();
     let separates = |columns: &Columns| {
-        let mut seen = HashMap::new();
+        let mut first_rows = HashMap::new();
         precincts.iter().all(|precinct| {
             rows.get(precinct.row).is_none_or(|row| {
                 let key = (&precinct.county, columns.key_of(*row), parts.cells(*row));
-                let first: Row<'_> = *seen.entry(key).or_insert(*row);
-                (0..table.header().len()).all(|place| first.cell(place) == row.cell(place))
+                let first: Row<'_> = *first_rows.entry(key).or_insert(*row);
+                (0..table.header().len()).all(|index| first.cell(index) == row.cell(index))
             })
         })
     };
@@ -50,72 +50,83 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
         return Vec::new();
     }
     let profiles = Profile::all(table);
-    let mut free: Vec<&Profile<'_>> = profiles.iter().collect();
-    free.retain(|it| {
-        let is_free = !columns.uses(it.place) || columns.places(District).contains(&it.place);
-        is_free && it.distinct > 1 && !parts.contains(it.place) && !it.says(UNFIT)
+    let mut unused: Vec<&Profile<'_>> = profiles.iter().collect();
+    unused.retain(|it| {
+        let is_unused = !columns.uses(it.index) || columns.places(District).contains(&it.index);
+        is_unused
+            && it.distinct > 1
+            && !parts.contains(it.index)
+            && !it.has_heading_word(EXCLUDED_WORDS)
     });
-    free.retain(|it| !it.has_phones());
+    unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
-    free.sort_by_key(|it| (!is_area(it), it.distinct));
-    free.truncate(MOST_ALONE);
-    let certain = better_names(&profiles, &free, columns).into_iter();
-    let certain = certain.map(|places| (Name, places, true));
-    let others = other_choices(&free, columns).into_iter();
-    let all = certain.chain(others.map(|(kind, places)| (kind, places, false)));
-    let found = all.filter_map(|(kind, places, is_certain)| {
-        let names = places.iter().map(|place| Columns::label(table, *place));
+    unused.sort_by_key(|it| (!is_area(it), it.distinct));
+    unused.truncate(MAX_SINGLE_COLUMNS);
+    let certain = better_names(&profiles, &unused, columns).into_iter();
+    let certain = certain.map(|indexes| (Name, indexes, true));
+    let others = other_choices(&unused, columns).into_iter();
+    let all = certain.chain(others.map(|(kind, indexes)| (kind, indexes, false)));
+    let found = all.filter_map(|(kind, indexes, is_certain)| {
+        let names = indexes.iter().map(|index| Columns::label(table, *index));
         let header = names.collect::<Vec<_>>().join("+");
         let mut revised = columns.clone();
-        revised.set(kind, places);
+        revised.set(kind, indexes);
         separates(&revised).then_some(Separation {
             kind,
             header,
             is_certain,
         })
     });
-    found.take(MOST_FOUND).collect()
+    found.take(MAX_SEPARATIONS).collect()
 }
 
 /// The columns that are called like precincts, if a building passes for the name. An area in front makes a name such
 /// as `Ward 1` clear.
-fn better_names(all: &[Profile<'_>], free: &[&Profile<'_>], columns: &Columns) -> Vec<Vec<usize>> {
-    let name = columns.place(Name).and_then(|place| all.get(place));
-    if columns.key() != Name || name.is_none_or(|name| name.says("precinct pct ward recinto")) {
+fn better_names(
+    all: &[Profile<'_>],
+    unused: &[&Profile<'_>],
+    columns: &Columns,
+) -> Vec<Vec<usize>> {
+    let name = columns.place(Name).and_then(|index| all.get(index));
+    if columns.key() != Name
+        || name.is_none_or(|name| name.has_heading_word("precinct pct ward recinto"))
+    {
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for own in free.iter().filter(|it| it.has_local_name(Name)) {
-        let areas = free.iter().filter(|it| is_area(it) && it.place < own.place);
-        choices.extend(areas.map(|area| vec![area.place, own.place]));
-        choices.push(vec![own.place]);
+    for column in unused.iter().filter(|it| it.has_local_name(Name)) {
+        let areas = unused
+            .iter()
+            .filter(|it| is_area(it) && it.index < column.index);
+        choices.extend(areas.map(|area| vec![area.index, column.index]));
+        choices.push(vec![column.index]);
     }
     choices
 }
 
 /// A column as the county, no ids, and one or two columns beside the name or code.
-fn other_choices(free: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind, Vec<usize>)> {
+fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind, Vec<usize>)> {
     let kind = columns.key();
-    let with = |more: &[usize]| {
-        let mut places = [columns.places(kind), more].concat();
-        places.sort_unstable();
-        (kind, places)
+    let key_with = |more: &[usize]| {
+        let mut indexes = [columns.places(kind), more].concat();
+        indexes.sort_unstable();
+        (kind, indexes)
     };
-    let counties = free
+    let counties = unused
         .iter()
         .filter(|it| columns.place(County).is_none() && it.has_blocks() && !is_area(it));
-    let mut choices: Vec<_> = counties.map(|it| (County, vec![it.place])).collect();
+    let mut choices: Vec<_> = counties.map(|it| (County, vec![it.index])).collect();
     if kind == Id && columns.place(Name).is_some() {
         choices.push((Id, Vec::new()));
     }
-    choices.extend(free.iter().map(|it| with(&[it.place])));
-    for (index, inner) in free.iter().take(MOST_PAIRED).enumerate() {
-        let outer = free.iter().take(index);
-        choices.extend(outer.map(|outer| with(&[outer.place, inner.place])));
+    choices.extend(unused.iter().map(|it| key_with(&[it.index])));
+    for (index, inner) in unused.iter().take(MAX_PAIRED_COLUMNS).enumerate() {
+        let outer = unused.iter().take(index);
+        choices.extend(outer.map(|outer| key_with(&[outer.index, inner.index])));
     }
     choices
 }
 
 fn is_area(column: &Profile<'_>) -> bool {
-    column.is_area() || column.says("muni twp")
+    column.is_area() || column.has_heading_word("muni twp")
 }

@@ -8,7 +8,7 @@ use spreadsheet::Table;
 use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
-use super::contest::{Asked, Contest, Sheets};
+use super::contest::{Contest, SheetContest, Sheets};
 use super::contest_counties::county_key;
 use super::contest_ids::key;
 use super::contest_marks::{ContestMarks, is_part};
@@ -25,7 +25,7 @@ pub enum SheetProblems {
 }
 
 /// How many ids a message names.
-const NAMED: usize = 24;
+const MAX_LISTED: usize = 24;
 
 /// Gives each precinct its sheet, if the list has a column for its contests, or the contests have counties.
 pub fn assign_sheets(
@@ -51,10 +51,10 @@ pub fn assign_split_sheets(
     let mut lists = contests_of(precincts, has_column.then_some(marks), contests)
         .map_err(SheetProblems::OfPrecincts)?;
     mark_splits(&mut lists, contests);
-    let kinds: BTreeSet<&Vec<Asked>> = lists.iter().collect();
+    let kinds: BTreeSet<&Vec<SheetContest>> = lists.iter().collect();
     let unused = contests
         .iter()
-        .filter(|contest| !kinds.iter().any(|kind| has(kind, contest.id)));
+        .filter(|contest| !kinds.iter().any(|kind| has_contest(kind, contest.id)));
     let unused = unused.map(|contest| {
         let Contest { line, name, id, .. } = contest;
         let remedy = match District::of_contest(name).filter(|_| *marks != ContestMarks::default())
@@ -80,7 +80,7 @@ pub fn assign_split_sheets(
         precinct.sheet = ids.get(list).cloned();
     }
     for contest in contests {
-        let split = Asked {
+        let split = SheetContest {
             id: contest.id,
             is_split: true,
         };
@@ -93,7 +93,7 @@ pub fn assign_split_sheets(
     Ok(sheets.collect())
 }
 
-fn has(sheet: &[Asked], id: ContestId) -> bool {
+fn has_contest(sheet: &[SheetContest], id: ContestId) -> bool {
     sheet.iter().any(|it| it.id == id)
 }
 
@@ -110,12 +110,13 @@ fn offices(contests: &[Contest]) -> Vec<Vec<&Contest>> {
 
 /// In a precinct with two districts of one office, each has only some voters. If no precinct has just one district,
 /// all voters may vote in all of them.
-fn mark_splits(lists: &mut [Vec<Asked>], contests: &[Contest]) {
+fn mark_splits(lists: &mut [Vec<SheetContest>], contests: &[Contest]) {
     for office in offices(contests) {
-        let count = |list: &[Asked]| office.iter().filter(|it| has(list, it.id)).count();
+        let count =
+            |list: &[SheetContest]| office.iter().filter(|it| has_contest(list, it.id)).count();
         if lists.iter().any(|list| count(list) == 1) {
-            for asked in lists.iter_mut().filter(|list| count(list) > 1).flatten() {
-                asked.is_split |= office.iter().any(|it| it.id == asked.id);
+            for entry in lists.iter_mut().filter(|list| count(list) > 1).flatten() {
+                entry.is_split |= office.iter().any(|it| it.id == entry.id);
             }
         }
     }
@@ -140,9 +141,9 @@ fn contests_of(
     precincts: &[Precinct],
     marks: Option<&ContestMarks>,
     contests: &[Contest],
-) -> Result<Vec<Vec<Asked>>, Vec<Problem>> {
+) -> Result<Vec<Vec<SheetContest>>, Vec<Problem>> {
     let (mut lists, mut problems) = (Vec::new(), Vec::new());
-    let names = Names::of(contests);
+    let names = ContestNames::new(contests);
     for precinct in precincts {
         let marked = marks.and_then(|it| it.read(&precinct.contests, contests));
         let named = || names.read(marks.map_or("all", |_| &precinct.contests));
@@ -152,10 +153,10 @@ fn contests_of(
                 .iter()
                 .any(|it| it.id == id && it.is_local() && !it.counties.contains(&county))
         };
-        let asked: Result<Vec<Asked>, String> = marked.map_or_else(named, Ok);
-        let is_here = |it: &Asked| !is_elsewhere(it.id);
-        let asked = asked.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
-        let what = match asked {
+        let entries: Result<Vec<SheetContest>, String> = marked.map_or_else(named, Ok);
+        let is_here = |it: &SheetContest| !is_elsewhere(it.id);
+        let entries = entries.map(|list| list.into_iter().filter(is_here).collect::<Vec<_>>());
+        let what = match entries {
             Ok(list) if list.is_empty() && marks.is_none() => format!(
                 "the table has no contest for the county of `{}`; write its county as the table does, in a column `county`",
                 precinct.name
@@ -169,8 +170,12 @@ fn contests_of(
                 continue;
             }
             Err(unknown) => {
-                let known = contests.iter().take(NAMED).map(|it| it.id.as_str());
-                let more = if contests.len() > NAMED { ", …" } else { "" };
+                let known = contests.iter().take(MAX_LISTED).map(|it| it.id.as_str());
+                let more = if contests.len() > MAX_LISTED {
+                    ", …"
+                } else {
+                    ""
+                };
                 format!(
                     "`{unknown}` is not a contest; write a contest's name, or one of {}{more}",
                     known.collect::<Vec<_>>().join(", ")
@@ -187,20 +192,23 @@ fn contests_of(
 }
 
 /// A sheet is named after the contests that not all sheets have: `us1_hd57`.
-fn sheet_ids<'k>(kinds: &BTreeSet<&'k Vec<Asked>>) -> BTreeMap<&'k Vec<Asked>, SheetId> {
+fn sheet_ids<'k>(
+    kinds: &BTreeSet<&'k Vec<SheetContest>>,
+) -> BTreeMap<&'k Vec<SheetContest>, SheetId> {
     let mut taken = BTreeSet::new();
     let named = (1_usize..).zip(kinds).filter_map(|(number, kind)| {
-        let is_own = |asked: &&Asked| !kinds.iter().all(|other| has(other, asked.id));
-        let mut own: Vec<&str> = kind
+        let is_distinctive =
+            |entry: &&SheetContest| !kinds.iter().all(|other| has_contest(other, entry.id));
+        let mut parts: Vec<&str> = kind
             .iter()
-            .filter(is_own)
+            .filter(is_distinctive)
             .map(|it| it.id.as_str())
             .collect();
-        own.extend(kind.iter().any(|it| it.is_split).then_some("split"));
-        let name = if own.is_empty() {
+        parts.extend(kind.iter().any(|it| it.is_split).then_some("split"));
+        let name = if parts.is_empty() {
             "common".to_owned()
         } else {
-            own.join("_")
+            parts.join("_")
         };
         let whole = SheetId::parse(&name).ok();
         let id = whole.filter(|id| taken.insert(id.clone())).or_else(|| {
@@ -219,24 +227,24 @@ pub fn overlooked_contests(
     columns: &Columns,
     contests: &[Contest],
 ) -> Option<String> {
-    let names = Names::of(contests);
+    let names = ContestNames::new(contests);
     let names_some = |text: &str| {
         text.contains(char::is_alphabetic) && names.read(text).is_ok_and(|list| !list.is_empty())
     };
     let mut all = table.header().iter().enumerate();
-    let (place, _) = all.find(|(place, heading)| {
-        let cells = table.rows().map(|row| row.cell(*place));
+    let (index, _) = all.find(|(index, heading)| {
+        let cells = table.rows().map(|row| row.cell(*index));
         let (naming, others): (Vec<_>, Vec<_>) = cells
             .filter(|cell| !cell.is_empty())
             .partition(|cell| names_some(cell));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
         let is_read = match columns.place(ColumnKind::Contests) {
-            Some(_) => columns.uses(*place),
-            None => columns.places(columns.key()).contains(place),
+            Some(_) => columns.uses(*index),
+            None => columns.places(columns.key()).contains(index),
         };
-        !is_read && (names_some(heading) && !columns.uses(*place) || naming.len() > others.len())
+        !is_read && (names_some(heading) && !columns.uses(*index) || naming.len() > others.len())
     })?;
-    Some(Columns::label(table, place))
+    Some(Columns::label(table, index))
 }
 
 /// The roster in which the canary has the sheet with the fewest cells.
@@ -256,15 +264,15 @@ pub fn with_canary_sheet(roster: &Roster, rules: &Rules) -> Result<Roster, Strin
 }
 
 /// Every way in which a list may name a contest.
-struct Names<'c> {
+struct ContestNames<'c> {
     contests: &'c [Contest],
     known: BTreeMap<Vec<String>, ContestId>,
     /// The most words of a name.
     longest: usize,
 }
 
-impl<'c> Names<'c> {
-    fn of(contests: &'c [Contest]) -> Self {
+impl<'c> ContestNames<'c> {
+    fn new(contests: &'c [Contest]) -> Self {
         // A later entry replaces an earlier one, so what a person wrote wins over an id that was made.
         let ids = contests.iter().map(|it| (key(it.id.as_str()), it.id));
         let names = contests.iter().map(|it| (key(&it.name), it.id));
@@ -280,12 +288,12 @@ impl<'c> Names<'c> {
     }
 
     /// The contests in a cell, in the order of the paper. The error is the text that names none.
-    fn read(&self, cell: &str) -> Result<Vec<Asked>, String> {
+    fn read(&self, cell: &str) -> Result<Vec<SheetContest>, String> {
         let all = self.contests.iter().map(|contest| contest.id);
         let mut found = BTreeMap::new();
         for piece in cell.split([';', '|']) {
             match self.read_piece(piece) {
-                Ok(asked) => found.extend(asked.into_iter().map(|it| (it.id, it.is_split))),
+                Ok(entries) => found.extend(entries.into_iter().map(|it| (it.id, it.is_split))),
                 Err(_) if matches!(key(piece).concat().as_str(), "all" | "todas" | "todos") => {
                     for id in all.clone() {
                         found.entry(id).or_insert(false);
@@ -296,7 +304,7 @@ impl<'c> Names<'c> {
         }
         Ok(all
             .filter_map(|id| {
-                Some(Asked {
+                Some(SheetContest {
                     id,
                     is_split: *found.get(&id)?,
                 })
@@ -305,15 +313,18 @@ impl<'c> Names<'c> {
     }
 
     /// Names have spaces and commas too, so the longest run of words that names a contest is taken. `(part)` may follow it.
-    fn read_piece(&self, piece: &str) -> Result<Vec<Asked>, String> {
-        let whole = |id| Asked {
+    fn read_piece(&self, piece: &str) -> Result<Vec<SheetContest>, String> {
+        let unsplit = |id| SheetContest {
             id,
             is_split: false,
         };
         let tokens = piece.split([' ', '\n', ',', '/', '+']);
         let tokens: Vec<&str> = tokens.filter(|token| !key(token).is_empty()).collect();
-        let as_code =
-            |token: &&str| Some(whole(self.contests.iter().find(|it| it.code == *token)?.id));
+        let as_code = |token: &&str| {
+            Some(unsplit(
+                self.contests.iter().find(|it| it.code == *token)?.id,
+            ))
+        };
         if let Some(ids) = tokens.iter().map(as_code).collect() {
             return Ok(ids);
         }
@@ -326,7 +337,7 @@ impl<'c> Names<'c> {
             });
             rest = match named {
                 Some((id, after)) => {
-                    ids.push(whole(id));
+                    ids.push(unsplit(id));
                     after
                 }
                 None if matches!(*first, "and" | "y") => after_first,

@@ -10,10 +10,10 @@ use super::Problem;
 use super::precinct::Precinct;
 
 /// Smaller numbers can be the sum of several precincts by chance.
-const TELLING: u64 = 100;
+const MIN_SUSPECT_SIZE: u64 = 100;
 
 /// The smallest number of precincts whose sum can be recognized.
-const FEWEST: u64 = 3;
+const MIN_SUMMED_PRECINCTS: u64 = 3;
 
 /// A line that is the sum of others and was left out.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,7 +48,7 @@ struct Sums<'a> {
 }
 
 impl<'a> Sums<'a> {
-    fn of(precincts: impl IntoIterator<Item = &'a Precinct>) -> Self {
+    fn new(precincts: impl IntoIterator<Item = &'a Precinct>) -> Self {
         let mut sums = Self::default();
         for precinct in precincts {
             sums.all.add(precinct);
@@ -70,17 +70,17 @@ pub(super) fn split(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
         .iter()
         .filter(|county| !county.iter().any(is_sum_word));
     let counties: BTreeSet<&str> = counties.flatten().map(String::as_str).collect();
-    let (called, rows): (Vec<_>, Vec<_>) =
-        rows.iter().partition(|row| is_called_sum(row, &counties));
+    let (labelled, rows): (Vec<_>, Vec<_>) =
+        rows.iter().partition(|row| is_labelled_sum(row, &counties));
     let named = rows.iter().filter(|row| !row.name.is_empty());
-    let sums = Sums::of(named.copied());
+    let sums = Sums::new(named.copied());
     let is_unnamed_sum = |row: &&Precinct| {
         let county = sums.counties.get(row.county.as_str());
         let whole = [Some(sums.all.size), county.map(|county| county.size)];
         row.name.is_empty() && row.size.is_some() && whole.contains(&row.size)
     };
     let (unnamed, precincts): (Vec<_>, Vec<_>) = rows.into_iter().partition(is_unnamed_sum);
-    let lines = called.into_iter().chain(unnamed).map(|row| {
+    let lines = labelled.into_iter().chain(unnamed).map(|row| {
         let cells = [&row.name, &row.code, &row.county].into_iter();
         let label = cells.max_by_key(|cell| words(cell).iter().any(is_sum_word));
         SumLine {
@@ -93,7 +93,7 @@ pub(super) fn split(rows: &[Precinct]) -> (Vec<SumLine>, Vec<Precinct>) {
     (lines, precincts.into_iter().cloned().collect())
 }
 
-fn is_called_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
+fn is_labelled_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
     let words: Vec<String> = [&row.name, &row.code, &row.county]
         .into_iter()
         .flat_map(|text| words(text))
@@ -104,14 +104,16 @@ fn is_called_sum(row: &Precinct, counties: &BTreeSet<&str>) -> bool {
 /// Finds rows with the name of a precinct and as many people as all others together, in the list or in
 /// their county.
 pub(super) fn suspects(precincts: &[Precinct]) -> Vec<Problem> {
-    let sums = Sums::of(precincts);
-    let is_half = |size: u64, added: &PrecinctSum| {
-        size >= TELLING && added.precincts > FEWEST && size.checked_mul(2) == Some(added.size)
+    let sums = Sums::new(precincts);
+    let is_half = |size: u64, sum: &PrecinctSum| {
+        size >= MIN_SUSPECT_SIZE
+            && sum.precincts > MIN_SUMMED_PRECINCTS
+            && size.checked_mul(2) == Some(sum.size)
     };
-    let found = precincts.iter().filter_map(|precinct| {
+    let problems = precincts.iter().filter_map(|precinct| {
         let size = precinct.size?;
         let county = sums.counties.get(precinct.county.as_str())?;
-        let of = if is_half(size, &sums.all) {
+        let scope = if is_half(size, &sums.all) {
             "all other precincts of the list"
         } else if is_half(size, county) {
             "all other precincts of its county"
@@ -120,12 +122,12 @@ pub(super) fn suspects(precincts: &[Precinct]) -> Vec<Problem> {
         };
         let name = &precinct.name;
         let what = format!(
-            "`{name}` has {size}, as many as {of} together; delete the line if it adds them up, or write `-` if this number \
+            "`{name}` has {size}, as many as {scope} together; delete the line if it adds them up, or write `-` if this number \
              is wrong"
         );
         Some(Problem::new(precinct.line, what))
     });
-    found.collect()
+    problems.collect()
 }
 
 #[cfg(test)]
@@ -187,14 +189,14 @@ Polk,Ankeny 3,700
 
     #[test]
     fn a_sum_with_the_name_of_a_precinct_is_suspected() {
-        for (row, of) in [
+        for (row, new) in [
             ("Iowa,Iowa,3200", "of the list"),
             ("Polk,Polk County,2400", "of its county"),
         ] {
             let rows = rows(&format!("{LIST}{row}\n"));
             let suspects = suspects(&rows);
             assert_eq!(suspects.len(), 1, "{row}");
-            assert!(suspects[0].what.contains(of), "{}", suspects[0]);
+            assert!(suspects[0].what.contains(new), "{}", suspects[0]);
         }
     }
 }

@@ -4,10 +4,10 @@ use caucus::{Roster, UnitId};
 use spreadsheet::{Row, Table};
 
 use super::columns::Columns;
-use super::places::Places;
 use super::precinct::Precinct;
 use super::precinct_reader::PrecinctReader;
 use super::sums;
+use super::unit_index::UnitIndex;
 
 /// What a row is about.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub enum RowSubject {
 #[debug("UnitFinder {{ .. }}")]
 pub struct UnitFinder<'a> {
     roster: &'a Roster,
-    places: Places<'a>,
+    unit_index: UnitIndex<'a>,
     reader: PrecinctReader<'a>,
     /// A table with one row for each figure names the same unit many times in a row.
     last: Option<(Precinct, RowSubject)>,
@@ -36,7 +36,7 @@ impl<'a> UnitFinder<'a> {
     pub fn new(table: &Table, columns: &'a Columns, roster: &'a Roster) -> Self {
         Self {
             roster,
-            places: Places::of(roster),
+            unit_index: UnitIndex::new(roster),
             reader: PrecinctReader::new(table, columns),
             last: None,
         }
@@ -57,15 +57,15 @@ impl<'a> UnitFinder<'a> {
     }
 
     fn look_up(&self, row: Row<'_>, precinct: &Precinct) -> RowSubject {
-        let found = self.places.find(precinct).or_else(|why| {
+        let matched = self.unit_index.find(precinct).or_else(|why| {
             let others = [Some(without_noun(precinct)), self.with_county_id(precinct)];
             others
                 .iter()
                 .flatten()
-                .find_map(|other| self.places.find(other).ok())
+                .find_map(|other| self.unit_index.find(other).ok())
                 .ok_or(why)
         });
-        match found {
+        match matched {
             Ok(unit) => RowSubject::Unit(unit),
             Err(_) if !sums::split(std::slice::from_ref(precinct)).0.is_empty() => RowSubject::Sum,
             Err(_) if precinct.name.is_empty() && precinct.code.is_empty() => RowSubject::Unknown(

@@ -9,7 +9,7 @@ const NUMBERS: [&str; 12] = [
 ];
 
 /// Words that may stand between `vote for` and its number.
-const BETWEEN: [&str; 11] = [
+const FILLER_WORDS: [&str; 11] = [
     "up", "to", "no", "not", "more", "than", "any", "at", "most", "only", "hasta",
 ];
 
@@ -94,8 +94,8 @@ impl Winning {
 
     /// What a name says: `Board (vote for two)`, `Trustees, 3 seats`, `Bylaws (two thirds needed)`.
     pub fn of_name(name: &str) -> Self {
-        let mut found = Self {
-            marks: marks_behind(&words(name), &["vote", "for"]),
+        let mut winning = Self {
+            marks: marks_after(&words(name), &["vote", "for"]),
             ..Self::default()
         };
         let name = name.replace(" - ", ",");
@@ -106,25 +106,29 @@ impl Winning {
             let all = words(remark);
             let verbs = ["choose", "select", "pick", "mark", "elect"].into_iter();
             let mut verbs = verbs.filter(|verb| all.first().is_some_and(|first| first == verb));
-            found.marks = found.marks.or_else(|| marks_behind(&all, &[verbs.next()?]));
-            found.marks = found.marks.or_else(|| marks_behind(&all, &["vote", "por"]));
+            winning.marks = winning
+                .marks
+                .or_else(|| marks_after(&all, &[verbs.next()?]));
+            winning.marks = winning
+                .marks
+                .or_else(|| marks_after(&all, &["vote", "por"]));
             if let Some((count, rest)) = all.split_first()
                 && matches!(
                     rest.concat().as_str(),
                     "seats" | "openseats" | "positions" | "vacancies" | "tobeelected" | "puestos"
                 )
             {
-                found.seats = number(count);
+                winning.seats = number(count);
             }
-            let is_demand = all.iter().any(|it| {
+            let is_requirement = all.iter().any(|it| {
                 ["need", "requir", "majority"]
                     .iter()
                     .any(|stem| it.starts_with(stem))
             });
-            let needs = Needs::read(remark).filter(|_| is_demand);
-            found.needs = found.needs.or_else(|| needs.map(Threshold::Share));
+            let needs = Needs::read(remark).filter(|_| is_requirement);
+            winning.needs = winning.needs.or_else(|| needs.map(Threshold::Share));
         }
-        found
+        winning
     }
 
     /// Both statements together. The error names their contradiction.
@@ -174,10 +178,10 @@ impl Winning {
         let seats = self.seats.or(self.marks).unwrap_or(1);
         let marks = self.marks.unwrap_or(seats);
         let column = |id: &str| {
-            let is_there = ["room", "each"]
+            let exists = ["room", "each"]
                 .iter()
                 .any(|word| form.contains(&format!("\n{word} {id} ")));
-            ColumnId::parse(id).filter(|_| is_there)
+            ColumnId::parse(id).filter(|_| exists)
         };
         let Some(Threshold::Share(mut needs)) = self.needs else {
             return Ok(Method::new(seats, marks, None)?);
@@ -186,10 +190,10 @@ impl Winning {
             let ballots = column("ballots")
                 .ok_or("its threshold needs the number of ballots; leave out --votes-only")?;
             // With several marks, the share of votes is that of the ballots which have a vote.
-            let less = (!matches!(needs.base, Base::Room(_, None))).then(|| {
+            let subtracted = (!matches!(needs.base, Base::Room(_, None))).then(|| {
                 column("rejected").ok_or("its threshold leaves out blank ballots; give --blank-ballots, or add `of ballots`")
             });
-            needs.base = Base::Room(ballots, less.transpose()?);
+            needs.base = Base::Room(ballots, subtracted.transpose()?);
         }
         Ok(Method::new(seats, marks, Some(needs))?)
     }
@@ -216,15 +220,15 @@ pub fn other_method(text: &str) -> Option<String> {
     })
 }
 
-fn marks_behind(words: &[String], verb: &[&str]) -> Option<u8> {
-    let at = words.windows(verb.len()).position(|run| run == verb)?;
-    let rest = words.iter().skip(at).skip(verb.len());
+fn marks_after(words: &[String], verb: &[&str]) -> Option<u8> {
+    let start = words.windows(verb.len()).position(|run| run == verb)?;
+    let rest = words.iter().skip(start).skip(verb.len());
     let mut rest = rest
-        .filter(|word| !BETWEEN.contains(&word.as_str()))
+        .filter(|word| !FILLER_WORDS.contains(&word.as_str()))
         .map(|word| number(word));
     // `1-3` and `1 to 3` allow three marks.
     match (rest.next()??, rest.next().flatten()) {
-        (1, Some(most)) if rest.next().is_none() => Some(most),
+        (1, Some(max)) if rest.next().is_none() => Some(max),
         (first, _) => Some(first),
     }
 }

@@ -21,17 +21,17 @@ pub(super) struct Wording {
 }
 
 impl Wording {
-    pub(super) fn of(text: &str) -> Self {
+    pub(super) fn new(text: &str) -> Self {
         let words = words(text);
-        let among = |known: &'static str, word: Option<&String>| {
+        let find_word = |known: &'static str, word: Option<&String>| {
             known
                 .split(' ')
                 .find(|known| word.is_some_and(|word| word == known))
         };
         let is_of = words.get(1).is_some_and(|word| word == "of");
-        let area = among(LAST_WORDS, words.last())
-            .or_else(|| among(FIRST_WORDS, words.first()))
-            .or_else(|| among("county city town village", words.first()).filter(|_| is_of));
+        let area = find_word(LAST_WORDS, words.last())
+            .or_else(|| find_word(FIRST_WORDS, words.first()))
+            .or_else(|| find_word("county city town village", words.first()).filter(|_| is_of));
         Self {
             area,
             is_county: matches!(area, Some("county" | "parish" | "condado")),
@@ -43,15 +43,15 @@ impl Wording {
     }
 
     /// How many signs of a heading it has that none of the precincts has. A county counts twice.
-    pub(super) fn signs(self, precincts: &BTreeSet<Self>) -> usize {
+    pub(super) fn heading_score(self, precincts: &BTreeSet<Self>) -> usize {
         let is_area = self.area.is_some() && precincts.iter().all(|it| it.area != self.area);
-        let signs = [
+        let signals = [
             is_area,
             is_area && self.is_county,
             self.is_in_capitals && precincts.iter().all(|it| !it.is_in_capitals),
             self.has_colon,
         ];
-        signs.into_iter().filter(|is_there| *is_there).count()
+        signals.into_iter().filter(|is_present| *is_present).count()
     }
 }
 

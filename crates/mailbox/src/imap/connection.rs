@@ -23,21 +23,21 @@ use tokio::time::timeout;
 use super::{MailboxError, SignIn};
 
 /// How long the server may take for anything except a message.
-pub(super) const ANSWER: Duration = Duration::from_secs(30);
+pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A stream to the server, encrypted or not.
-pub(super) trait Wire: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug {}
-impl<W: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug> Wire for W {}
+pub(super) trait Transport: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug {}
+impl<W: AsyncRead + AsyncWrite + Unpin + Send + std::fmt::Debug> Transport for W {}
 
 /// A connection to a mailbox.
 #[derive(Debug)]
 pub(super) struct Connection {
-    session: Session<Box<dyn Wire>>,
+    session: Session<Box<dyn Transport>>,
 }
 
 /// What a server reports before it has completed a command.
 #[derive(Debug, Default)]
-pub(super) struct Answers {
+pub(super) struct Responses {
     /// The numbers that a search has found.
     pub(super) found: Vec<u32>,
     /// The reports about messages.
@@ -61,12 +61,12 @@ pub(super) struct MessageEvent {
 impl Connection {
     /// Signs in.
     pub(super) async fn open(
-        wire: Box<dyn Wire>,
+        transport: Box<dyn Transport>,
         user: &str,
         sign_in: &SignIn,
     ) -> Result<Self, MailboxError> {
-        let mut client = Client::new(wire);
-        let greeting = in_time(ANSWER, async {
+        let mut client = Client::new(transport);
+        let greeting = with_timeout(RESPONSE_TIMEOUT, async {
             Ok(client.read_response().await.map_err(Error::Io)?)
         })
         .await?;
@@ -84,50 +84,54 @@ impl Connection {
                     client.login(user, password).await
                 }
                 SignIn::Password(password) => {
-                    let answer = Answer::once(format!("\0{user}\0{password}"));
+                    let answer = SaslResponse::once(format!("\0{user}\0{password}"));
                     client.authenticate("PLAIN", answer).await
                 }
                 SignIn::Token(token) => {
-                    let words = format!("user={user}\x01auth=Bearer {token}\x01\x01");
-                    client.authenticate("XOAUTH2", Answer::once(words)).await
+                    let credentials = format!("user={user}\x01auth=Bearer {token}\x01\x01");
+                    client
+                        .authenticate("XOAUTH2", SaslResponse::once(credentials))
+                        .await
                 }
             };
             session.map_err(|(error, _)| match error {
-                Error::No(why) | Error::Bad(why) => MailboxError::SignIn(said(words_in(&why))),
+                Error::No(why) | Error::Bad(why) => {
+                    MailboxError::SignIn(said(server_text_in(&why)))
+                }
                 Error::ConnectionLost => MailboxError::Closed(String::new()),
                 other => other.into(),
             })
         };
-        let session = in_time(ANSWER, signing_in).await?;
+        let session = with_timeout(RESPONSE_TIMEOUT, signing_in).await?;
         Ok(Self { session })
     }
 
     /// Sends a command. Returns an error unless the server confirms that it was carried out.
-    pub(super) async fn ask(&mut self, command: &str) -> Result<Answers, MailboxError> {
-        self.ask_within(ANSWER, command).await
+    pub(super) async fn send_command(&mut self, command: &str) -> Result<Responses, MailboxError> {
+        self.send_command_within(RESPONSE_TIMEOUT, command).await
     }
 
     /// The same for commands that take longer.
-    pub(super) async fn ask_within(
+    pub(super) async fn send_command_within(
         &mut self,
-        most: Duration,
+        time_limit: Duration,
         command: &str,
-    ) -> Result<Answers, MailboxError> {
-        in_time(most, self.exchange(command)).await
+    ) -> Result<Responses, MailboxError> {
+        with_timeout(time_limit, self.exchange(command)).await
     }
 
-    async fn exchange(&mut self, command: &str) -> Result<Answers, MailboxError> {
-        let own = self.session.run_command(command).await?;
-        let (mut answers, mut farewell) = (Answers::default(), String::new());
+    async fn exchange(&mut self, command: &str) -> Result<Responses, MailboxError> {
+        let own_tag = self.session.run_command(command).await?;
+        let (mut responses, mut bye_text) = (Responses::default(), String::new());
         while let Some(answer) = self.session.read_response().await.map_err(Error::Io)? {
             match answer.parsed() {
                 Response::Done {
                     tag,
                     status,
                     outcome,
-                } if *tag == own => {
+                } if *tag == own_tag => {
                     return match status {
-                        Status::Ok => Ok(answers),
+                        Status::Ok => Ok(responses),
                         Status::No | Status::Bad | Status::PreAuth | Status::Bye => {
                             Err(MailboxError::Refused {
                                 command: command.to_owned(),
@@ -139,22 +143,22 @@ impl Connection {
                 Response::Data {
                     status: Status::Bye,
                     outcome,
-                } => farewell = text_of(outcome),
-                other => answers.add(other),
+                } => bye_text = text_of(outcome),
+                other => responses.add(other),
             }
         }
-        Err(MailboxError::Closed(farewell))
+        Err(MailboxError::Closed(bye_text))
     }
 }
 
-impl Answers {
+impl Responses {
     fn add(&mut self, answer: &Response<'_>) {
         match answer {
             Response::MailboxData(MailboxDatum::Search(numbers)) => self.found.extend(numbers),
-            Response::Fetch(_, parts) => self.messages.push(MessageEvent::of(parts)),
+            Response::Fetch(_, parts) => self.messages.push(MessageEvent::from_attributes(parts)),
             Response::Data { outcome, .. } => match &outcome.code {
                 Some(ResponseCode::PermanentFlags(flags)) => {
-                    self.permanent_flags = Some(owned(flags));
+                    self.permanent_flags = Some(to_strings(flags));
                 }
                 Some(ResponseCode::UidValidity(validity)) => self.validity = Some(*validity),
                 _ => {}
@@ -165,38 +169,38 @@ impl Answers {
 }
 
 impl MessageEvent {
-    fn of(parts: &[AttributeValue<'_>]) -> Self {
-        let mut told = Self::default();
+    fn from_attributes(parts: &[AttributeValue<'_>]) -> Self {
+        let mut event = Self::default();
         for part in parts {
             match part {
-                AttributeValue::Uid(number) => told.number = Some(*number),
-                AttributeValue::Flags(flags) => told.flags = owned(flags),
+                AttributeValue::Uid(number) => event.number = Some(*number),
+                AttributeValue::Flags(flags) => event.flags = to_strings(flags),
                 AttributeValue::BodySection {
                     section: None,
                     data,
                     ..
-                } => told.body = Some(data.as_deref().unwrap_or_default().to_vec()),
+                } => event.body = Some(data.as_deref().unwrap_or_default().to_vec()),
                 _ => {}
             }
         }
-        told
+        event
     }
 }
 
-fn owned(flags: &[Cow<'_, str>]) -> Vec<String> {
+fn to_strings(flags: &[Cow<'_, str>]) -> Vec<String> {
     flags.iter().map(ToString::to_string).collect()
 }
 
 /// The client's answer in the exchange that signs it in.
-struct Answer(Option<String>);
+struct SaslResponse(Option<String>);
 
-impl Answer {
+impl SaslResponse {
     const fn once(text: String) -> Self {
         Self(Some(text))
     }
 }
 
-impl Authenticator for Answer {
+impl Authenticator for SaslResponse {
     type Response = String;
 
     /// A server that refuses a token explains why, and refuses only after an empty line.
@@ -206,9 +210,9 @@ impl Authenticator for Answer {
 }
 
 /// The server's text in the library's description of a refusal: `code: …, info: Some("…")`.
-fn words_in(account: &str) -> &str {
-    let words = account.split_once("info: Some(\"");
-    words.map_or(account, |(_, words)| words.trim_end_matches("\")"))
+fn server_text_in(description: &str) -> &str {
+    let text = description.split_once("info: Some(\"");
+    text.map_or(description, |(_, text)| text.trim_end_matches("\")"))
 }
 
 /// The server's text, made safe to show.
@@ -216,11 +220,11 @@ fn text_of(outcome: &Outcome<'_>) -> String {
     said(outcome.information.as_deref().unwrap_or_default())
 }
 
-pub(super) async fn in_time<T>(
-    most: Duration,
+pub(super) async fn with_timeout<T>(
+    time_limit: Duration,
     work: impl Future<Output = Result<T, MailboxError>>,
 ) -> Result<T, MailboxError> {
-    timeout(most, work)
+    timeout(time_limit, work)
         .await
         .unwrap_or(Err(MailboxError::TimedOut))
 }

@@ -9,10 +9,10 @@ pub(super) fn quoted(name: &str) -> String {
 }
 
 fn encoded(name: &str) -> String {
-    let (mut text, mut others) = (String::new(), Vec::new());
+    let (mut text, mut pending) = (String::new(), Vec::new());
     for character in name.chars() {
         if matches!(character, ' '..='~') {
-            shift(&mut text, &mut others);
+            flush_base64(&mut text, &mut pending);
             text.push(character);
             if character == '&' {
                 text.push('-');
@@ -20,19 +20,19 @@ fn encoded(name: &str) -> String {
         } else {
             let mut units = [0; 2];
             for unit in character.encode_utf16(&mut units) {
-                others.extend_from_slice(&unit.to_be_bytes());
+                pending.extend_from_slice(&unit.to_be_bytes());
             }
         }
     }
-    shift(&mut text, &mut others);
+    flush_base64(&mut text, &mut pending);
     text
 }
 
 /// Writes the characters that are not ASCII, if there are any: base64 of UTF-16 without padding, and with
 /// a comma in place of a slash.
-fn shift(text: &mut String, others: &mut Vec<u8>) {
-    if !others.is_empty() {
-        let base64 = b64::encode(std::mem::take(others)).replace('/', ",");
+fn flush_base64(text: &mut String, pending: &mut Vec<u8>) {
+    if !pending.is_empty() {
+        let base64 = b64::encode(std::mem::take(pending)).replace('/', ",");
         text.push('&');
         text.push_str(base64.trim_end_matches('='));
         text.push('-');

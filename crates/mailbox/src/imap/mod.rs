@@ -28,16 +28,16 @@ use rustls_pki_types::ServerName;
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 
-use connection::{ANSWER, Answers, Connection, Wire, in_time};
+use connection::{Connection, RESPONSE_TIMEOUT, Responses, Transport, with_timeout};
 use folder_name::quoted;
 pub use marks::Marks;
 pub use token::{TokenError, TokenFile};
 
 /// How long the server may take for a message with a dozen photographs over a slow line.
-const MESSAGE: Duration = Duration::from_mins(5);
+const MESSAGE_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// How many messages' flags are requested in one command, which stays below 8,000 bytes.
-const FLAGS_AT_ONCE: usize = 500;
+const FLAGS_BATCH_SIZE: usize = 500;
 
 /// The address of a mailbox.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -104,24 +104,25 @@ pub enum MailboxError {
 const LONGEST_PAUSE: Duration = Duration::from_mins(15);
 
 /// The pause if a server throttles without naming one.
-const THROTTLED: Duration = Duration::from_mins(1);
+const THROTTLE_PAUSE: Duration = Duration::from_mins(1);
 
 impl MailboxError {
     /// How long to leave the server alone, if it has throttled this program. That is no fault of a message.
     pub fn pause(&self) -> Option<Duration> {
-        let (Self::Refused { said, .. } | Self::Closed(said) | Self::SignIn(said)) = self else {
+        let (Self::Refused { said: text, .. } | Self::Closed(text) | Self::SignIn(text)) = self
+        else {
             return None;
         };
-        let said = said.to_lowercase();
+        let text = text.to_lowercase();
         // Exchange Online: `Request is throttled. Suggested Backoff Time: 299910 milliseconds`
-        let suggested = said.split_once("backoff time:").and_then(|(_, rest)| {
+        let suggested = text.split_once("backoff time:").and_then(|(_, rest)| {
             let milliseconds = rest.split_whitespace().next()?.parse().ok()?;
             Some(Duration::from_millis(milliseconds).min(LONGEST_PAUSE))
         });
         let is_throttled = ["throttled", "bandwidth limits", "[overquota]"]
             .iter()
-            .any(|words| said.contains(words));
-        suggested.or_else(|| is_throttled.then_some(THROTTLED))
+            .any(|phrase| text.contains(phrase));
+        suggested.or_else(|| is_throttled.then_some(THROTTLE_PAUSE))
     }
 }
 
@@ -146,22 +147,22 @@ pub struct Mailbox {
 impl Address {
     /// Reads `imaps://user@host:port/FOLDER`. A user's name may have an `@` of its own.
     pub fn parse(text: &str) -> Result<Self, MailboxError> {
-        let wrong = || MailboxError::Address(text.to_owned());
+        let invalid = || MailboxError::Address(text.to_owned());
         let (tls, rest) = match text.split_once("://") {
             Some(("imaps", rest)) => (true, rest),
             Some(("imap", rest)) => (false, rest),
-            _ => return Err(wrong()),
+            _ => return Err(invalid()),
         };
-        let (place, folder) = rest.split_once('/').unwrap_or((rest, "INBOX"));
-        let (user, server) = place.rsplit_once('@').ok_or_else(wrong)?;
+        let (authority, folder) = rest.split_once('/').unwrap_or((rest, "INBOX"));
+        let (user, server) = authority.rsplit_once('@').ok_or_else(invalid)?;
         let (host, port) = match server.rsplit_once(':') {
-            Some((host, port)) => (host, port.parse().map_err(|_| wrong())?),
+            Some((host, port)) => (host, port.parse().map_err(|_| invalid())?),
             None => (server, if tls { 993 } else { 143 }),
         };
         // A password is never sent over a network unencrypted.
-        let stays_here = matches!(host, "localhost" | "127.0.0.1" | "[::1]");
-        if user.is_empty() || host.is_empty() || !(tls || stays_here) {
-            return Err(wrong());
+        let is_loopback = matches!(host, "localhost" | "127.0.0.1" | "[::1]");
+        if user.is_empty() || host.is_empty() || !(tls || is_loopback) {
+            return Err(invalid());
         }
         Ok(Self {
             host: host.to_owned(),
@@ -191,16 +192,16 @@ impl Mailbox {
         sign_in: &SignIn,
         tls: Arc<rustls::ClientConfig>,
     ) -> Result<Self, MailboxError> {
-        let wire = connect(address, tls).await?;
-        let mut connection = Connection::open(wire, &address.user, sign_in).await?;
+        let transport = connect(address, tls).await?;
+        let mut connection = Connection::open(transport, &address.user, sign_in).await?;
         let folder = quoted(&address.folder);
         let select = format!("SELECT {folder}");
-        let mut selected = connection.ask(&select).await?;
+        let mut selected = connection.send_command(&select).await?;
         let marked_by = if keeps_keyword(&selected, &marks.keyword) {
             MarkedBy::Keyword
         } else {
-            if give_back(&mut connection, &marks.earlier_folders, &folder).await? {
-                selected = connection.ask(&select).await?;
+            if restore_earlier_messages(&mut connection, &marks.earlier_folders, &folder).await? {
+                selected = connection.send_command(&select).await?;
             }
             MarkedBy::Folder
         };
@@ -221,18 +222,18 @@ impl Mailbox {
     /// The numbers of messages that were not taken yet, the oldest first.
     pub async fn untaken(&mut self) -> Result<Vec<u32>, MailboxError> {
         // This makes the server report new messages.
-        self.connection.ask("NOOP").await?;
-        let mut found = self.connection.ask("UID SEARCH ALL").await?.found;
+        self.connection.send_command("NOOP").await?;
+        let mut found = self.connection.send_command("UID SEARCH ALL").await?.found;
         found.sort_unstable();
         found.retain(|number| !self.taken.contains(number));
         if self.marked_by == MarkedBy::Keyword {
-            for numbers in found.chunks(FLAGS_AT_ONCE) {
+            for numbers in found.chunks(FLAGS_BATCH_SIZE) {
                 let numbers: Vec<String> = numbers.iter().map(u32::to_string).collect();
                 let command = format!("UID FETCH {} (FLAGS)", numbers.join(","));
-                let answers = self.connection.ask(&command).await?;
-                let told = answers.messages.iter();
-                let marked = told.filter(|told| self.marks.are_in(&told.flags));
-                self.taken.extend(marked.filter_map(|told| told.number));
+                let responses = self.connection.send_command(&command).await?;
+                let event = responses.messages.iter();
+                let marked = event.filter(|event| self.marks.are_in(&event.flags));
+                self.taken.extend(marked.filter_map(|event| event.number));
             }
             found.retain(|number| !self.taken.contains(number));
         }
@@ -242,8 +243,11 @@ impl Mailbox {
     /// A whole message; `None` if it was deleted or moved away.
     pub async fn message(&mut self, number: u32) -> Result<Option<Vec<u8>>, MailboxError> {
         let command = format!("UID FETCH {number} (BODY.PEEK[])");
-        let answers = self.connection.ask_within(MESSAGE, &command).await?;
-        match answers.messages.into_iter().find_map(|told| told.body) {
+        let responses = self
+            .connection
+            .send_command_within(MESSAGE_TIMEOUT, &command)
+            .await?;
+        match responses.messages.into_iter().find_map(|event| event.body) {
             Some(body) if body.is_empty() => Err(MailboxError::Refused {
                 command,
                 said: "the message is empty".to_owned(),
@@ -258,17 +262,20 @@ impl Mailbox {
             MarkedBy::Keyword => {
                 let keyword = &self.marks.keyword;
                 let store = format!("UID STORE {number} +FLAGS.SILENT ({keyword})");
-                self.connection.ask(&store).await?;
+                self.connection.send_command(&store).await?;
             }
             MarkedBy::Folder => {
                 let folder = quoted(&self.marks.folder);
-                let moving = format!("UID MOVE {number} {folder}");
-                match self.connection.ask(&moving).await {
+                let move_command = format!("UID MOVE {number} {folder}");
+                match self.connection.send_command(&move_command).await {
                     Err(MailboxError::Refused { .. }) => {
                         // The folder is missing the first time. If something else is wrong, the second
                         // refusal explains it.
-                        let _ = self.connection.ask(&format!("CREATE {folder}")).await;
-                        self.connection.ask(&moving).await?;
+                        let _ = self
+                            .connection
+                            .send_command(&format!("CREATE {folder}"))
+                            .await;
+                        self.connection.send_command(&move_command).await?;
                     }
                     answer => drop(answer?),
                 }
@@ -282,10 +289,10 @@ impl Mailbox {
 async fn connect(
     address: &Address,
     tls: Arc<rustls::ClientConfig>,
-) -> Result<Box<dyn Wire>, MailboxError> {
-    let reached = TcpStream::connect((address.host.as_str(), address.port));
-    let stream = async { reached.await.map_err(MailboxError::Unreachable) };
-    let stream = in_time(ANSWER, stream).await?;
+) -> Result<Box<dyn Transport>, MailboxError> {
+    let connecting = TcpStream::connect((address.host.as_str(), address.port));
+    let stream = async { connecting.await.map_err(MailboxError::Unreachable) };
+    let stream = with_timeout(RESPONSE_TIMEOUT, stream).await?;
     if !address.tls {
         return Ok(Box::new(stream));
     }
@@ -293,12 +300,12 @@ async fn connect(
         .map_err(|_| MailboxError::Address(address.host.clone()))?;
     let connecting = TlsConnector::from(tls).connect(name, stream);
     let secured = async { connecting.await.map_err(MailboxError::Unreachable) };
-    Ok(Box::new(in_time(ANSWER, secured).await?))
+    Ok(Box::new(with_timeout(RESPONSE_TIMEOUT, secured).await?))
 }
 
 /// Whether the selected folder stores a keyword. A server that does not name the flags that it stores,
 /// stores all.
-fn keeps_keyword(selected: &Answers, keyword: &str) -> bool {
+fn keeps_keyword(selected: &Responses, keyword: &str) -> bool {
     let is_kept = |flag: &String| flag == "\\*" || flag.eq_ignore_ascii_case(keyword);
     let flags = selected.permanent_flags.as_ref();
     flags.is_none_or(|flags| flags.iter().any(is_kept))
@@ -306,19 +313,29 @@ fn keeps_keyword(selected: &Answers, keyword: &str) -> bool {
 
 /// Moves back the messages that earlier logs have taken, because this log was recovered from one of them
 /// and has none of their photographs. Returns whether there are earlier logs.
-async fn give_back(
+async fn restore_earlier_messages(
     connection: &mut Connection,
     earlier: &[String],
     folder: &str,
 ) -> Result<bool, MailboxError> {
     for name in earlier {
-        match connection.ask(&format!("SELECT {}", quoted(name))).await {
+        match connection
+            .send_command(&format!("SELECT {}", quoted(name)))
+            .await
+        {
             Err(MailboxError::Refused { .. }) => continue,
             selected => drop(selected?),
         }
-        if !connection.ask("UID SEARCH ALL").await?.found.is_empty() {
-            let moving = format!("UID MOVE 1:* {folder}");
-            connection.ask_within(MESSAGE, &moving).await?;
+        if !connection
+            .send_command("UID SEARCH ALL")
+            .await?
+            .found
+            .is_empty()
+        {
+            let move_command = format!("UID MOVE 1:* {folder}");
+            connection
+                .send_command_within(MESSAGE_TIMEOUT, &move_command)
+                .await?;
         }
     }
     Ok(!earlier.is_empty())

@@ -19,7 +19,7 @@ use reqwest::header::CONTENT_TYPE;
 use serde::Deserialize;
 
 /// How long the token server may take.
-const ANSWER: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What is sent to request a token.
 #[derive(Clone, Deserialize, derive_more::Debug)]
@@ -71,8 +71,8 @@ impl TokenFile {
     pub fn parse(text: &str) -> Result<Self, TokenError> {
         let file: Self = toml::from_str(text)?;
         let host = file.token_url.host_str();
-        let stays_here = matches!(host, Some("localhost" | "127.0.0.1" | "[::1]"));
-        if file.token_url.scheme() == "https" || stays_here {
+        let is_loopback = matches!(host, Some("localhost" | "127.0.0.1" | "[::1]"));
+        if file.token_url.scheme() == "https" || is_loopback {
             Ok(file)
         } else {
             Err(TokenError::Insecure)
@@ -82,20 +82,24 @@ impl TokenFile {
     /// Requests a token. It is valid for about an hour, and needed only when a connection begins.
     pub async fn token(&self) -> Result<String, TokenError> {
         let unreachable = |error: reqwest::Error| TokenError::Unreachable(of(&error));
-        let client = reqwest::Client::builder().timeout(ANSWER).build();
-        let asking = client.map_err(unreachable)?.post(self.token_url.clone());
-        let asking = asking.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-        let answer = asking.body(self.form()).send().await.map_err(unreachable)?;
+        let client = reqwest::Client::builder().timeout(RESPONSE_TIMEOUT).build();
+        let request = client.map_err(unreachable)?.post(self.token_url.clone());
+        let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        let answer = request
+            .body(self.form())
+            .send()
+            .await
+            .map_err(unreachable)?;
         let status = answer.status();
         let body = answer.bytes().await.map_err(unreachable)?;
-        let granted: Option<TokenResponse> = serde_json::from_slice(&body).ok();
-        match granted {
+        let response: Option<TokenResponse> = serde_json::from_slice(&body).ok();
+        match response {
             Some(TokenResponse {
                 access_token: Some(token),
                 ..
             }) if status.is_success() => Ok(token),
-            Some(granted) => {
-                let why = [granted.error, granted.error_description];
+            Some(response) => {
+                let why = [response.error, response.error_description];
                 let why: Vec<String> = why.into_iter().flatten().collect();
                 Err(TokenError::Refused(said(&why.join(": "))))
             }

@@ -65,7 +65,7 @@ fn shown(attachments: &[(&str, &[u8])]) -> (usize, String) {
     for (name, bytes) in attachments {
         pictures.add(name, bytes);
     }
-    let (images, remarks) = pictures.shown();
+    let (images, remarks) = pictures.select();
     for (named, jpeg) in &images {
         assert_eq!(named.media_type, "image/jpeg");
         assert!(image::load_from_memory(jpeg).is_ok());
@@ -120,7 +120,7 @@ fn damaged_picture_is_named_and_requested_again() {
         assert!(said.contains("ask the sender"), "{said}");
     }
     let (images, said) = shown(&[("long.pdf", &pdf(14))]);
-    assert_eq!(images, MOST_IMAGES);
+    assert_eq!(images, MAX_IMAGES);
     assert!(
         said.contains("more than 12 photographs: “long.pdf”"),
         "{said}"
@@ -136,7 +136,7 @@ fn small_pictures_hide_no_sheet_and_do_not_vanish() {
     let large = sheet(1600, 1200, 240);
     attachments.push(("sheet.jpg", &large));
     let (images, said) = shown(&attachments);
-    assert_eq!(images, MOST_IMAGES);
+    assert_eq!(images, MAX_IMAGES);
     assert!(
         said.contains("logo.png") && !said.contains("sheet.jpg"),
         "{said}"

@@ -1,6 +1,6 @@
 //! Divides the rows of a file or sheet into title, header and data.
 
-use super::header::{Header, Judge};
+use super::header::{Header, HeaderMatcher};
 use super::record::Record;
 
 /// A header and the rows below it.
@@ -16,9 +16,9 @@ pub(super) struct Body {
 
 impl Body {
     /// Finds the header, and leaves out the rows that repeat it.
-    pub(super) fn of(mut rows: Vec<Record>, judge: Judge<'_>) -> Self {
-        let found = Header::find(&rows, judge);
-        let end = found.map_or(0, |header| header.index.saturating_add(1));
+    pub(super) fn new(mut rows: Vec<Record>, matcher: HeaderMatcher<'_>) -> Self {
+        let detected = Header::find(&rows, matcher);
+        let end = detected.map_or(0, |header| header.index.saturating_add(1));
         let mut above: Vec<Record> = rows.drain(..end).collect();
         let header = above.pop().unwrap_or_else(|| {
             let width = rows.iter().map(|row| row.cells.len()).max().unwrap_or(0);
@@ -32,7 +32,7 @@ impl Body {
         Self {
             skipped: skipped.map(|(first, last)| (first.line, last.line)),
             header,
-            exact: found.map_or(0, |header| header.exact),
+            exact: detected.map_or(0, |header| header.exact),
             rows,
         }
     }

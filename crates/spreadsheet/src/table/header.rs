@@ -7,7 +7,7 @@ use super::record::Record;
 
 /// How many rows are searched for the header. Reports of other programs have titles of up to a dozen
 /// rows.
-pub(super) const LOOKED_THROUGH: usize = 30;
+pub(super) const MAX_HEADER_ROWS: usize = 30;
 
 /// How much a cell looks like the name of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,7 +19,7 @@ pub enum Likeness {
 }
 
 /// Judges a cell; `None` if it does not look like the name of a column.
-pub(super) type Judge<'a> = &'a dyn Fn(&str) -> Option<Likeness>;
+pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<Likeness>;
 
 /// The row with the names of the columns.
 #[derive(Clone, Copy)]
@@ -34,9 +34,10 @@ pub(super) struct Header {
 
 impl Header {
     /// Finds the first row with the most known names that is not a row of data.
-    pub(super) fn find(records: &[Record], judge: Judge<'_>) -> Option<Self> {
-        let records = records.get(..LOOKED_THROUGH).unwrap_or(records);
-        let headers = (0..records.len()).filter_map(|index| Self::at(index, records, judge));
+    pub(super) fn find(records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
+        let records = records.get(..MAX_HEADER_ROWS).unwrap_or(records);
+        let headers =
+            (0..records.len()).filter_map(|index| Self::from_row(index, records, matcher));
         headers.min_by_key(|header| Reverse(header.rank()))
     }
 
@@ -45,7 +46,7 @@ impl Header {
         (self.exact, self.names)
     }
 
-    fn at(index: usize, records: &[Record], judge: Judge<'_>) -> Option<Self> {
+    fn from_row(index: usize, records: &[Record], matcher: HeaderMatcher<'_>) -> Option<Self> {
         let record = records.get(index)?;
         // A printed report repeats its whole header on each page; data repeat single values.
         let others: Vec<&Record> = records
@@ -59,7 +60,7 @@ impl Header {
         let exact = || {
             record
                 .values()
-                .filter(|(_, cell)| judge(cell) == Some(Likeness::Exact))
+                .filter(|(_, cell)| matcher(cell) == Some(Likeness::Exact))
         };
         let names = record.values().count();
         let has_data = record
@@ -70,7 +71,7 @@ impl Header {
                 let mut above = records.iter().take(index);
                 !has_data
                     && above.all(|title| title.values().count() < names)
-                    && heads(record, records.get(index.saturating_add(1))?, judge)
+                    && looks_like_header(record, records.get(index.saturating_add(1))?, matcher)
             }
             1 => !has_data,
             _ => true,
@@ -84,12 +85,12 @@ impl Header {
 }
 
 /// Whether a row is more than a title, and has a known word above a cell that has none.
-fn heads(record: &Record, next: &Record, judge: Judge<'_>) -> bool {
+fn looks_like_header(record: &Record, next: &Record, matcher: HeaderMatcher<'_>) -> bool {
     let is_title = record.values().count() == 1 && next.values().count() > 1;
     let mut pairs = record
         .values()
         .filter_map(|(column, name)| Some((name, next.cells.get(column)?)));
-    !is_title && pairs.any(|(name, value)| judge(name).is_some() && judge(value).is_none())
+    !is_title && pairs.any(|(name, value)| matcher(name).is_some() && matcher(value).is_none())
 }
 
 /// A year may be the name of a column.
@@ -99,6 +100,6 @@ fn is_number(cell: &str) -> bool {
 }
 
 /// Normalises a column's name: `precinct_id`, `Precinct ID` and `PRECINCT-ID` are the same column.
-pub(super) fn normal(name: &str) -> String {
+pub(super) fn normalize(name: &str) -> String {
     name.to_lowercase().replace([' ', '-'], "_")
 }

@@ -6,9 +6,9 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use super::body::Body;
-use super::header::{Judge, normal};
+use super::header::{HeaderMatcher, normalize};
 use super::limits::Budget;
-use super::marks::Doubt;
+use super::metadata::PendingWarning;
 use super::one_line;
 use super::record::{Record, cell};
 use super::workbook::{WorkbookSheet, listed_sheets, warnings};
@@ -18,14 +18,14 @@ use crate::error::{Limit, WorkbookError};
 const SHEET_COLUMN: &str = "Sheet";
 
 /// The lines of one sheet, unless a sheet has more rows.
-const FEWEST_LINES: u64 = 1_000;
+const MIN_LINES_PER_SHEET: u64 = 1_000;
 
 /// A sheet whose header is known.
 struct Part {
     name: String,
     number: u64,
     body: Body,
-    doubts: Vec<Doubt>,
+    pending_warnings: Vec<PendingWarning>,
     /// The names of its columns, normalised and ascending.
     columns: Vec<String>,
 }
@@ -33,14 +33,17 @@ struct Part {
 /// Joins the most sheets that have the same column names. Also returns the warnings.
 pub(super) fn join(
     sheets: Vec<WorkbookSheet>,
-    judge: Judge<'_>,
+    matcher: HeaderMatcher<'_>,
 ) -> Result<(Body, Vec<String>), WorkbookError> {
-    let parts: Vec<Part> = sheets.into_iter().map(|it| Part::of(it, judge)).collect();
+    let parts: Vec<Part> = sheets
+        .into_iter()
+        .map(|it| Part::new(it, matcher))
+        .collect();
     let columns = usual_columns(&parts).ok_or(WorkbookError::NoColumnNames)?;
     let (parts, others): (Vec<Part>, Vec<Part>) =
         parts.into_iter().partition(|it| it.columns == columns);
     let lines = lines_of_sheet(&parts);
-    let mut notes = Vec::from_iter(parts.last().map(|last| {
+    let mut messages = Vec::from_iter(parts.last().map(|last| {
         let row = last.body.header.line.saturating_add(1);
         format!(
             "joined {} and added the column `{SHEET_COLUMN}`; a line such as {} is row {row} of sheet {}, `{}`",
@@ -52,31 +55,36 @@ pub(super) fn join(
     }));
     if !others.is_empty() {
         let names = listed_sheets(others.iter().map(|it| &it.name));
-        notes.push(format!("left out for other column names: {names}"));
+        messages.push(format!("left out for other column names: {names}"));
     }
     let titled = || parts.iter().filter(|it| it.body.skipped.is_some());
     if titled().next().is_some() {
         let names = listed_sheets(titled().map(|it| &it.name));
-        notes.push(format!(
+        messages.push(format!(
             "skipped the rows above the column names in {names}"
         ));
     }
     for part in &parts {
-        notes.extend(warnings(&part.name, &part.doubts, &part.body, judge));
+        messages.extend(warnings(
+            &part.name,
+            &part.pending_warnings,
+            &part.body,
+            matcher,
+        ));
     }
-    Ok((stack(parts, lines)?, notes))
+    Ok((stack(parts, lines)?, messages))
 }
 
 impl Part {
-    fn of(sheet: WorkbookSheet, judge: Judge<'_>) -> Self {
-        let body = Body::of(sheet.records, judge);
+    fn new(sheet: WorkbookSheet, matcher: HeaderMatcher<'_>) -> Self {
+        let body = Body::new(sheet.records, matcher);
         let mut columns: Vec<String> = body.header.values().map(|it| key(it.1)).collect();
         columns.sort_unstable();
         Self {
             name: sheet.name,
             number: sheet.number,
             body,
-            doubts: sheet.doubts,
+            pending_warnings: sheet.pending_warnings,
             columns,
         }
     }
@@ -95,7 +103,7 @@ impl Part {
 }
 
 fn key(name: &str) -> String {
-    normal(&one_line(name))
+    normalize(&one_line(name))
 }
 
 /// The column names that the most sheets have. A summary may have more known names than the parts.
@@ -116,7 +124,7 @@ fn usual_columns(parts: &[Part]) -> Option<Vec<String>> {
 fn lines_of_sheet(parts: &[Part]) -> u64 {
     let last_rows = parts.iter().filter_map(|part| part.body.rows.last());
     let last = last_rows.map(|row| row.line).max().unwrap_or(0);
-    let mut lines = FEWEST_LINES;
+    let mut lines = MIN_LINES_PER_SHEET;
     while lines <= last {
         lines = lines.saturating_mul(10);
     }
@@ -127,7 +135,7 @@ fn lines_of_sheet(parts: &[Part]) -> u64 {
 fn stack(parts: Vec<Part>, lines: u64) -> Result<Body, Limit> {
     let widths = parts.iter().map(|part| part.body.header.cells.len());
     let width = widths.max().unwrap_or(0);
-    let (mut header, places, exact) = parts
+    let (mut header, target_order, exact) = parts
         .first()
         .map(|it| (it.body.header.cells.clone(), it.order(width), it.body.exact))
         .unwrap_or_default();
@@ -142,7 +150,7 @@ fn stack(parts: Vec<Part>, lines: u64) -> Result<Body, Limit> {
         for mut row in std::mem::take(&mut part.body.rows) {
             let mut cells = Vec::with_capacity(header.len());
             cells.resize(width, String::new());
-            for (from, to) in order.iter().zip(&places) {
+            for (from, to) in order.iter().zip(&target_order) {
                 if let (Some(from), Some(to)) = (row.cells.get_mut(*from), cells.get_mut(*to)) {
                     std::mem::swap(from, to);
                 }

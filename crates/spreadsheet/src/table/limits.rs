@@ -9,17 +9,17 @@ use crate::error::{Limit, WorkbookError};
 
 /// As many as one sheet of a spreadsheet has. A state's results, with a row for each precinct and candidate, have
 /// several 100,000 rows.
-pub(super) const MOST_ROWS: usize = 1 << 20;
+pub(super) const MAX_ROWS: usize = 1 << 20;
 /// As many as a spreadsheet has. The largest rules give a template of about 6,000 columns.
-pub(super) const MOST_COLUMNS: usize = 1 << 14;
+pub(super) const MAX_COLUMNS: usize = 1 << 14;
 /// A cell takes about 60 bytes of memory.
-const MOST_CELLS_OF_TEXT: usize = 10_000_000;
+const MAX_CSV_CELLS: usize = 10_000_000;
 /// The library keeps its own copy of them. The longest list of an election, 35,000 precincts, has a million cells.
-pub(super) const MOST_CELLS: usize = 5_000_000;
+pub(super) const MAX_CELLS: usize = 5_000_000;
 /// Of a file, and of what it unpacks to. The longest list has 50 MiB of XML with 30 columns.
-const MOST_BYTES: usize = 128 << 20;
+const MAX_BYTES: usize = 128 << 20;
 /// Texas has 254 counties.
-pub(super) const MOST_SHEETS: usize = 2_000;
+pub(super) const MAX_SHEETS: usize = 2_000;
 
 /// A workbook that is a ZIP file.
 pub(super) type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
@@ -36,31 +36,31 @@ impl Budget {
     pub(super) fn spend(&mut self, cells: usize, bytes: usize) -> Result<(), Limit> {
         self.cells = self.cells.saturating_add(cells);
         self.bytes = self.bytes.saturating_add(bytes);
-        at_most(self.cells, MOST_CELLS, Limit::Cells)?;
+        check_limit(self.cells, MAX_CELLS, Limit::Cells)?;
         check_bytes(self.bytes)
     }
 
     pub(super) fn spend_rows(&mut self, rows: usize) -> Result<(), Limit> {
         self.rows = self.rows.saturating_add(rows);
-        at_most(self.rows, MOST_ROWS, Limit::Rows)
+        check_limit(self.rows, MAX_ROWS, Limit::Rows)
     }
 }
 
-pub(super) fn at_most(count: usize, most: usize, limit: fn(usize) -> Limit) -> Result<(), Limit> {
-    if count > most {
-        Err(limit(most))
-    } else {
-        Ok(())
-    }
+pub(super) fn check_limit(
+    count: usize,
+    max: usize,
+    limit: fn(usize) -> Limit,
+) -> Result<(), Limit> {
+    if count > max { Err(limit(max)) } else { Ok(()) }
 }
 
 pub(super) fn check_bytes(bytes: usize) -> Result<(), Limit> {
-    at_most(bytes, MOST_BYTES, |most| Limit::Mebibytes(most >> 20))
+    check_limit(bytes, MAX_BYTES, |max| Limit::Mebibytes(max >> 20))
 }
 
 /// How much must be read of a file to see that it is too large.
-pub(super) fn too_many_bytes() -> u64 {
-    u64::try_from(MOST_BYTES + 1).unwrap_or(u64::MAX)
+pub(super) fn read_limit() -> u64 {
+    u64::try_from(MAX_BYTES + 1).unwrap_or(u64::MAX)
 }
 
 /// Unpacks an archive without keeping it, because the sizes that it declares may be wrong.
@@ -68,7 +68,7 @@ pub(super) fn check_archive(archive: &mut Archive<'_>) -> Result<(), WorkbookErr
     let mut budget = Budget::default();
     for index in 0..archive.len() {
         let part = archive.by_index(index).map_err(WorkbookError::damaged)?;
-        let size = io::copy(&mut part.take(too_many_bytes()), &mut io::sink())
+        let size = io::copy(&mut part.take(read_limit()), &mut io::sink())
             .map_err(WorkbookError::damaged)?;
         budget.spend(0, usize::try_from(size).unwrap_or(usize::MAX))?;
     }
@@ -87,7 +87,7 @@ pub(super) fn check_text(text: &str, separator: u8) -> Result<(), Limit> {
             can_open = false;
         } else if byte == separator {
             (columns, can_open) = (columns + 1, true);
-            at_most(columns, MOST_COLUMNS, Limit::Columns)?;
+            check_limit(columns, MAX_COLUMNS, Limit::Columns)?;
         } else {
             (rows, cells, columns, can_open) = (rows + 1, cells + columns, 1, true);
             check_rows_of_text(rows, cells)?;
@@ -100,8 +100,8 @@ pub(super) fn check_text(text: &str, separator: u8) -> Result<(), Limit> {
 }
 
 fn check_rows_of_text(rows: usize, cells: usize) -> Result<(), Limit> {
-    at_most(rows, MOST_ROWS, Limit::Rows)?;
-    at_most(cells, MOST_CELLS_OF_TEXT, Limit::Cells)
+    check_limit(rows, MAX_ROWS, Limit::Rows)?;
+    check_limit(cells, MAX_CSV_CELLS, Limit::Cells)
 }
 
 #[cfg(test)]
@@ -111,20 +111,20 @@ mod tests {
     #[test]
     fn check_text_allows_each_limit_and_no_more() {
         let check = |text: String| check_text(&text, b',');
-        let rows = "a\n".repeat(MOST_ROWS);
+        let rows = "a\n".repeat(MAX_ROWS);
         assert_eq!(check(rows.clone()), Ok(()));
-        assert_eq!(check(rows + "a"), Err(Limit::Rows(MOST_ROWS)));
-        let columns = ",".repeat(MOST_COLUMNS - 1);
+        assert_eq!(check(rows + "a"), Err(Limit::Rows(MAX_ROWS)));
+        let columns = ",".repeat(MAX_COLUMNS - 1);
         assert_eq!(check(columns.clone()), Ok(()));
-        assert_eq!(check(columns + ","), Err(Limit::Columns(MOST_COLUMNS)));
+        assert_eq!(check(columns + ","), Err(Limit::Columns(MAX_COLUMNS)));
         let cells = (",".repeat(9_999) + "\n").repeat(1_000);
         assert_eq!(check(cells.clone()), Ok(()));
-        assert_eq!(check(cells + "a"), Err(Limit::Cells(MOST_CELLS_OF_TEXT)));
+        assert_eq!(check(cells + "a"), Err(Limit::Cells(MAX_CSV_CELLS)));
     }
 
     #[test]
     fn check_text_counts_no_quoted_separator() {
-        let commas = ",".repeat(MOST_COLUMNS);
+        let commas = ",".repeat(MAX_COLUMNS);
         assert_eq!(check_text(&format!("a,\"b\"\"{commas}\""), b','), Ok(()));
         assert!(check_text(&format!("a,b\"{commas}\""), b',').is_err());
     }

@@ -1,10 +1,10 @@
-//! Measures an .ods file before the library opens it, and finds the marks that the library does not report. A row, a
+//! Measures an .ods file before the library opens it, and finds the metadata that the library does not report. A row, a
 //! cell or a space of such a file says how often it is repeated.
 
 use quick_xml::events::{BytesStart, Event};
 
-use super::limits::{Archive, Budget, MOST_COLUMNS, MOST_ROWS, MOST_SHEETS, at_most};
-use super::marks::{Marks, Position, is_padding};
+use super::limits::{Archive, Budget, MAX_COLUMNS, MAX_ROWS, MAX_SHEETS, check_limit};
+use super::metadata::{Position, SheetMetadata, is_padding};
 use super::xml::{attribute, each_event};
 use crate::error::{Limit, WorkbookError};
 
@@ -31,11 +31,14 @@ struct Extent {
     copies: usize,
     /// The current cell and its value, if that is a number.
     number: Option<(Position, String)>,
-    marks: Marks,
+    metadata: SheetMetadata,
 }
 
-/// The marks of all sheets, in their order.
-pub(super) fn scan(archive: &mut Archive<'_>, content: usize) -> Result<Vec<Marks>, WorkbookError> {
+/// The metadata of all sheets, in their order.
+pub(super) fn scan(
+    archive: &mut Archive<'_>,
+    content: usize,
+) -> Result<Vec<SheetMetadata>, WorkbookError> {
     let (mut budget, mut extent) = (Budget::default(), Extent::default());
     let (mut sheets, mut open) = (Vec::new(), Vec::new());
     each_event(archive, content, |event| {
@@ -53,11 +56,11 @@ pub(super) fn scan(archive: &mut Archive<'_>, content: usize) -> Result<Vec<Mark
         {
             open.pop();
             if name == TABLE && extent.has_name {
-                sheets.push(std::mem::take(&mut extent).marks);
-                at_most(sheets.len(), MOST_SHEETS, Limit::Sheets)?;
+                sheets.push(std::mem::take(&mut extent).metadata);
+                check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?;
             }
         } else if let Event::Text(text) = event {
-            extent.show(text);
+            extent.note_format(text);
         }
         Ok(budget.spend(0, event.len().saturating_mul(extent.copies))?)
     })?;
@@ -83,7 +86,7 @@ impl Extent {
                 self.described_columns = first.saturating_add(repeats(tag, COLUMNS_REPEATED)?);
                 if is_hidden(tag)? {
                     let last = self.described_columns.saturating_sub(1);
-                    self.marks.hidden_columns.push((first, last));
+                    self.metadata.hidden_columns.push((first, last));
                 }
             }
             ROW => {
@@ -93,7 +96,7 @@ impl Extent {
                 (self.columns, self.copies, self.row_has_value) = (0, 0, false);
                 if is_hidden(tag)? {
                     let last = self.rows.saturating_sub(1);
-                    self.marks.hidden_rows.push((first, last));
+                    self.metadata.hidden_rows.push((first, last));
                 }
             }
             "table:table-cell" | "table:covered-table-cell" => self.enter_cell(tag, budget)?,
@@ -116,8 +119,8 @@ impl Extent {
             return Ok(());
         }
         // The library would drop what is beyond these two without an error.
-        at_most(self.rows, MOST_ROWS, Limit::Rows)?;
-        at_most(self.columns, MOST_COLUMNS, Limit::Columns)?;
+        check_limit(self.rows, MAX_ROWS, Limit::Rows)?;
+        check_limit(self.columns, MAX_COLUMNS, Limit::Columns)?;
         if !std::mem::replace(&mut self.row_has_value, true) {
             budget.spend_rows(self.row_repeats)?;
         }
@@ -127,7 +130,7 @@ impl Extent {
         budget.spend(cells.saturating_sub(self.cells), 0)?;
         self.cells = cells;
         if !attribute(tag, "table:formula")?.is_empty() {
-            self.marks.formulas.push(position);
+            self.metadata.formulas.push(position);
         }
         let value = attribute(tag, "office:value")?;
         self.number = (!value.is_empty()).then(|| (position, value.into_owned()));
@@ -135,13 +138,13 @@ impl Extent {
     }
 
     /// A cell has the text that it shows. With a zero for each digit, that is the code of its format.
-    fn show(&mut self, text: &str) {
+    fn note_format(&mut self, text: &str) {
         if let Some((position, value)) = &self.number
             && value != text
         {
-            let code = text.replace(|sign: char| sign.is_ascii_digit(), "0");
+            let code = text.replace(|character: char| character.is_ascii_digit(), "0");
             if is_padding(&code) {
-                self.marks.formats.insert(*position, code);
+                self.metadata.formats.insert(*position, code);
             }
         }
     }

@@ -73,7 +73,7 @@ pub(super) fn records(
         let record = record?;
         let (line, byte) = record
             .position()
-            .map_or((1, 0), |place| (place.line(), place.byte()));
+            .map_or((1, 0), |position| (position.line(), position.byte()));
         // The reader skips empty lines before a record, but reports the position before them.
         let before = usize::try_from(byte).unwrap_or(usize::MAX);
         let rest = text.as_bytes().iter().skip(before);
@@ -94,8 +94,8 @@ pub(super) fn cell(text: &str) -> String {
     } else {
         text::name(text)
     };
-    let kept = text
+    let inner = text
         .strip_prefix("=\"")
         .and_then(|text| text.strip_suffix('"'));
-    kept.map(str::to_owned).unwrap_or(text)
+    inner.map(str::to_owned).unwrap_or(text)
 }

@@ -5,9 +5,9 @@ use std::cmp::Reverse;
 use text::DecimalMark;
 
 use super::body::Body;
-use super::header::{Header, Judge, LOOKED_THROUGH};
+use super::header::{Header, HeaderMatcher, MAX_HEADER_ROWS};
 use super::joined::join;
-use super::limits::{self, MOST_COLUMNS, at_most};
+use super::limits::{self, MAX_COLUMNS, check_limit};
 use super::record::{Record, records};
 use super::workbook::{Workbook, WorkbookSheet, listed_sheets, warnings};
 use crate::error::{Limit, WorkbookError};
@@ -23,7 +23,7 @@ const HEAD_BYTES: usize = 1 << 20;
 const ALL: &str = "all";
 
 /// A workbook with a sheet for each county may give the same warning for each.
-const MOST_WARNINGS: usize = 20;
+const MAX_WARNINGS: usize = 20;
 
 /// Where the rows of a table come from.
 #[derive(Debug)]
@@ -40,16 +40,16 @@ pub(super) enum Source {
 
 impl Source {
     /// The separator that gives the best header, or else the most values. Fails if the text is too large.
-    pub(super) fn separator(text: &str, judge: Judge<'_>) -> Result<u8, Limit> {
+    pub(super) fn separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
         let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
         let mut ranks = Vec::new();
         for separator in SEPARATORS {
             let head = filled_records(start.unwrap_or(text), separator);
-            let head: Vec<Record> = head.take(LOOKED_THROUGH).flatten().collect();
+            let head: Vec<Record> = head.take(MAX_HEADER_ROWS).flatten().collect();
             let width = head.iter().map(|row| row.cells.len()).max();
-            at_most(width.unwrap_or(0), MOST_COLUMNS, Limit::Columns)?;
+            check_limit(width.unwrap_or(0), MAX_COLUMNS, Limit::Columns)?;
             // With the wrong separator a whole line is one cell, and may contain a known word.
-            let header = Header::find(&head, judge)
+            let header = Header::find(&head, matcher)
                 .map(Header::rank)
                 .filter(|rank| *rank != (0, 1));
             let values = head.iter().flat_map(Record::values).count();
@@ -65,17 +65,17 @@ impl Source {
     pub(super) fn csv(
         text: &str,
         separator: u8,
-        judge: Judge<'_>,
+        matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), csv::Error> {
         let records: Result<Vec<Record>, csv::Error> = filled_records(text, separator).collect();
-        Ok((Self::Csv { separator }, Body::of(records?, judge)))
+        Ok((Self::Csv { separator }, Body::new(records?, matcher)))
     }
 
     /// Takes the chosen sheet, all sheets, or the one with the best header.
     pub(super) fn workbook(
         bytes: &[u8],
         chosen: Option<&str>,
-        judge: Judge<'_>,
+        matcher: HeaderMatcher<'_>,
     ) -> Result<(Self, Body), WorkbookError> {
         let Workbook { sheets, hidden } = Workbook::read(bytes)?;
         if sheets.is_empty() {
@@ -84,13 +84,13 @@ impl Source {
         let joins = chosen.is_some_and(|name| is_same_name(name, ALL))
             && !sheets.iter().any(|sheet| is_same_name(&sheet.name, ALL));
         let (sheet, (body, mut warnings)) = if joins {
-            (None, join(sheets, judge)?)
+            (None, join(sheets, matcher)?)
         } else {
-            let (name, body, warnings) = one_sheet(sheets, chosen, judge)?;
+            let (name, body, warnings) = one_sheet(sheets, chosen, matcher)?;
             (Some(name), (body, warnings))
         };
-        let more = warnings.len().saturating_sub(MOST_WARNINGS);
-        warnings.truncate(MOST_WARNINGS);
+        let more = warnings.len().saturating_sub(MAX_WARNINGS);
+        warnings.truncate(MAX_WARNINGS);
         warnings.extend((more > 0).then(|| format!("warnings that are not shown: {more}")));
         if !hidden.is_empty() && (joins || chosen.is_none()) {
             let names = listed_sheets(hidden.iter());
@@ -136,10 +136,10 @@ fn is_same_name(one: &str, other: &str) -> bool {
 fn one_sheet(
     sheets: Vec<WorkbookSheet>,
     chosen: Option<&str>,
-    judge: Judge<'_>,
+    matcher: HeaderMatcher<'_>,
 ) -> Result<(String, Body, Vec<String>), WorkbookError> {
     let rank =
-        |sheet: &WorkbookSheet| Header::find(&sheet.records, judge).map(|header| header.exact);
+        |sheet: &WorkbookSheet| Header::find(&sheet.records, matcher).map(|header| header.exact);
     let best = sheets.iter().filter_map(rank).max();
     let (fitting, others): (Vec<WorkbookSheet>, Vec<WorkbookSheet>) =
         sheets.into_iter().partition(|sheet| match chosen {
@@ -152,12 +152,17 @@ fn one_sheet(
         Err(none) if none.is_empty() => return Err(WorkbookError::NoSuchSheet(names(&others))),
         Err(several) => return Err(WorkbookError::SeveralSheets(names(&several))),
     };
-    let body = Body::of(sheet.records, judge);
-    let mut notes = Vec::new();
+    let body = Body::new(sheet.records, matcher);
+    let mut messages = Vec::new();
     if chosen.is_none() && !others.is_empty() {
         let (name, others) = (&sheet.name, names(&others));
-        notes.push(format!("read the sheet `{name}`, and not {others}"));
+        messages.push(format!("read the sheet `{name}`, and not {others}"));
     }
-    notes.extend(warnings(&sheet.name, &sheet.doubts, &body, judge));
-    Ok((sheet.name, body, notes))
+    messages.extend(warnings(
+        &sheet.name,
+        &sheet.pending_warnings,
+        &body,
+        matcher,
+    ));
+    Ok((sheet.name, body, messages))
 }

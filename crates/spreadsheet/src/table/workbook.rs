@@ -11,9 +11,9 @@ use calamine::{
 use zip::ZipArchive;
 
 use super::body::Body;
-use super::header::Judge;
-use super::limits::{self, Budget, MOST_CELLS, MOST_COLUMNS, at_most};
-use super::marks::{Doubt, Marks, Position, listed};
+use super::header::HeaderMatcher;
+use super::limits::{self, Budget, MAX_CELLS, MAX_COLUMNS, check_limit};
+use super::metadata::{PendingWarning, Position, SheetMetadata, listed};
 use super::record::{Record, cell};
 use super::{ods, xls, xlsx};
 use crate::error::{Limit, WorkbookError};
@@ -33,10 +33,10 @@ pub(super) struct WorkbookSheet {
     pub(super) number: u64,
     /// Its rows with a value, all of one length.
     pub(super) records: Vec<Record>,
-    pub(super) doubts: Vec<Doubt>,
+    pub(super) pending_warnings: Vec<PendingWarning>,
 }
 
-type Opened<'a> = Sheets<Cursor<&'a [u8]>>;
+type OpenWorkbook<'a> = Sheets<Cursor<&'a [u8]>>;
 
 impl Workbook {
     pub(super) fn read(bytes: &[u8]) -> Result<Self, WorkbookError> {
@@ -46,9 +46,14 @@ impl Workbook {
 }
 
 /// The warnings about a sheet that is read.
-pub(super) fn warnings(name: &str, doubts: &[Doubt], body: &Body, judge: Judge<'_>) -> Vec<String> {
-    let warning = |doubt: &Doubt| doubt.warning(name, &body.header, judge);
-    doubts.iter().filter_map(warning).collect()
+pub(super) fn warnings(
+    name: &str,
+    pending_warnings: &[PendingWarning],
+    body: &Body,
+    matcher: HeaderMatcher<'_>,
+) -> Vec<String> {
+    let warning = |pending: &PendingWarning| pending.warning(name, &body.header, matcher);
+    pending_warnings.iter().filter_map(warning).collect()
 }
 
 /// The first of these sheets, for a message.
@@ -57,13 +62,13 @@ pub(super) fn listed_sheets<'a>(names: impl Iterator<Item = &'a String>) -> Stri
 }
 
 fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
-    let (mut opened, marks) = open(bytes)?;
-    let all = opened.sheets_metadata().to_vec();
+    let (mut reader, metadata) = open(bytes)?;
+    let all = reader.sheets_metadata().to_vec();
     let (mut workbook, mut budget) = (Workbook::default(), Budget::default());
     let (mut number, mut names) = (0_u64, BTreeSet::new());
-    let mut marks = marks.into_iter();
+    let mut metadata = metadata.into_iter();
     for calamine::Sheet { name, typ, visible } in all {
-        let mut marks = marks.next().unwrap_or_default();
+        let mut metadata = metadata.next().unwrap_or_default();
         let has_cells = typ == SheetType::WorkSheet;
         if visible != SheetVisible::Visible {
             workbook.hidden.extend(has_cells.then_some(name));
@@ -75,11 +80,11 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
             return Err(WorkbookError::Damaged);
         }
         if has_cells {
-            let records = records(&mut opened, &name, &mut marks, &mut budget)?;
+            let records = records(&mut reader, &name, &mut metadata, &mut budget)?;
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
-                doubts: marks.doubts(&records),
+                pending_warnings: metadata.pending_warnings(&records),
                 records: records.into_values().collect(),
             });
         }
@@ -89,38 +94,38 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
 }
 
 /// Measures a file first, because the library reads all sheets of an .xls or .ods file when it opens it.
-fn open(bytes: &[u8]) -> Result<(Opened<'_>, Vec<Marks>), WorkbookError> {
+fn open(bytes: &[u8]) -> Result<(OpenWorkbook<'_>, Vec<SheetMetadata>), WorkbookError> {
     if !bytes.starts_with(b"PK") {
-        let marks = xls::scan(bytes)?;
+        let metadata = xls::scan(bytes)?;
         let mut options = XlsOptions::default();
-        options.max_cells = MOST_CELLS;
+        options.max_cells = MAX_CELLS;
         return match Xls::new_with_options(Cursor::new(bytes), options) {
-            Ok(opened) => Ok((Sheets::Xls(opened), marks)),
-            Err(XlsError::CellLimitExceeded { .. }) => Err(Limit::Cells(MOST_CELLS).into()),
+            Ok(reader) => Ok((Sheets::Xls(reader), metadata)),
+            Err(XlsError::CellLimitExceeded { .. }) => Err(Limit::Cells(MAX_CELLS).into()),
             Err(_) => Err(WorkbookError::Damaged),
         };
     }
     let mut archive = ZipArchive::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
     limits::check_archive(&mut archive)?;
     if let Some(content) = archive.index_for_name("content.xml") {
-        let marks = ods::scan(&mut archive, content)?;
-        let opened = Ods::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
-        return Ok((Sheets::Ods(opened), marks));
+        let metadata = ods::scan(&mut archive, content)?;
+        let reader = Ods::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+        return Ok((Sheets::Ods(reader), metadata));
     }
-    let marks = xlsx::scan(&mut archive)?;
-    let opened = Xlsx::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
-    Ok((Sheets::Xlsx(opened), marks))
+    let metadata = xlsx::scan(&mut archive)?;
+    let reader = Xlsx::new(Cursor::new(bytes)).map_err(WorkbookError::damaged)?;
+    Ok((Sheets::Xlsx(reader), metadata))
 }
 
 /// The rows with a value, by their index.
 fn records(
-    opened: &mut Opened<'_>,
+    reader: &mut OpenWorkbook<'_>,
     sheet: &str,
-    marks: &mut Marks,
+    metadata: &mut SheetMetadata,
     budget: &mut Budget,
 ) -> Result<BTreeMap<usize, Record>, WorkbookError> {
     let mut rows: BTreeMap<usize, Record> = BTreeMap::new();
-    each_cell(opened, sheet, |(row, column), value, code| {
+    each_cell(reader, sheet, |(row, column), value, code| {
         let text = text(value);
         budget.spend(0, text.len())?;
         let text = cell(&text);
@@ -128,9 +133,9 @@ fn records(
             return Ok(());
         }
         if matches!(value, Data::Int(_) | Data::Float(_)) {
-            marks.note_number((row, column), &text, code);
+            metadata.note_number((row, column), &text, code);
         } else if matches!(value, Data::DateTime(_) | Data::DurationIso(_)) && text.contains(':') {
-            marks.note_time((row, column), &text);
+            metadata.note_time((row, column), &text);
         }
         budget.spend_rows(usize::from(!rows.contains_key(&row)))?;
         let line = u64::try_from(row.saturating_add(1)).map_err(WorkbookError::damaged)?;
@@ -145,7 +150,7 @@ fn records(
     for record in rows.values_mut() {
         widen(&mut record.cells, width, budget)?;
     }
-    for range in &marks.merged {
+    for range in &metadata.merged {
         extend_down(&mut rows, *range, budget)?;
     }
     Ok(rows)
@@ -173,7 +178,7 @@ fn extend_down(
 }
 
 fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(), Limit> {
-    at_most(width, MOST_COLUMNS, Limit::Columns)?;
+    check_limit(width, MAX_COLUMNS, Limit::Columns)?;
     budget.spend(width.saturating_sub(cells.len()), 0)?;
     cells.resize(width.max(cells.len()), String::new());
     Ok(())
@@ -181,14 +186,14 @@ fn widen(cells: &mut Vec<String>, width: usize, budget: &mut Budget) -> Result<(
 
 /// Visits the cells, each with the code of its format if the library gives it.
 fn each_cell(
-    opened: &mut Opened<'_>,
+    reader: &mut OpenWorkbook<'_>,
     sheet: &str,
     mut visit: impl FnMut(Position, &Data, Option<&str>) -> Result<(), WorkbookError>,
 ) -> Result<(), WorkbookError> {
-    match opened {
+    match reader {
         // One by one, because a range would take memory for everything up to a stray cell in the last row.
-        Sheets::Xlsx(opened) => {
-            let mut cells = opened
+        Sheets::Xlsx(reader) => {
+            let mut cells = reader
                 .worksheet_cells_reader(sheet)
                 .map_err(WorkbookError::damaged)?;
             while let Some((cell, style)) = cells
@@ -203,7 +208,7 @@ fn each_cell(
             }
         }
         Sheets::Xls(_) | Sheets::Ods(_) => {
-            let range = opened
+            let range = reader
                 .worksheet_range(sheet)
                 .map_err(WorkbookError::damaged)?;
             let (top, left) = position(range.start().unwrap_or_default())?;

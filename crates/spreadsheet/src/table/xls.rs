@@ -1,4 +1,4 @@
-//! Measures an .xls file before the library opens it, and finds the marks that the library does not report.
+//! Measures an .xls file before the library opens it, and finds the metadata that the library does not report.
 //!
 //! ```text
 //! stream = 1*record              ; the workbook's records, then those of each sheet ([MS-XLS] 2.1.4)
@@ -8,9 +8,9 @@
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read as _};
 
-use super::limits::{Budget, MOST_SHEETS, at_most, too_many_bytes};
-use super::marks::{Marks, Position, is_padding};
-use super::xls_strings::{long, short, string_lengths};
+use super::limits::{Budget, MAX_SHEETS, check_limit, read_limit};
+use super::metadata::{Position, SheetMetadata, is_padding};
+use super::xls_strings::{read_u16, read_u32, string_lengths};
 use crate::error::{Limit, WorkbookError};
 
 // The kinds of records ([MS-XLS] 2.3).
@@ -28,7 +28,7 @@ const STRINGS: usize = 0x00FC;
 const SHARED_TEXT: usize = 0x00FD;
 const NUMBER: usize = 0x0203;
 const TEXT: usize = 0x0204;
-const TRUTH: usize = 0x0205;
+const BOOLEAN: usize = 0x0205;
 const FORMULA_TEXT: usize = 0x0207;
 const ROW: usize = 0x0208;
 const ARRAY: usize = 0x0221;
@@ -55,8 +55,8 @@ struct Globals {
     formats: BTreeMap<usize, String>,
 }
 
-/// The marks of all sheets, in their order.
-pub(super) fn scan(bytes: &[u8]) -> Result<Vec<Marks>, WorkbookError> {
+/// The metadata of all sheets, in their order.
+pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
     let stream = stream(bytes).map_err(WorkbookError::damaged)?;
     let globals = Globals::read(&stream)?;
     let mut budget = Budget::default();
@@ -77,7 +77,7 @@ fn stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     };
     let mut stream = Vec::new();
     file.open_stream(name)?
-        .take(too_many_bytes())
+        .take(read_limit())
         .read_to_end(&mut stream)?;
     Ok(stream)
 }
@@ -86,9 +86,9 @@ fn stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
 fn records(mut stream: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
     std::iter::from_fn(move || {
         let (head, rest) = stream.split_at_checked(4)?;
-        let (body, rest) = rest.split_at_checked(short(head, 2))?;
+        let (body, rest) = rest.split_at_checked(read_u16(head, 2))?;
         stream = rest;
-        Some((short(head, 0), body))
+        Some((read_u16(head, 0), body))
     })
 }
 
@@ -100,10 +100,10 @@ impl Globals {
         for (kind, body) in records(stream).take_while(|(kind, _)| *kind != END) {
             match kind {
                 PASSWORD => return Err(WorkbookError::Damaged),
-                BEGIN if short(body, 0) != UNICODE_VERSION => code_start = 3,
-                SHEET => globals.sheets.push(long(body, 0)),
-                STYLE => globals.styles.push(short(body, 2)),
-                FORMAT => globals.add_format(short(body, 0), after(body, code_start)),
+                BEGIN if read_u16(body, 0) != UNICODE_VERSION => code_start = 3,
+                SHEET => globals.sheets.push(read_u32(body, 0)),
+                STYLE => globals.styles.push(read_u16(body, 2)),
+                FORMAT => globals.add_format(read_u16(body, 0), after(body, code_start)),
                 STRINGS => strings = vec![after(body, 8)],
                 CONTINUE if continued == STRINGS => {
                     budget.spend(0, RECORD_BYTES)?;
@@ -114,7 +114,7 @@ impl Globals {
             if kind != CONTINUE {
                 continued = kind;
             }
-            at_most(globals.sheets.len(), MOST_SHEETS, Limit::Sheets)?;
+            check_limit(globals.sheets.len(), MAX_SHEETS, Limit::Sheets)?;
         }
         for length in string_lengths(strings) {
             budget.spend(1, 0)?;
@@ -125,8 +125,8 @@ impl Globals {
 
     /// In UTF-16 every second byte of such a code is zero.
     fn add_format(&mut self, number: usize, code: &[u8]) {
-        let signs = code.iter().filter(|byte| **byte != 0);
-        let code: String = signs.map(|byte| char::from(*byte)).collect();
+        let bytes = code.iter().filter(|byte| **byte != 0);
+        let code: String = bytes.map(|byte| char::from(*byte)).collect();
         if is_padding(&code) {
             self.formats.insert(number, code);
         } else {
@@ -134,8 +134,8 @@ impl Globals {
         }
     }
 
-    fn scan_sheet(&self, sheet: &[u8], budget: &mut Budget) -> Result<Marks, Limit> {
-        let mut marks = Marks::default();
+    fn scan_sheet(&self, sheet: &[u8], budget: &mut Budget) -> Result<SheetMetadata, Limit> {
+        let mut metadata = SheetMetadata::default();
         // A chart has its own beginning and end within a sheet.
         let mut depth = 0_usize;
         let (mut longest_formula, mut sharing) = (0_usize, 0_usize);
@@ -152,56 +152,61 @@ impl Globals {
                     let shares = kind == FORMULA && body.get(22) == Some(&1);
                     sharing = sharing.saturating_add(usize::from(shares));
                     self.measure(kind, body, budget)?;
-                    self.mark(kind, body, &mut marks);
+                    self.note_metadata(kind, body, &mut metadata);
                 }
             }
         }
         budget.spend(0, sharing.saturating_mul(longest_formula))?;
-        Ok(marks)
+        Ok(metadata)
     }
 
     /// The library copies a shared string into each cell, and reserves the length that a text declares.
     fn measure(&self, kind: usize, body: &[u8], budget: &mut Budget) -> Result<(), Limit> {
         match kind {
-            NUMBER | SHORT_NUMBER | TRUTH | FORMULA => budget.spend(1, 0),
+            NUMBER | SHORT_NUMBER | BOOLEAN | FORMULA => budget.spend(1, 0),
             NUMBERS => budget.spend(body.len().saturating_sub(6) / 6, 0),
-            TEXT | RICH_TEXT => budget.spend(1, short(body, 6)),
-            FORMULA_TEXT => budget.spend(1, short(body, 0)),
+            TEXT | RICH_TEXT => budget.spend(1, read_u16(body, 6)),
+            FORMULA_TEXT => budget.spend(1, read_u16(body, 0)),
             SHARED_TEXT => {
-                let length = self.string_lengths.get(long(body, 6));
+                let length = self.string_lengths.get(read_u32(body, 6));
                 budget.spend(1, length.copied().unwrap_or(0))
             }
             _ => Ok(()),
         }
     }
 
-    fn mark(&self, kind: usize, body: &[u8], marks: &mut Marks) {
-        let (first, second) = (short(body, 0), short(body, 2));
+    fn note_metadata(&self, kind: usize, body: &[u8], metadata: &mut SheetMetadata) {
+        let (first, second) = (read_u16(body, 0), read_u16(body, 2));
         match kind {
-            ROW if short(body, 12) & 0x20 != 0 => marks.hidden_rows.push((first, first)),
-            COLUMNS if short(body, 8) & 0x01 != 0 => marks.hidden_columns.push((first, second)),
-            NUMBER | SHORT_NUMBER => self.mark_format((first, second), short(body, 4), marks),
+            ROW if read_u16(body, 12) & 0x20 != 0 => metadata.hidden_rows.push((first, first)),
+            COLUMNS if read_u16(body, 8) & 0x01 != 0 => {
+                metadata.hidden_columns.push((first, second))
+            }
+            NUMBER | SHORT_NUMBER => self.note_format((first, second), read_u16(body, 4), metadata),
             FORMULA => {
-                marks.formulas.push((first, second));
-                self.mark_format((first, second), short(body, 4), marks);
+                metadata.formulas.push((first, second));
+                self.note_format((first, second), read_u16(body, 4), metadata);
             }
             NUMBERS => {
                 let numbers = after(body, 4).chunks(6).filter(|it| it.len() == 6);
                 for (column, number) in (second..).zip(numbers) {
-                    self.mark_format((first, column), short(number, 0), marks);
+                    self.note_format((first, column), read_u16(number, 0), metadata);
                 }
             }
-            MERGED => marks.merged.extend(after(body, 2).chunks(8).map(|range| {
-                let [top, bottom, left, right] = [0, 2, 4, 6].map(|at| short(range, at));
-                ((top, left), (bottom, right))
-            })),
+            MERGED => metadata
+                .merged
+                .extend(after(body, 2).chunks(8).map(|range| {
+                    let [top, bottom, left, right] =
+                        [0, 2, 4, 6].map(|offset| read_u16(range, offset));
+                    ((top, left), (bottom, right))
+                })),
             _ => {}
         }
     }
 
-    fn mark_format(&self, position: Position, style: usize, marks: &mut Marks) {
+    fn note_format(&self, position: Position, style: usize, metadata: &mut SheetMetadata) {
         if let Some(code) = self.styles.get(style).and_then(|it| self.formats.get(it)) {
-            marks.formats.insert(position, code.clone());
+            metadata.formats.insert(position, code.clone());
         }
     }
 }

@@ -25,15 +25,15 @@ impl Strings<'_> {
         while self.current.is_empty() {
             self.current = self.records.next()?;
         }
-        let (length, flags) = (short(self.current, 0), *self.current.get(2)?);
+        let (length, flags) = (read_u16(self.current, 0), *self.current.get(2)?);
         self.skip(3)?;
         let mut appended = 0_usize;
         if flags & RUNS != 0 {
-            appended = short(self.current, 0).saturating_mul(4);
+            appended = read_u16(self.current, 0).saturating_mul(4);
             self.skip(2)?;
         }
         if flags & PHONETIC != 0 {
-            appended = appended.saturating_add(long(self.current, 0));
+            appended = appended.saturating_add(read_u32(self.current, 0));
             self.skip(4)?;
         }
         self.skip_characters(length, flags)?;
@@ -42,13 +42,13 @@ impl Strings<'_> {
     }
 
     /// Each record that continues the characters states their width again.
-    fn skip_characters(&mut self, mut left: usize, mut flags: u8) -> Option<()> {
+    fn skip_characters(&mut self, mut remaining: usize, mut flags: u8) -> Option<()> {
         loop {
             let width = if flags & WIDE == 0 { 1 } else { 2 };
-            let here = left.min(self.current.len() / width);
-            self.skip(here * width)?;
-            left -= here;
-            if left == 0 {
+            let in_record = remaining.min(self.current.len() / width);
+            self.skip(in_record * width)?;
+            remaining -= in_record;
+            if remaining == 0 {
                 return Some(());
             }
             let (first, rest) = self.records.next()?.split_first()?;
@@ -67,16 +67,16 @@ impl Strings<'_> {
 }
 
 /// The number in the two bytes at this place; 0 beyond the end.
-pub(super) fn short(bytes: &[u8], at: usize) -> usize {
-    match bytes.get(at..) {
+pub(super) fn read_u16(bytes: &[u8], offset: usize) -> usize {
+    match bytes.get(offset..) {
         Some([low, high, ..]) => usize::from(u16::from_le_bytes([*low, *high])),
         _ => 0,
     }
 }
 
 /// The number in the four bytes at this place.
-pub(super) fn long(bytes: &[u8], at: usize) -> usize {
-    short(bytes, at) | (short(bytes, at + 2) << 16)
+pub(super) fn read_u32(bytes: &[u8], offset: usize) -> usize {
+    read_u16(bytes, offset) | (read_u16(bytes, offset + 2) << 16)
 }
 
 #[cfg(test)]

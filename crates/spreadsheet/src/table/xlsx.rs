@@ -1,23 +1,29 @@
-//! Measures an .xlsx file before the library opens it, and finds the marks that the library does not report.
+//! Measures an .xlsx file before the library opens it, and finds the metadata that the library does not report.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use quick_xml::events::BytesStart;
 
-use super::limits::{Archive, Budget, MOST_SHEETS, at_most};
-use super::marks::{Marks, Position};
+use super::limits::{Archive, Budget, MAX_SHEETS, check_limit};
+use super::metadata::{Position, SheetMetadata};
 use super::xml::{attribute, each_tag};
 use crate::error::{Limit, WorkbookError};
 
 /// About what the library takes for one style, font, fill or border, however short its tag is.
 const STYLE_BYTES: usize = 400;
 
-/// The indexes of an archive's parts, by their [`normal_path`].
+/// The indexes of an archive's parts, by their [`normalize_path`].
 struct Parts(BTreeMap<Vec<u8>, usize>);
 
-/// The marks of all sheets, in their order.
-pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<Marks>, WorkbookError> {
-    let parts = Parts(archive.file_names_raw().map(normal_path).zip(0..).collect());
+/// The metadata of all sheets, in their order.
+pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<SheetMetadata>, WorkbookError> {
+    let parts = Parts(
+        archive
+            .file_names_raw()
+            .map(normalize_path)
+            .zip(0..)
+            .collect(),
+    );
     let mut main = String::new();
     each_tag(archive, parts.require("_rels/.rels")?, |_, tag| {
         if attribute(tag, "Type")?.ends_with("/relationships/officeDocument") {
@@ -34,15 +40,15 @@ pub(super) fn scan(archive: &mut Archive<'_>) -> Result<Vec<Marks>, WorkbookErro
     sheets
         .into_iter()
         .map(|part| match part {
-            Some(part) => marks(archive, part),
-            None => Ok(Marks::default()),
+            Some(part) => read_metadata(archive, part),
+            None => Ok(SheetMetadata::default()),
         })
         .collect()
 }
 
 impl Parts {
     fn find(&self, path: &str) -> Option<usize> {
-        self.0.get(&normal_path(path.as_bytes())).copied()
+        self.0.get(&normalize_path(path.as_bytes())).copied()
     }
 
     fn require(&self, path: &str) -> Result<usize, WorkbookError> {
@@ -51,7 +57,7 @@ impl Parts {
 }
 
 /// The library finds a part in either case and with either slash.
-fn normal_path(path: &[u8]) -> Vec<u8> {
+fn normalize_path(path: &[u8]) -> Vec<u8> {
     let normal = |byte: &u8| match *byte {
         b'\\' => b'/',
         other => other.to_ascii_lowercase(),
@@ -93,7 +99,7 @@ fn sheet_parts(
         }
         Ok(())
     })?;
-    let (mut sheets, mut seen) = (Vec::new(), BTreeSet::new());
+    let (mut sheets, mut parts_seen) = (Vec::new(), BTreeSet::new());
     let workbook = parts.require(&format!("{folder}{file}"))?;
     each_tag(archive, workbook, |name, tag| {
         if name != "sheet" {
@@ -102,17 +108,17 @@ fn sheet_parts(
         let mut attributes = tag.attributes().flatten();
         let id = attributes.find(|it| it.key.local_name().into_inner() == "id");
         let part = id.and_then(|id| targets.get(&*id.value).copied());
-        if part.is_some_and(|part| !seen.insert(part)) {
+        if part.is_some_and(|part| !parts_seen.insert(part)) {
             return Err(WorkbookError::Damaged);
         }
         sheets.push(part);
-        Ok(at_most(sheets.len(), MOST_SHEETS, Limit::Sheets)?)
+        Ok(check_limit(sheets.len(), MAX_SHEETS, Limit::Sheets)?)
     })?;
     Ok(sheets)
 }
 
-fn marks(archive: &mut Archive<'_>, part: usize) -> Result<Marks, WorkbookError> {
-    let mut marks = Marks::default();
+fn read_metadata(archive: &mut Archive<'_>, part: usize) -> Result<SheetMetadata, WorkbookError> {
+    let mut metadata = SheetMetadata::default();
     // From 1. A row or cell that does not state its place follows the one before.
     let (mut row, mut column) = (0_usize, 0_usize);
     // Rules for colours and for valid values have formulas too.
@@ -123,27 +129,27 @@ fn marks(archive: &mut Archive<'_>, part: usize) -> Result<Marks, WorkbookError>
                 row = number(tag, "r")?.unwrap_or_else(|| row.saturating_add(1));
                 column = 0;
                 if is_hidden(tag)? {
-                    marks.hidden_rows.push((from_zero(row), from_zero(row)));
+                    metadata.hidden_rows.push((from_zero(row), from_zero(row)));
                 }
             }
             "col" if is_hidden(tag)? => {
                 if let (Some(first), Some(last)) = (number(tag, "min")?, number(tag, "max")?) {
                     let range = (from_zero(first), from_zero(last));
-                    marks.hidden_columns.push(range);
+                    metadata.hidden_columns.push(range);
                 }
             }
             "c" => {
                 let stated = position(&attribute(tag, "r")?);
                 column = stated.map_or(column, |it| it.1).saturating_add(1);
             }
-            "f" if follows_cell => marks.formulas.push((from_zero(row), from_zero(column))),
-            "mergeCell" => marks.merged.extend(corners(&attribute(tag, "ref")?)),
+            "f" if follows_cell => metadata.formulas.push((from_zero(row), from_zero(column))),
+            "mergeCell" => metadata.merged.extend(corners(&attribute(tag, "ref")?)),
             _ => {}
         }
         follows_cell = name == "c";
         Ok(())
     })?;
-    Ok(marks)
+    Ok(metadata)
 }
 
 const fn from_zero(number: usize) -> usize {
@@ -167,7 +173,7 @@ fn corners(range: &str) -> Option<(Position, Position)> {
 
 /// Reads `B12`.
 fn position(cell: &str) -> Option<Position> {
-    let (letters, digits) = cell.split_at(cell.find(|sign: char| sign.is_ascii_digit())?);
+    let (letters, digits) = cell.split_at(cell.find(|character: char| character.is_ascii_digit())?);
     let column = letters.bytes().try_fold(0_usize, |column, letter| {
         let letter = letter.to_ascii_uppercase().checked_sub(b'A')?;
         column.checked_mul(26)?.checked_add(usize::from(letter) + 1)

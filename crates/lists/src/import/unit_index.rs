@@ -5,19 +5,19 @@ use std::collections::BTreeMap;
 use caucus::{Kind, Roster, Unit, UnitId};
 use text::words;
 
-use super::ids::{candidates, county_words};
+use super::ids::{county_words, possible_ids};
 use super::precinct::Precinct;
 
 /// Finds the precincts of an election by any name that a list may use.
-pub(super) struct Places<'a> {
+pub(super) struct UnitIndex<'a> {
     roster: &'a Roster,
     /// By their ids in lower case.
     ids: BTreeMap<String, &'a Unit>,
     names: BTreeMap<Vec<String>, Vec<&'a Unit>>,
 }
 
-impl<'a> Places<'a> {
-    pub(super) fn of(roster: &'a Roster) -> Self {
+impl<'a> UnitIndex<'a> {
+    pub(super) fn new(roster: &'a Roster) -> Self {
         let mut names: BTreeMap<Vec<String>, Vec<&Unit>> = BTreeMap::new();
         for unit in roster.units() {
             names.entry(words(&unit.name)).or_default().push(unit);
@@ -34,7 +34,7 @@ impl<'a> Places<'a> {
 
     /// The units whose id this row may have been given, the likeliest first.
     pub(super) fn by_id(&self, precinct: &Precinct) -> Vec<&'a Unit> {
-        let ids = candidates(precinct).map(|id| id.as_str().to_lowercase());
+        let ids = possible_ids(precinct).map(|id| id.as_str().to_lowercase());
         ids.filter_map(|id| self.ids.get(&id).copied()).collect()
     }
 
@@ -50,13 +50,13 @@ impl<'a> Places<'a> {
         } else {
             name.clone()
         };
-        let called = |name: &str| -> Vec<&'a Unit> {
+        let units_named = |name: &str| -> Vec<&'a Unit> {
             let units = self.names.get(&words(name)).into_iter().flatten().copied();
             units.filter(|unit| self.is_in(unit, county)).collect()
         };
-        let mut with_code = called(&format!("{full} {code}"));
+        let mut with_code = units_named(&format!("{full} {code}"));
         with_code.retain(|unit| unit.name.ends_with(&format!("({code})")));
-        [with_code, called(name), called(&full)]
+        [with_code, units_named(name), units_named(&full)]
             .into_iter()
             .find(|units| !units.is_empty())
             .unwrap_or_default()
@@ -72,7 +72,7 @@ impl<'a> Places<'a> {
                 .check_agreement(unit, precinct)
                 .map(|()| unit.id.clone());
         }
-        let called = if precinct.name.is_empty() {
+        let label = if precinct.name.is_empty() {
             &precinct.code
         } else {
             &precinct.name
@@ -84,10 +84,10 @@ impl<'a> Places<'a> {
                 precinct.county
             )),
             [] => Err(format!(
-                "the election has no precinct `{called}`; write its name or id as on its cards"
+                "the election has no precinct `{label}`; write its name or id as on its cards"
             )),
             [..] => Err(format!(
-                "the election has several precincts `{called}`; add a column with the county, or with the ids"
+                "the election has several precincts `{label}`; add a column with the county, or with the ids"
             )),
         }
     }
@@ -99,13 +99,14 @@ impl<'a> Places<'a> {
 
     /// Refuses a row whose id, name and county belong to different precincts, as with a column that only counts rows.
     fn check_agreement(&self, unit: &Unit, precinct: &Precinct) -> Result<(), String> {
-        let (listed, own) = (words(&precinct.name), words(&unit.name));
-        let within = |few: &[String], all: &[String]| few.iter().all(|word| all.contains(word));
-        let is_short_form =
-            !self.names.contains_key(&listed) && (within(&listed, &own) || within(&own, &listed));
+        let (row_words, roster_words) = (words(&precinct.name), words(&unit.name));
+        let is_subset =
+            |part: &[String], all: &[String]| part.iter().all(|word| all.contains(word));
+        let is_short_form = !self.names.contains_key(&row_words)
+            && (is_subset(&row_words, &roster_words) || is_subset(&roster_words, &row_words));
         let is_id = precinct.name.eq_ignore_ascii_case(unit.id.as_str());
         let is_named = || self.by_name(precinct).contains(&unit);
-        if (listed == own || is_id || is_short_form || is_named())
+        if (row_words == roster_words || is_id || is_short_form || is_named())
             && self.is_in(unit, &precinct.county)
         {
             return Ok(());
@@ -126,8 +127,8 @@ impl<'a> Places<'a> {
         };
         county.is_empty()
             || area.eq_ignore_ascii_case(county)
-            || name.is_some_and(|own| {
-                [own.whole_name(), &own.name]
+            || name.is_some_and(|entry| {
+                [entry.whole_name(), &entry.name]
                     .map(county_words)
                     .contains(&county_words(county))
             })

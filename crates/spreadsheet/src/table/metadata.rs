@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::header::Judge;
+use super::header::HeaderMatcher;
 use super::record::Record;
 
 /// How many rows, columns or sheets a message names.
-const NAMED: usize = 8;
+const MAX_LISTED: usize = 8;
 
 /// The longest code of a format that only adds zeros and dashes.
 const LONGEST_CODE: usize = 32;
@@ -20,9 +20,9 @@ const UNCALCULATED: [&str; 3] = ["", "0", "00:00:00"];
 /// A cell's row and column, from 0.
 pub(super) type Position = (usize, usize);
 
-/// The marks of one sheet. A range has its first and its last member.
+/// The metadata of one sheet. A range has its first and its last member.
 #[derive(Default)]
-pub(super) struct Marks {
+pub(super) struct SheetMetadata {
     pub(super) hidden_rows: Vec<(usize, usize)>,
     pub(super) hidden_columns: Vec<(usize, usize)>,
     pub(super) formulas: Vec<Position>,
@@ -34,7 +34,7 @@ pub(super) struct Marks {
 }
 
 /// A warning that depends on the names of the columns.
-pub(super) struct Doubt {
+pub(super) struct PendingWarning {
     topic: Topic,
     text: String,
 }
@@ -48,15 +48,18 @@ enum Topic {
     Times(usize),
 }
 
-impl Marks {
+impl SheetMetadata {
     /// Notes a number if its format shows it with zeros or dashes that the value lacks.
     pub(super) fn note_number(&mut self, position: Position, number: &str, code: Option<&str>) {
-        let shown = match code {
-            Some(code) => shown(number, code),
-            None => self.formats.get(&position).and_then(|it| shown(number, it)),
+        let formatted = match code {
+            Some(code) => formatted(number, code),
+            None => self
+                .formats
+                .get(&position)
+                .and_then(|it| formatted(number, it)),
         };
-        if let Some(shown) = shown {
-            let text = format!("`{shown}` is read as `{number}`, without its format");
+        if let Some(formatted) = formatted {
+            let text = format!("`{formatted}` is read as `{number}`, without its format");
             self.note(Topic::Numbers(position.1), position, text);
         }
     }
@@ -73,33 +76,33 @@ impl Marks {
     }
 
     /// The doubts about a sheet that has these rows with values.
-    pub(super) fn doubts(self, rows: &BTreeMap<usize, Record>) -> Vec<Doubt> {
+    pub(super) fn pending_warnings(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
         let uncalculated = self.uncalculated(rows);
-        let hidden_rows = covered(self.hidden_rows, rows.keys().copied());
+        let hidden_rows = within_ranges(self.hidden_rows, rows.keys().copied());
         let hidden_rows = hidden_rows.into_iter().map(|row| (row + 1).to_string());
         let mut filled = BTreeSet::new();
         if !self.hidden_columns.is_empty() {
             filled.extend(rows.values().flat_map(Record::values).map(|it| it.0));
         }
-        let hidden_columns = covered(self.hidden_columns, filled.into_iter());
+        let hidden_columns = within_ranges(self.hidden_columns, filled.into_iter());
         let of_sheet = [
-            hidden("row", &hidden_rows.collect::<Vec<_>>()),
-            hidden(
+            hidden_warning("row", &hidden_rows.collect::<Vec<_>>()),
+            hidden_warning(
                 "column",
                 &hidden_columns.into_iter().map(letters).collect::<Vec<_>>(),
             ),
             uncalculated,
         ];
-        let of_sheet = of_sheet.into_iter().flatten().map(|text| Doubt {
+        let of_sheet = of_sheet.into_iter().flatten().map(|text| PendingWarning {
             topic: Topic::Sheet,
             text,
         });
         let changed = self.changed.into_iter();
-        let changed = changed.map(|(topic, (first, text, count))| Doubt {
+        let changed = changed.map(|(topic, (first, text, count))| PendingWarning {
             topic,
             text: format!(
                 "{}: {text}; if it is a name or a code, format the column as text and type it again",
-                cells(first, count)
+                describe_cells(first, count)
             ),
         });
         of_sheet.chain(changed).collect()
@@ -116,17 +119,22 @@ impl Marks {
             format!(
                 "{}: formulas were saved with 0 or without a value, and are read so; recalculate the workbook in \
                  a spreadsheet and save it again",
-                cells(first, self.formulas.len())
+                describe_cells(first, self.formulas.len())
             )
         })
     }
 }
 
-impl Doubt {
+impl PendingWarning {
     /// The warning. Formats matter only in columns that may be read: prices and opening hours are ordinary.
-    pub(super) fn warning(&self, sheet: &str, header: &Record, judge: Judge<'_>) -> Option<String> {
+    pub(super) fn warning(
+        &self,
+        sheet: &str,
+        header: &Record,
+        matcher: HeaderMatcher<'_>,
+    ) -> Option<String> {
         let name = |column: usize| header.cells.get(column).map_or("", String::as_str);
-        let is_read = |column: usize| name(column).is_empty() || judge(name(column)).is_some();
+        let is_read = |column: usize| name(column).is_empty() || matcher(name(column)).is_some();
         let matters = match self.topic {
             Topic::Sheet => true,
             Topic::Numbers(column) => is_read(column),
@@ -142,11 +150,12 @@ impl Doubt {
 
 /// Whether the code of a format has only zeros, dashes and a point, as `0000`, `00\-00` and `0.00` do.
 pub(super) fn is_padding(code: &str) -> bool {
-    (2..=LONGEST_CODE).contains(&code.len()) && code.chars().all(|sign| "0.-\\\"".contains(sign))
+    (2..=LONGEST_CODE).contains(&code.len())
+        && code.chars().all(|character| "0.-\\\"".contains(character))
 }
 
 /// A number as its format shows it. `None` if it shows the same digits, or a count with decimals that are zero.
-fn shown(number: &str, code: &str) -> Option<String> {
+fn formatted(number: &str, code: &str) -> Option<String> {
     if !is_padding(code) || number.starts_with('-') {
         return None;
     }
@@ -154,13 +163,13 @@ fn shown(number: &str, code: &str) -> Option<String> {
     let (pattern, zeros) = code.split_once('.').unwrap_or((code.as_str(), ""));
     let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
     let mut digits = whole.chars().rev();
-    let fill = |sign: char| match sign {
+    let fill = |character: char| match character {
         '0' => digits.next().unwrap_or('0'),
         other => other,
     };
-    let mut signs: Vec<char> = pattern.chars().rev().map(fill).collect();
-    signs.extend(digits);
-    let padded: String = signs.into_iter().rev().collect();
+    let mut characters: Vec<char> = pattern.chars().rev().map(fill).collect();
+    characters.extend(digits);
+    let padded: String = characters.into_iter().rev().collect();
     let width = zeros.len();
     if padded == whole && !(1..width).contains(&decimals.len()) {
         None
@@ -171,18 +180,21 @@ fn shown(number: &str, code: &str) -> Option<String> {
     }
 }
 
-/// Those of the ascending places that are in one of the ranges.
-fn covered(mut ranges: Vec<(usize, usize)>, places: impl Iterator<Item = usize>) -> Vec<usize> {
+/// Those of the ascending indexes that are in one of the ranges.
+fn within_ranges(
+    mut ranges: Vec<(usize, usize)>,
+    indexes: impl Iterator<Item = usize>,
+) -> Vec<usize> {
     ranges.sort_unstable();
     let mut ranges = ranges.into_iter().peekable();
-    let is_covered = |place: &usize| {
-        while ranges.next_if(|range| range.1 < *place).is_some() {}
-        ranges.peek().is_some_and(|range| range.0 <= *place)
+    let is_covered = |index: &usize| {
+        while ranges.next_if(|range| range.1 < *index).is_some() {}
+        ranges.peek().is_some_and(|range| range.0 <= *index)
     };
-    places.filter(is_covered).collect()
+    indexes.filter(is_covered).collect()
 }
 
-fn hidden(noun: &str, names: &[String]) -> Option<String> {
+fn hidden_warning(noun: &str, names: &[String]) -> Option<String> {
     let plural = if names.len() == 1 { "" } else { "s" };
     (!names.is_empty()).then(|| {
         format!(
@@ -193,7 +205,7 @@ fn hidden(noun: &str, names: &[String]) -> Option<String> {
 }
 
 /// `cell B4 and 2 more`
-fn cells((row, column): Position, count: usize) -> String {
+fn describe_cells((row, column): Position, count: usize) -> String {
     let first = format!("cell {}{}", letters(column), row.saturating_add(1));
     match count.saturating_sub(1) {
         0 => first,
@@ -203,7 +215,7 @@ fn cells((row, column): Position, count: usize) -> String {
 
 /// A column as a spreadsheet calls it: `A`, `AB`.
 fn letters(column: usize) -> String {
-    let digits = std::iter::successors(Some(column), |rest| (rest / 26).checked_sub(1));
+    let digits = std::iter::successors(Some(column), |number| (number / 26).checked_sub(1));
     let letters: Vec<char> = digits
         .filter_map(|digit| ('A'..='Z').nth(digit % 26))
         .collect();
@@ -212,8 +224,8 @@ fn letters(column: usize) -> String {
 
 /// The first names, and how many follow.
 pub(super) fn listed(names: &[String]) -> String {
-    let first = names.get(..NAMED).unwrap_or(names).join(", ");
-    match names.len().saturating_sub(NAMED) {
+    let first = names.get(..MAX_LISTED).unwrap_or(names).join(", ");
+    match names.len().saturating_sub(MAX_LISTED) {
         0 => first,
         more => format!("{first} and {more} more"),
     }
@@ -236,7 +248,11 @@ mod tests {
             ("1060", "#,##0", None),
             ("1.1", "General", None),
         ] {
-            assert_eq!(shown(number, code).as_deref(), expected, "{number} {code}");
+            assert_eq!(
+                formatted(number, code).as_deref(),
+                expected,
+                "{number} {code}"
+            );
         }
     }
 }

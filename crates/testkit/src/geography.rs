@@ -14,8 +14,8 @@ use drill::Random;
 
 use crate::scale::Scale;
 
-/// The places of a night.
-pub(crate) struct Places {
+/// The counties and units of a night.
+pub(crate) struct Geography {
     pub(crate) roster: Roster,
     /// Attendance by unit.
     pub(crate) sizes: BTreeMap<UnitId, People>,
@@ -60,17 +60,17 @@ const POOLS: [(&str, u64); 5] = [
     ("OOS", 27),
 ];
 
-const BEGINNINGS: [&str; 11] = [
+const NAME_PREFIXES: [&str; 11] = [
     "Ash", "Birch", "Cedar", "Elm", "Hazel", "Linden", "Maple", "Oak", "Pine", "Rowan", "Willow",
 ];
-const ENDINGS: [&str; 9] = [
+const NAME_SUFFIXES: [&str; 9] = [
     "brook", "dale", "field", "ford", "grove", "hill", "mont", "view", "wood",
 ];
 
 /// People for one state delegate equivalent: 176,436 came for 2,152.9 in 2020.
 const PEOPLE_PER_SDE: u64 = 82;
 
-pub(crate) fn generate(seed: u64, scale: &Scale) -> Places {
+pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
     let mut random = Random::fork(seed, "places");
     let mut counties = Vec::new();
     let mut units = Vec::new();
@@ -110,7 +110,7 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Places {
         units.push(unit);
     }
     let roster = Roster::new(counties, units).expect("every precinct's county was made");
-    Places { roster, sizes }
+    Geography { roster, sizes }
 }
 
 fn count(number: u64) -> Delegates {
@@ -140,22 +140,22 @@ fn county_sizes(scale: &Scale) -> Vec<usize> {
     let rest = scale.precincts - base * counties;
     let weights: Vec<u64> = (0..counties).map(|k| 1_000_000 / (k + 3)).collect();
     let sum: u64 = weights.iter().sum();
-    let mut given = 0;
-    let mut before = 0;
+    let mut assigned = 0;
+    let mut cumulative = 0;
     let sizes = weights.iter().map(|weight| {
-        before += weight;
-        let here = rest * before / sum - given;
-        given += here;
-        usize::try_from(base + here).expect("a night fits into memory")
+        cumulative += weight;
+        let share = rest * cumulative / sum - assigned;
+        assigned += share;
+        usize::try_from(base + share).expect("a night fits into memory")
     });
     sizes.collect()
 }
 
 fn county(random: &mut Random, index: usize, counties: u64, convention: u64) -> County {
     let number = u64::try_from(index).unwrap_or_default();
-    let name = BEGINNINGS
+    let name = NAME_PREFIXES
         .iter()
-        .flat_map(|first| ENDINGS.iter().map(move |last| (first, last)));
+        .flat_map(|first| NAME_SUFFIXES.iter().map(move |last| (first, last)));
     let name = name
         .cycle()
         .nth(index)
@@ -190,14 +190,14 @@ fn county_id(number: u64) -> String {
 /// The pools of `satellites` satellites, in the proportions of 2020.
 fn pools(satellites: u64) -> Vec<&'static str> {
     let all = POOLS.iter().map(|(_, sites)| sites).sum::<u64>();
-    let mut before = 0;
-    let mut given = 0;
+    let mut cumulative = 0;
+    let mut assigned = 0;
     let mut pools = Vec::new();
     for (pool, sites) in POOLS {
-        before += sites;
-        let here = satellites * before / all - given;
-        given += here;
-        pools.extend((0..here).map(|_| pool));
+        cumulative += sites;
+        let share = satellites * cumulative / all - assigned;
+        assigned += share;
+        pools.extend((0..share).map(|_| pool));
     }
     pools
 }
