@@ -78,7 +78,7 @@ impl From<caucus::Sentence> for Sentence {
 
 /// The words that depend on the stage.
 #[derive(Default)]
-struct Words {
+struct Wording {
     stage: &'static str,
     sentences: Vec<caucus::Sentence>,
     correction: Vec<caucus::Sentence>,
@@ -93,13 +93,15 @@ impl Announcement {
         let Some(ranking) = summary.ranking() else {
             return Ok(None);
         };
-        let words = Words::read(view, summary, &ranking)?;
+        let wording = Wording::read(view, summary, &ranking)?;
         let open = OpenPrecincts::read(view, summary)?;
         let (lead_can_change, counts) = (open.can_change(view, summary, &ranking)?, open.counts());
         let delegates_can_change = open.can_change_delegates(summary);
         let can_change = lead_can_change || delegates_can_change;
-        let outlook = match (can_change, words.are_final) {
-            _ if words.is_withheld || summary.progress().included() == 0 && !words.are_final => {
+        let outlook = match (can_change, wording.are_final) {
+            _ if wording.is_withheld
+                || summary.progress().included() == 0 && !wording.are_final =>
+            {
                 None
             }
             _ if delegates_can_change => {
@@ -112,23 +114,23 @@ impl Announcement {
             }
             (false, _) => None,
         };
-        let winners = if words.are_final {
+        let winners = if wording.are_final {
             ranking.winners()
         } else {
             Winners::default()
         };
-        let is_certified = words.stage == "certified" && !winners.is_in_doubt;
+        let is_certified = wording.stage == "certified" && !winners.is_in_doubt;
         let elected = || ranking.among(&winners.elected).filter(|_| ranking.elects());
         Ok(Some(Self {
-            stage: words.stage,
+            stage: wording.stage,
             elected: elected().map(|it| it.group.to_string()).collect(),
             elected_names: elected().map(|it| it.name.clone()).collect(),
             passed: winners.passed,
             is_final: is_certified && ranking.is_settled() && !can_change,
             is_certified,
             can_change,
-            sentences: words.sentences.into_iter().map(Into::into).collect(),
-            correction: words.correction.into_iter().map(Into::into).collect(),
+            sentences: wording.sentences.into_iter().map(Into::into).collect(),
+            correction: wording.correction.into_iter().map(Into::into).collect(),
             outlook: outlook.map(Into::into),
             contest: summary.rules().contest().map(|it| it.id),
         }))
@@ -168,9 +170,9 @@ impl Announcement {
         summary: &Summary,
         ranking: &Ranking,
     ) -> Result<String, Fault> {
-        let words = Words::read(view, summary, ranking)?;
+        let wording = Wording::read(view, summary, ranking)?;
         Ok(caucus::with_full_stops(
-            words.sentences.iter().chain(&words.correction),
+            wording.sentences.iter().chain(&wording.correction),
         ))
     }
 
@@ -182,25 +184,25 @@ impl Announcement {
     }
 }
 
-impl Words {
+impl Wording {
     /// If a precinct is not shown, the certified outcome is not that of the shown figures, and stays hidden.
     fn read<T: Tables>(
         view: &View<'_, T>,
         summary: &Summary,
         ranking: &Ranking,
     ) -> Result<Self, Fault> {
-        let mut words = Self::default();
+        let mut wording = Self::default();
         let certification = match summary.official() {
             _ if summary.progress().unpublished > 0 && view.certification()?.is_some() => {
-                words.sentences = caucus::Sentence::outcome_withheld().into();
-                (words.stage, words.is_withheld) = ("counting", true);
-                return Ok(words);
+                wording.sentences = caucus::Sentence::outcome_withheld().into();
+                (wording.stage, wording.is_withheld) = ("counting", true);
+                return Ok(wording);
             }
             Official::Unofficial => None,
             Official::Certified | Official::Withheld => {
-                (words.stage, words.sentences, words.are_final) =
+                (wording.stage, wording.sentences, wording.are_final) =
                     ("certified", ranking.final_words(), true);
-                return Ok(words);
+                return Ok(wording);
             }
             Official::Corrected => view.certification()?,
         };
@@ -208,31 +210,31 @@ impl Words {
             .map(|it| view.certified_scenario(&it))
             .transpose()?
             .flatten();
-        let Some((then, changed)) =
+        let Some((certified_ranking, changed)) =
             certified.and_then(|(it, changed)| Some((it.ranking()?, changed)))
         else {
-            (words.stage, words.sentences) = ("counting", ranking.words_so_far());
+            (wording.stage, wording.sentences) = ("counting", ranking.words_so_far());
             let revoked = view.revoked_certification()?;
-            words
+            wording
                 .sentences
                 .extend(revoked.map(|_| caucus::Sentence::certification_revoked()));
-            return Ok(words);
+            return Ok(wording);
         };
-        words.stage = "corrected";
-        words.are_final = then.winners() == ranking.winners();
-        if words.are_final {
-            words.sentences = ranking.final_words();
-            words
+        wording.stage = "corrected";
+        wording.are_final = certified_ranking.winners() == ranking.winners();
+        if wording.are_final {
+            wording.sentences = ranking.final_words();
+            wording
                 .sentences
                 .extend(changed.first().map(|_| caucus::Sentence::outcome_stands()));
         } else {
-            let places: Vec<String> = changed.into_iter().map(|unit| unit.name).collect();
-            (words.sentences, words.correction) = (
-                then.words_of_certified(),
-                ranking.words_of_correction(&places),
+            let unit_names: Vec<String> = changed.into_iter().map(|unit| unit.name).collect();
+            (wording.sentences, wording.correction) = (
+                certified_ranking.words_of_certified(),
+                ranking.words_of_correction(&unit_names),
             );
         }
-        Ok(words)
+        Ok(wording)
     }
 }
 

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, Unit};
 use serde::Serialize;
 
-use crate::place::{Level, Place, area_of};
+use crate::place::{Level, PlaceId, area_of};
 use crate::publication::{Publication, Published, UnitRow};
 
 /// How many units of an area are in each state. Percent reporting and percent verified are different numbers,
@@ -62,7 +62,7 @@ pub fn percent_rounded_down(part: u64, whole: u64) -> String {
 /// One area.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Area<'a> {
-    pub(crate) place: Place<'a>,
+    pub(crate) place: PlaceId<'a>,
     pub(crate) name: &'a str,
     /// The district that it belongs to.
     pub(crate) within: Option<&'a DistrictId>,
@@ -78,33 +78,34 @@ impl Area<'_> {
     }
 
     /// Whether it is one of the counties and pools that make up the state or a district.
-    pub(crate) fn is_part_of(&self, whole: Place<'_>) -> bool {
+    pub(crate) fn is_part_of(&self, whole: PlaceId<'_>) -> bool {
         let is_county_or_pool = matches!(self.place.level, Level::County | Level::Pool);
         let district = self.within.map(DistrictId::as_str);
         is_county_or_pool
-            && (whole == Place::STATE || district.map(|id| Level::District.of(id)) == Some(whole))
+            && (whole == PlaceId::STATE
+                || district.map(|id| Level::District.with_id(id)) == Some(whole))
     }
 }
 
 /// All areas of a publication: the state, then districts, counties and pools, each ascending.
 pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
-    let mut areas = vec![area(Place::STATE, &publication.issuer.state, None)];
+    let mut areas = vec![area(PlaceId::STATE, &publication.issuer.state, None)];
     for district in districts(publication) {
         areas.push(area(
-            Level::District.of(district.as_str()),
+            Level::District.with_id(district.as_str()),
             district.as_str(),
             None,
         ));
     }
     for county in publication.roster.counties() {
-        let place = Level::County.of(county.id.as_str());
+        let place = Level::County.with_id(county.id.as_str());
         areas.push(area(place, &county.name, county.district.as_ref()));
     }
     for pool in publication.rules.pools() {
-        let place = Level::Pool.of(pool.id.as_str());
+        let place = Level::Pool.with_id(pool.id.as_str());
         areas.push(area(place, &pool.name, pool.district.as_ref()));
     }
-    for (unit, row) in publication.listed() {
+    for (unit, row) in publication.unit_rows() {
         let places = places_of(publication, unit);
         for area in areas.iter_mut().filter(|area| places.contains(&area.place)) {
             area.counts.count(row);
@@ -116,7 +117,7 @@ pub(crate) fn areas(publication: &Publication) -> Vec<Area<'_>> {
     areas
 }
 
-fn area<'a>(place: Place<'a>, name: &'a str, within: Option<&'a DistrictId>) -> Area<'a> {
+fn area<'a>(place: PlaceId<'a>, name: &'a str, within: Option<&'a DistrictId>) -> Area<'a> {
     Area {
         place,
         name,
@@ -136,10 +137,10 @@ fn districts(publication: &Publication) -> BTreeSet<&DistrictId> {
 }
 
 /// The areas that a unit belongs to: the state, its county or pool, and the district of that.
-pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<Place<'a>> {
+pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec<PlaceId<'a>> {
     let district = publication.roster.district_of(&publication.rules, unit);
-    let district = district.map(|district| Level::District.of(district.as_str()));
-    let places = [Some(Place::STATE), district, Some(area_of(unit))];
+    let district = district.map(|district| Level::District.with_id(district.as_str()));
+    let places = [Some(PlaceId::STATE), district, Some(area_of(unit))];
     places.into_iter().flatten().collect()
 }
 
@@ -147,7 +148,7 @@ pub(crate) fn places_of<'a>(publication: &'a Publication, unit: &'a Unit) -> Vec
 pub(crate) fn rows<'a>(
     publication: &'a Publication,
     basis: Basis,
-    place: Place<'_>,
+    place: PlaceId<'_>,
 ) -> Option<&'a [ResultRow]> {
     let results: &Results = publication.results.get(&basis)?;
     let id = place.id;

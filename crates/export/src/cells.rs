@@ -10,7 +10,7 @@ use crate::publication::Figures;
 pub(crate) type Cell = (Basis, ColumnId, String);
 
 /// One group's figures in an area, or the room's.
-pub(crate) fn of_area(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Cell> {
+pub(crate) fn area_cells(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Cell> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
@@ -25,7 +25,7 @@ pub(crate) fn of_area(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Cell>
 
 /// One group's figures at a unit: those reported, then those that the rules of an award give. The rules never
 /// change the numbers of people.
-pub(crate) fn of_unit(rules: &Rules, figures: &Figures, group: &GroupId) -> Vec<Cell> {
+pub(crate) fn unit_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> Vec<Cell> {
     let sheet = &figures.worksheet;
     let columns = rules.form().columns().iter();
     let mut cells: Vec<Cell> = columns

@@ -12,7 +12,7 @@ use crate::Format;
 use crate::areas::{Area, areas, places_of, rows};
 use crate::facts::{Column, Fact, Key};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, Place};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Figures, Publication, Report};
 
 /// The sums of one group in one area, or of the room.
@@ -22,7 +22,7 @@ struct Sum {
     sde: Sde,
 }
 
-type Sums<'a> = BTreeMap<(Place<'a>, Basis, Option<&'a GroupId>), Sum>;
+type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
 
 /// The rows of an area: one for each group, and in a count one for the room. A whole election with contests has
 /// none for the room.
@@ -36,7 +36,7 @@ fn keys(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Colu
 }
 
 /// Returns the first contradiction.
-pub(crate) fn sound(publication: &Publication, format: Format) -> Result<(), ExportFault> {
+pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), ExportFault> {
     let roster = publication.roster.units().map(|unit| &unit.id);
     if !publication.units.iter().map(|row| &row.unit).eq(roster) {
         let what = "the rows are not the units of the roster, ascending".to_owned();
@@ -46,7 +46,7 @@ pub(crate) fn sound(publication: &Publication, format: Format) -> Result<(), Exp
         let silent = matches!(row.report, Report::Silent);
         if silent != (row.standing == Standing::Silent) {
             let key = Key {
-                place: Level::Unit.of(row.unit.as_str()),
+                place: Level::Unit.with_id(row.unit.as_str()),
                 column: Column::Fact(Fact::Standing),
             };
             return Err(broken(
@@ -60,7 +60,7 @@ pub(crate) fn sound(publication: &Publication, format: Format) -> Result<(), Exp
     let areas = areas(publication);
     for basis in Basis::ALL {
         for area in &areas {
-            area_is_sum(publication, format, basis, (area, &areas), &sums)?;
+            check_area_sum(publication, format, basis, (area, &areas), &sums)?;
         }
     }
     Ok(())
@@ -78,7 +78,7 @@ fn broken(format: Format, key: Key<'_>, what: &str) -> ExportFault {
 /// The released units added up, by area, basis and group.
 fn sums(publication: &Publication) -> Sums<'_> {
     let mut sums = Sums::new();
-    for (unit, row) in publication.listed() {
+    for (unit, row) in publication.unit_rows() {
         let Some(figures) = row.report.figures() else {
             continue;
         };
@@ -87,12 +87,12 @@ fn sums(publication: &Publication) -> Sums<'_> {
         let places = places_of(publication, unit).into_iter();
         for place in places.filter(|it| !is_test || it.level == Level::County) {
             for basis in Basis::ALL {
-                let counts = match basis {
+                let is_counted = match basis {
                     Basis::Reported => true,
                     Basis::Recomputed => publication.rules.award().is_some(),
                     Basis::Verified => row.standing == Standing::Verified,
                 };
-                if counts {
+                if is_counted {
                     let rules = publication.rules.of_unit(unit);
                     add(rules, &mut sums, place, basis, figures);
                 }
@@ -105,7 +105,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
 fn add<'a>(
     rules: &'a Rules,
     sums: &mut Sums<'a>,
-    place: Place<'a>,
+    place: PlaceId<'a>,
     basis: Basis,
     figures: &Figures,
 ) {
@@ -130,7 +130,7 @@ fn add<'a>(
     }
 }
 
-fn area_is_sum(
+fn check_area_sum(
     publication: &Publication,
     format: Format,
     basis: Basis,
@@ -140,13 +140,14 @@ fn area_is_sum(
     let place = area.place;
     let listed = rows(publication, basis, place).unwrap_or_default();
     let rules = &publication.rules;
-    let all = listed
+    let has_all_groups = listed
         .iter()
         .map(|row| row.group.as_ref())
         .eq(keys(rules).map(|(group, _)| group));
     // With contests an area has only the groups of its own.
-    let some = rules.has_contests() && listed.is_sorted_by(|one, next| one.group < next.group);
-    if !listed.is_empty() && !all && !some {
+    let has_own_groups =
+        rules.has_contests() && listed.is_sorted_by(|one, next| one.group < next.group);
+    if !listed.is_empty() && !has_all_groups && !has_own_groups {
         let column = Column::Fact(Fact::Units);
         let what = format!("the {basis} rows are not those of the groups, ascending");
         return Err(broken(format, Key { place, column }, &what));
@@ -156,22 +157,22 @@ fn area_is_sum(
         let sum = sums.get(&(place, basis, group));
         let parts = areas.iter().filter(|part| part.is_part_of(place));
         let parts = parts.filter_map(|part| rows(publication, basis, part.place));
-        let of_group = parts.flatten().filter(|row| row.group.as_ref() == group);
+        let group_rows = parts.flatten().filter(|row| row.group.as_ref() == group);
         let worth: Sde = if matches!(place.level, Level::State | Level::District) {
-            of_group.map(|row| row.sde.clone()).sum()
+            group_rows.map(|row| row.sde.clone()).sum()
         } else {
             sum.map(|sum| sum.sde.clone()).unwrap_or_default()
         };
         let zero = Sum::default();
         let sum = sum.unwrap_or(&zero);
         let name = group.map_or("", GroupId::as_str);
-        for (place_of_column, column) in columns.iter().enumerate() {
-            let meant = row.and_then(|row| row.numbers.get(place_of_column));
-            let meant = meant.copied().unwrap_or(0);
-            let summed = sum.numbers.get(place_of_column).copied().unwrap_or(0);
-            if u128::from(meant) != summed {
+        for (position, column) in columns.iter().enumerate() {
+            let stated = row.and_then(|row| row.numbers.get(position));
+            let stated = stated.copied().unwrap_or(0);
+            let summed = sum.numbers.get(position).copied().unwrap_or(0);
+            if u128::from(stated) != summed {
                 let column = Column::Cell(basis, column.id, name);
-                let what = format!("`{meant}` is listed, but its units add up to `{summed}`");
+                let what = format!("`{stated}` is listed, but its units add up to `{summed}`");
                 return Err(broken(format, Key { place, column }, &what));
             }
         }

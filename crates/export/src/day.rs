@@ -22,7 +22,7 @@ const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
 /// The first second of year 10000, which no format here can write.
 const END: u64 = 253_402_300_800;
 
-const SECONDS_A_DAY: u64 = 86_400;
+const SECONDS_PER_DAY: u64 = 86_400;
 
 /// The largest offset of a local time from UTC.
 const MAX_OFFSET_SECONDS: i32 = 14 * 3600;
@@ -70,12 +70,12 @@ impl Moment {
             let offset = strtime::parse("%:z", offset).ok()?.offset()?.seconds();
             (local, offset)
         };
-        let (local, ended) = match local.strip_suffix("24:00:00") {
-            Some(day) => (format!("{day}00:00:00Z"), SECONDS_A_DAY),
+        let (local, extra_seconds) = match local.strip_suffix("24:00:00") {
+            Some(day) => (format!("{day}00:00:00Z"), SECONDS_PER_DAY),
             None => (format!("{local}Z"), 0),
         };
         let Self(seconds) = Self::parse(&local)?;
-        let moment = (seconds + ended).checked_add_signed(-i64::from(offset))?;
+        let moment = (seconds + extra_seconds).checked_add_signed(-i64::from(offset))?;
         (offset.abs() <= MAX_OFFSET_SECONDS).then(|| Self::from_unix(moment))?
     }
 

@@ -14,7 +14,7 @@ use caucus::{Basis, ColumnId, GroupId, Kind, Rules, Sde, Unit, words};
 use crate::Format;
 use crate::areas::{Area, areas, rows};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, Place, area_of};
+use crate::place::{Level, PlaceId, area_of};
 use crate::publication::{Figures, Publication, UnitRow};
 use crate::supplement::Supplement;
 
@@ -116,11 +116,11 @@ words! {
 
 impl Fact {
     /// The facts about the outcome, in the order of [`Supplement::outcome_cells`].
-    pub(crate) const OF_OUTCOME: [Self; 4] =
+    pub(crate) const OUTCOME_FACTS: [Self; 4] =
         [Self::Outcome, Self::Elected, Self::Passed, Self::Final];
 
     fn is_of_supplement(self) -> bool {
-        Self::OF_OUTCOME.contains(&self) || matches!(self, Self::Fips | Self::Winner)
+        Self::OUTCOME_FACTS.contains(&self) || matches!(self, Self::Fips | Self::Winner)
     }
 
     /// Whether tables repeat it in every row.
@@ -172,7 +172,7 @@ pub(crate) enum Column<'a> {
 /// Identifies a fact.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key<'a> {
-    pub(crate) place: Place<'a>,
+    pub(crate) place: PlaceId<'a>,
     pub(crate) column: Column<'a>,
 }
 
@@ -181,17 +181,17 @@ pub(crate) struct ExpectedFacts<'a> {
     format: Format,
     /// Without a supplement, its facts in a file are not compared.
     supplement: Option<&'a Supplement>,
-    facts: BTreeMap<Key<'a>, IntendedFact<'a>>,
+    facts: BTreeMap<Key<'a>, ExpectedFact<'a>>,
 }
 
-struct IntendedFact<'a> {
+struct ExpectedFact<'a> {
     text: Cow<'a, str>,
-    met: Cell<bool>,
+    is_matched: Cell<bool>,
 }
 
 impl<'a> ExpectedFacts<'a> {
     /// Splits a publication into the facts of a format.
-    pub(crate) fn of(
+    pub(crate) fn new(
         publication: &'a Publication,
         supplement: Option<&'a Supplement>,
         format: Format,
@@ -201,21 +201,21 @@ impl<'a> ExpectedFacts<'a> {
             supplement,
             facts: BTreeMap::new(),
         };
-        expected.whole(publication);
-        expected.outcomes(&publication.rules);
-        for (unit, row) in publication.listed() {
+        expected.add_whole(publication);
+        expected.add_outcomes(&publication.rules);
+        for (unit, row) in publication.unit_rows() {
             expected.unit(unit, row);
             if format != Format::Json {
                 let is_test_line = publication.roster.is_test_line(unit);
-                expected.location(
-                    Level::Unit.of(row.unit.as_str()),
+                expected.add_location(
+                    Level::Unit.with_id(row.unit.as_str()),
                     area_of(unit),
                     is_test_line,
                 );
             }
             if let Some(figures) = row.report.figures() {
                 let rules = publication.rules.of_unit(unit);
-                expected.figures(Level::Unit.of(row.unit.as_str()), rules, figures);
+                expected.figures(Level::Unit.with_id(row.unit.as_str()), rules, figures);
             }
         }
         for area in areas(publication) {
@@ -225,7 +225,7 @@ impl<'a> ExpectedFacts<'a> {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
                 expected.add(
-                    Level::National.of(&row.part),
+                    Level::National.with_id(&row.part),
                     column,
                     row.delegates.to_string(),
                 );
@@ -234,22 +234,22 @@ impl<'a> ExpectedFacts<'a> {
         expected
     }
 
-    fn add(&mut self, place: Place<'a>, column: Column<'a>, text: impl Into<Cow<'a, str>>) {
+    fn add(&mut self, place: PlaceId<'a>, column: Column<'a>, text: impl Into<Cow<'a, str>>) {
         if covers(self.format, place, column) {
-            let meant = IntendedFact {
+            let expected = ExpectedFact {
                 text: text.into(),
-                met: Cell::new(false),
+                is_matched: Cell::new(false),
             };
-            self.facts.insert(Key { place, column }, meant);
+            self.facts.insert(Key { place, column }, expected);
         }
     }
 
-    fn fact(&mut self, place: Place<'a>, fact: Fact, text: impl Into<Cow<'a, str>>) {
+    fn fact(&mut self, place: PlaceId<'a>, fact: Fact, text: impl Into<Cow<'a, str>>) {
         self.add(place, Column::Fact(fact), text);
     }
 
-    fn whole(&mut self, publication: &'a Publication) {
-        let whole = Place::WHOLE;
+    fn add_whole(&mut self, publication: &'a Publication) {
+        let whole = PlaceId::WHOLE;
         self.fact(whole, Fact::Election, publication.election.as_str());
         self.fact(whole, Fact::Title, publication.title.as_str());
         self.fact(whole, Fact::Mode, publication.mode.as_str());
@@ -275,37 +275,41 @@ impl<'a> ExpectedFacts<'a> {
             }
         } else {
             for group in rules.groups() {
-                let place = Level::Group.of(group.id.as_str());
+                let place = Level::Group.with_id(group.id.as_str());
                 self.fact(place, Fact::Name, group.name.as_str());
             }
         }
         for group in &publication.withdrawn {
-            let group = Level::Group.of(group.as_str());
+            let group = Level::Group.with_id(group.as_str());
             self.fact(group, Fact::Candidacy, "withdrawn");
         }
     }
 
-    fn outcomes(&mut self, rules: &'a Rules) {
+    fn add_outcomes(&mut self, rules: &'a Rules) {
         let Some(supplement) = self.supplement else {
             return;
         };
-        for (fact, text) in Fact::OF_OUTCOME
+        for (fact, text) in Fact::OUTCOME_FACTS
             .into_iter()
             .zip(supplement.outcome_cells(rules))
         {
             if !text.is_empty() {
-                self.fact(Place::WHOLE, fact, text);
+                self.fact(PlaceId::WHOLE, fact, text);
             }
         }
         let winners = rules
             .parts()
             .flat_map(|part| supplement.final_winners(rules, part));
         for group in winners.filter_map(|id| rules.group(&id)) {
-            self.fact(Level::Group.of(group.id.as_str()), Fact::Winner, "winner");
+            self.fact(
+                Level::Group.with_id(group.id.as_str()),
+                Fact::Winner,
+                "winner",
+            );
         }
     }
 
-    fn location(&mut self, place: Place<'a>, county: Place<'_>, is_test_line: bool) {
+    fn add_location(&mut self, place: PlaceId<'a>, county: PlaceId<'_>, is_test_line: bool) {
         if let Some(code) = self.supplement.and_then(|it| it.fips(county)) {
             self.fact(place, Fact::Fips, code);
         }
@@ -319,7 +323,7 @@ impl<'a> ExpectedFacts<'a> {
         let Some(contest) = part.contest() else {
             return;
         };
-        let place = Level::Contest.of(contest.id.as_str());
+        let place = Level::Contest.with_id(contest.id.as_str());
         let units: Vec<&UnitRow> = publication.units_of(part).collect();
         let reported = units.iter().filter(|row| row.report.figures().is_some());
         self.fact(place, Fact::Name, contest.name.as_str());
@@ -331,14 +335,14 @@ impl<'a> ExpectedFacts<'a> {
         }
         for group in part.groups() {
             if let Some(whole) = publication.rules.group(&part.whole_group(&group.id)) {
-                let place = Level::Group.of(whole.id.as_str());
+                let place = Level::Group.with_id(whole.id.as_str());
                 self.fact(place, Fact::Name, group.name.as_str());
             }
         }
     }
 
     fn unit(&mut self, unit: &'a Unit, row: &'a UnitRow) {
-        let place = Level::Unit.of(row.unit.as_str());
+        let place = Level::Unit.with_id(row.unit.as_str());
         let (level, within) = match &unit.kind {
             Kind::Precinct { county, .. } => ("precinct", county.as_str()),
             Kind::Satellite { pool } => ("satellite", pool.as_str()),
@@ -361,7 +365,7 @@ impl<'a> ExpectedFacts<'a> {
         }
     }
 
-    fn figures(&mut self, place: Place<'a>, rules: &'a Rules, figures: &'a Figures) {
+    fn figures(&mut self, place: PlaceId<'a>, rules: &'a Rules, figures: &'a Figures) {
         let Figures {
             worksheet,
             sde,
@@ -432,7 +436,7 @@ impl<'a> ExpectedFacts<'a> {
             Fact::PercentOfPrecincts,
             precincts.percent_reporting(),
         );
-        self.location(place, place, area.is_test_line());
+        self.add_location(place, place, area.is_test_line());
         for basis in Basis::ALL {
             for row in rows(publication, basis, place).unwrap_or_default() {
                 let form = publication.rules.form();
@@ -462,23 +466,23 @@ impl<'a> ExpectedFacts<'a> {
     }
 
     /// Compares a fact in a file with the expected one. Each fact may be in the file only once.
-    pub(crate) fn meet(
+    pub(crate) fn check_fact(
         &self,
-        place: Place<'_>,
+        place: PlaceId<'_>,
         column: Column<'_>,
         written: &str,
     ) -> Result<(), ExportFault> {
-        if self.repeat(place, column, written)? {
+        if self.check_repeated(place, column, written)? {
             return Err(self.fault(place, column, Difference::Twice));
         }
         Ok(())
     }
 
-    /// Like [`ExpectedFacts::meet`], for facts that a table repeats in each of its rows. Returns whether the fact
+    /// Like [`ExpectedFacts::check_fact`], for facts that a table repeats in each of its rows. Returns whether the fact
     /// was met before.
-    pub(crate) fn repeat(
+    pub(crate) fn check_repeated(
         &self,
-        place: Place<'_>,
+        place: PlaceId<'_>,
         column: Column<'_>,
         written: &str,
     ) -> Result<bool, ExportFault> {
@@ -494,18 +498,18 @@ impl<'a> ExpectedFacts<'a> {
             let (written, meant) = (written.to_owned(), meant.text.to_string());
             return Err(self.fault(place, column, Difference::Differs { written, meant }));
         }
-        Ok(meant.met.replace(true))
+        Ok(meant.is_matched.replace(true))
     }
 
-    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k IntendedFact<'k>> {
+    fn get<'k>(&'k self, key: Key<'k>) -> Option<&'k ExpectedFact<'k>> {
         // This coercion shortens the lifetime of the map's names.
-        let facts: &'k BTreeMap<Key<'k>, IntendedFact<'k>> = &self.facts;
+        let facts: &'k BTreeMap<Key<'k>, ExpectedFact<'k>> = &self.facts;
         facts.get(&key)
     }
 
     /// Returns an error for the first expected fact that is not in the file.
-    pub(crate) fn all_met(&self) -> Result<(), ExportFault> {
-        match self.facts.iter().find(|(_, meant)| !meant.met.get()) {
+    pub(crate) fn check_complete(&self) -> Result<(), ExportFault> {
+        match self.facts.iter().find(|(_, meant)| !meant.is_matched.get()) {
             None => Ok(()),
             Some((key, meant)) => {
                 let meant = meant.text.to_string();
@@ -517,7 +521,7 @@ impl<'a> ExpectedFacts<'a> {
     /// An error at a cell of this format's file.
     pub(crate) fn fault(
         &self,
-        place: Place<'_>,
+        place: PlaceId<'_>,
         column: Column<'_>,
         what: Difference,
     ) -> ExportFault {
@@ -555,7 +559,7 @@ pub(crate) fn joined(words: impl IntoIterator<Item = impl fmt::Display>) -> Stri
 }
 
 /// Whether files of a format contain a fact.
-fn covers(format: Format, place: Place<'_>, column: Column<'_>) -> bool {
+fn covers(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     match format {
         Format::Json => !matches!(column, Column::Total(_) | Column::Fact(Fact::Winner)),
         Format::CsvTidy => in_tables(place, column),
@@ -568,7 +572,7 @@ fn covers(format: Format, place: Place<'_>, column: Column<'_>) -> bool {
 
 /// Tables have no place for facts about the whole publication. Five of these are repeated in every row, and the
 /// outcome in some.
-fn in_tables(place: Place<'_>, column: Column<'_>) -> bool {
+fn in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match (place.level, column) {
         (Level::Group, _) | (_, Column::Exact(..) | Column::Total(_)) => false,
         (_, Column::Cell(..)) => true,
@@ -582,7 +586,7 @@ fn in_tables(place: Place<'_>, column: Column<'_>) -> bool {
 
 /// The standard has no place for other bases, for codes of findings and for national delegates. For an area
 /// it has only the number of units and the number of those that have reported.
-fn in_nist(place: Place<'_>, column: Column<'_>) -> bool {
+fn in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
     match column {
         Column::Exact(..) => false,
         Column::Total(_) => true,

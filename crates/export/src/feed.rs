@@ -154,13 +154,13 @@ impl<'a> Page<'a> {
             else {
                 continue;
             };
-            let listed = units.entry(&row.unit).or_default();
+            let unit_changes = units.entry(&row.unit).or_default();
             for (leaf, time) in leaves {
-                if !listed
+                if !unit_changes
                     .iter()
                     .any(|(other, kind, _)| other == leaf && kind.moves_pool())
                 {
-                    listed.push((*leaf, ChangeKind::PoolMoved, *time));
+                    unit_changes.push((*leaf, ChangeKind::PoolMoved, *time));
                 }
             }
         }
@@ -235,10 +235,10 @@ fn pools_moved<'a>(
 ) -> BTreeMap<&'a PoolId, Vec<(LeafIndex, u64)>> {
     let mut moved: BTreeMap<&PoolId, Vec<(LeafIndex, u64)>> = BTreeMap::new();
     for change in changes.iter().filter(|change| change.kind.moves_pool()) {
-        let gone = publication.roster.unit(&change.unit).is_none();
+        let is_removed = publication.roster.unit(&change.unit).is_none();
         let pool = pool_of(publication, &change.unit);
         let pools = publication.rules.pools().iter().map(|pool| &pool.id);
-        for pool in pools.filter(|id| gone || Some(*id) == pool) {
+        for pool in pools.filter(|id| is_removed || Some(*id) == pool) {
             let leaf = (change.leaf, change.time);
             moved.entry(pool).or_default().push(leaf);
         }

@@ -120,7 +120,7 @@ pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
                 time: change.claimed.unwrap_or_default().get(),
             }));
         }
-        logged.extend(gated(change, roster, leaf));
+        logged.extend(scope_changes(change, roster, leaf));
     }
     logged
 }
@@ -129,12 +129,15 @@ pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
 pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
     let events = change.deeds.iter().filter_map(|event| kind_of(*event));
     events
-        .chain(moved(change.before.standing, change.after.standing))
+        .chain(standing_change(
+            change.before.standing,
+            change.after.standing,
+        ))
         .collect()
 }
 
 /// The changes of each unit in the scope of a publish or hold.
-fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedChange> {
+fn scope_changes(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedChange> {
     let kind = match change.kind {
         LeafKind::Publish => ChangeKind::Released,
         LeafKind::Hold => ChangeKind::Withheld,
@@ -158,7 +161,7 @@ fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedCha
     };
     let within = |unit: &&Unit| match &change.scope {
         Some(Scope::All) => true,
-        Some(Scope::County(of)) => unit.county() == Some(of),
+        Some(Scope::County(county)) => unit.county() == Some(county),
         // If the scope is one unit, the ledger lists the change with that unit.
         Some(Scope::Unit(_)) | None => false,
     };
@@ -174,7 +177,7 @@ fn gated(change: &LeafChange, roster: &Roster, leaf: LeafIndex) -> Vec<LoggedCha
 }
 
 /// The change to a new standing, if there is one.
-fn moved(before: caucus::Standing, after: caucus::Standing) -> Option<ChangeKind> {
+fn standing_change(before: caucus::Standing, after: caucus::Standing) -> Option<ChangeKind> {
     use caucus::Standing;
     if before == after {
         return None;

@@ -129,7 +129,7 @@ fn checked_with(
         let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
         return Err(ExportFault::whole(format, what));
     }
-    consistency::sound(publication, format)?;
+    consistency::check(publication, format)?;
     let publication = contents(format, publication)?;
     let bytes = write(format, &publication, supplement)?;
     compare(format, &publication, Some(supplement), &bytes)?;
@@ -163,7 +163,7 @@ fn compare(
     supplement: Option<&Supplement>,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    let expected = ExpectedFacts::of(publication, supplement, format);
+    let expected = ExpectedFacts::new(publication, supplement, format);
     match format {
         Format::CsvTidy | Format::CsvWide => table::read(format, &expected, bytes)?,
         Format::Json => json::read(&expected, bytes)?,
@@ -174,7 +174,7 @@ fn compare(
             }
         }
     }
-    expected.all_met()
+    expected.check_complete()
 }
 
 /// An empty table whose lines end in CRLF, as RFC 4180 requires.

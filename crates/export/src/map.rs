@@ -9,7 +9,7 @@ use std::sync::LazyLock;
 use caucus::{County, CountyId, Roster};
 
 /// Words after a county's name that do not tell it from others.
-const KINDS: [&str; 8] = [
+const COUNTY_SUFFIXES: [&str; 8] = [
     "county",
     "co",
     "parish",
@@ -77,21 +77,25 @@ impl Map {
         if counties.len() < 2 {
             return Err(NoMap::OneCounty);
         }
-        let spellings: Vec<Spelling> = counties.iter().map(|it| Spelling::of(it)).collect();
-        let found = |state: &State| spellings.iter().filter_map(|it| state.code(it)).count();
-        let most = STATES.iter().map(found).max().unwrap_or(0);
-        let best: Vec<&'static State> = STATES.iter().filter(|it| found(it) == most).collect();
+        let county_keys: Vec<CountyKey> = counties.iter().map(|it| CountyKey::new(it)).collect();
+        let match_count =
+            |state: &State| county_keys.iter().filter_map(|it| state.code(it)).count();
+        let best_count = STATES.iter().map(match_count).max().unwrap_or(0);
+        let best: Vec<&'static State> = STATES
+            .iter()
+            .filter(|it| match_count(it) == best_count)
+            .collect();
         let state = match best[..] {
-            [state] if most > counties.len() / 2 => state,
-            _ if most == counties.len() => {
+            [state] if best_count > counties.len() / 2 => state,
+            _ if best_count == counties.len() => {
                 let names = best.iter().map(|it| it.name.as_str());
                 return Err(NoMap::SeveralStates(names.collect()));
             }
             _ => return Err(NoMap::NoState),
         };
         let (mut outlines, mut names) = (BTreeMap::new(), Vec::new());
-        for (county, spelling) in counties.iter().zip(&spellings) {
-            match state.code(spelling) {
+        for (county, county_key) in counties.iter().zip(&county_keys) {
+            match state.code(county_key) {
                 None => names.push(county.name.clone()),
                 Some(code) if outlines.values().any(|other| *other == code) => {
                     return Err(NoMap::Divided(county.name.clone()));
@@ -119,14 +123,14 @@ impl Map {
 }
 
 /// What identifies a county of the roster.
-enum Spelling {
+enum CountyKey {
     Code(String),
     /// The keys that its name may have in the Census Bureau's list, the likeliest first.
     Keys(Vec<String>),
 }
 
-impl Spelling {
-    fn of(county: &County) -> Self {
+impl CountyKey {
+    fn new(county: &County) -> Self {
         let name = county.whole_name();
         let is_code = |word: &&str| {
             // Spreadsheets drop the leading zero.
@@ -136,19 +140,23 @@ impl Spelling {
         if let Some(code) = words.find(is_code) {
             return Self::Code(format!("{code:0>5}"));
         }
-        let own = key(name);
-        let bare = KINDS.iter().filter_map(|kind| own.strip_suffix(kind));
-        let city = own.strip_prefix("cityof").unwrap_or(&own);
-        let keys = std::iter::once(own.as_str()).chain(bare).map(str::to_owned);
+        let name_key = key(name);
+        let bare = COUNTY_SUFFIXES
+            .iter()
+            .filter_map(|kind| name_key.strip_suffix(kind));
+        let city = name_key.strip_prefix("cityof").unwrap_or(&name_key);
+        let keys = std::iter::once(name_key.as_str())
+            .chain(bare)
+            .map(str::to_owned);
         Self::Keys(keys.chain([format!("{city}city")]).collect())
     }
 }
 
 impl State {
-    fn code(&self, spelling: &Spelling) -> Option<&str> {
-        let code = match spelling {
-            Spelling::Code(code) => self.codes.values().find(|it| *it == code),
-            Spelling::Keys(keys) => keys.iter().find_map(|key| self.codes.get(key)),
+    fn code(&self, county_key: &CountyKey) -> Option<&str> {
+        let code = match county_key {
+            CountyKey::Code(code) => self.codes.values().find(|it| *it == code),
+            CountyKey::Keys(keys) => keys.iter().find_map(|key| self.codes.get(key)),
         };
         code.map(String::as_str)
     }

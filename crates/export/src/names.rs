@@ -13,12 +13,12 @@ pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a s
 
 /// Keeps a spreadsheet from calculating a text.
 pub fn as_text(text: &str) -> String {
-    let mark = if text.starts_with(['=', '+', '-', '@']) {
+    let prefix = if text.starts_with(['=', '+', '-', '@']) {
         "'"
     } else {
         ""
     };
-    format!("{mark}{text}")
+    format!("{prefix}{text}")
 }
 
 /// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
@@ -30,8 +30,8 @@ pub fn as_name(noun: &str, name: &str) -> String {
         known.any(|it| it == word || (word.len() == 3 && it.starts_with(word)))
     };
     let lower = name.to_lowercase();
-    let mut words = lower.split(|sign: char| !sign.is_alphabetic());
-    let has_digit = name.contains(|sign: char| sign.is_ascii_digit());
+    let mut words = lower.split(|ch: char| !ch.is_alphabetic());
+    let has_digit = name.contains(|ch: char| ch.is_ascii_digit());
     if has_digit && words.all(|word| word.is_empty() || is_converted(word)) {
         format!("{noun} {name}")
     } else {

@@ -144,38 +144,39 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(recorded: UnitView, worth: &Worth, shown: Shown) -> Self {
+    pub fn of(unit_view: UnitView, worth: &Worth, shown: Shown) -> Self {
         let UnitView {
             unit,
             standing,
             release,
             ..
-        } = recorded;
-        let head = recorded.head.map(|head| Head {
+        } = unit_view;
+        let head = unit_view.head.map(|head| Head {
             leaf: head.index,
             hash: head.hash,
             seq: head.seq,
         });
         let may_show = shown == Shown::Everything || release == Release::Released;
-        let sheet = recorded.worksheet.zip(recorded.recomputed);
+        let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
             let by_rules = worth.by_rules(&worksheet, &recomputed);
             let rules = worth.rules.of_unit(&unit);
-            let of = |sheet| caucus::unit_sdes(&unit, sheet, &worth.totals, &worth.roster, rules);
+            let worth_of =
+                |sheet| caucus::unit_sdes(&unit, sheet, &worth.totals, &worth.roster, rules);
             Box::new(Figures {
-                sde: of(&worksheet),
-                recomputed_sde: of(&by_rules),
+                sde: worth_of(&worksheet),
+                recomputed_sde: worth_of(&by_rules),
                 worksheet,
                 recomputed,
             })
         });
-        let findings = recorded.findings.iter();
+        let findings = unit_view.findings.iter();
         Self {
             row: UnitRow {
                 unit: unit.id,
                 standing,
-                marks: recorded.marks.names().filter_map(Mark::parse).collect(),
-                findings: findings.map(|found| found.finding.code).collect(),
+                marks: unit_view.marks.names().filter_map(Mark::parse).collect(),
+                findings: findings.map(|it| it.finding.code).collect(),
                 report: match (head, figures) {
                     (None, _) => Report::Silent,
                     (Some(head), None) => Report::Withheld(head),
@@ -183,8 +184,8 @@ impl NightUnit {
                 },
             },
             release,
-            held_for: recorded.held_for,
-            rivals: recorded.rivals.len(),
+            held_for: unit_view.held_for,
+            rivals: unit_view.rivals.len(),
         }
     }
 }

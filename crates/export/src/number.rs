@@ -8,7 +8,7 @@ use serde::{Serialize, Serializer, ser::Error as _};
 use serde_json::value::RawValue;
 
 /// The decimals of state delegate equivalents, as in the party's published results.
-pub(crate) const PLACES: u8 = 4;
+pub(crate) const SDE_DECIMALS: u8 = 4;
 
 /// A decimal number, written with exactly these digits.
 pub(crate) struct Decimal(pub(crate) String);

@@ -123,9 +123,9 @@ impl OpenPrecincts {
             .map_err(too_large)
         };
         let mut states: Vec<UnitState<'_>> = self.states().collect();
-        let is_enough = can_change(&states)?;
-        if is_enough || summary.rules().award().is_none() {
-            return Ok(is_enough);
+        let is_changeable = can_change(&states)?;
+        if is_changeable || summary.rules().award().is_none() {
+            return Ok(is_changeable);
         }
         // In a caucus any other sheet may lack a game of chance.
         let mut others = Vec::new();

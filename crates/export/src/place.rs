@@ -30,7 +30,7 @@ words! {
 
 /// The place that a fact is about.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Place<'a> {
+pub(crate) struct PlaceId<'a> {
     pub(crate) level: Level,
     /// Its id within its level. Empty if there is only one such place.
     pub(crate) id: &'a str,
@@ -38,17 +38,17 @@ pub(crate) struct Place<'a> {
 
 impl Level {
     /// The place of this level with an id.
-    pub(crate) const fn of(self, id: &str) -> Place<'_> {
-        Place { level: self, id }
+    pub(crate) const fn with_id(self, id: &str) -> PlaceId<'_> {
+        PlaceId { level: self, id }
     }
 }
 
-impl Place<'_> {
-    pub(crate) const WHOLE: Self = Level::Whole.of("");
-    pub(crate) const STATE: Self = Level::State.of("");
+impl PlaceId<'_> {
+    pub(crate) const WHOLE: Self = Level::Whole.with_id("");
+    pub(crate) const STATE: Self = Level::State.with_id("");
 }
 
-impl fmt::Display for Place<'_> {
+impl fmt::Display for PlaceId<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.id {
             "" => write!(f, "the {}", self.level),
@@ -58,23 +58,23 @@ impl fmt::Display for Place<'_> {
 }
 
 /// The county or pool of a unit.
-pub(crate) fn area_of(unit: &Unit) -> Place<'_> {
+pub(crate) fn area_of(unit: &Unit) -> PlaceId<'_> {
     match &unit.kind {
-        Kind::Precinct { county, .. } => Level::County.of(county.as_str()),
-        Kind::Satellite { pool } => Level::Pool.of(pool.as_str()),
+        Kind::Precinct { county, .. } => Level::County.with_id(county.as_str()),
+        Kind::Satellite { pool } => Level::Pool.with_id(pool.as_str()),
     }
 }
 
 /// The place that a file names with this level and id.
-pub(crate) fn place_of<'a>(level: &str, id: &'a str) -> Option<Place<'a>> {
+pub(crate) fn place_of<'a>(level: &str, id: &'a str) -> Option<PlaceId<'a>> {
     let level = match level {
         "precinct" | "satellite" | "unit" => Level::Unit,
-        "state" => return id.is_empty().then_some(Place::STATE),
+        "state" => return id.is_empty().then_some(PlaceId::STATE),
         "district" => Level::District,
         "county" => Level::County,
         "pool" => Level::Pool,
         "national" => Level::National,
         _ => return None,
     };
-    Some(level.of(id))
+    Some(level.with_id(id))
 }

@@ -17,7 +17,7 @@ use caucus::{Basis, Column, ColumnId, Group, GroupId, Rules, Standing, Unit};
 use crate::areas::{percent_rounded_down, rows};
 use crate::facts::decimal;
 use crate::names::{area_name, as_name, as_text};
-use crate::place::{Place, area_of};
+use crate::place::{PlaceId, area_of};
 use crate::publication::{Mode, Publication, Report, UnitRow};
 use crate::supplement::Supplement;
 
@@ -63,7 +63,7 @@ struct FigureColumn<'a> {
     group: Option<&'a GroupId>,
 }
 
-type Listed<'a> = (&'a Unit, &'a UnitRow);
+type UnitWithRow<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
 pub(crate) fn checked(
@@ -90,21 +90,21 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
             .chain(contest)
             .chain(AFTER_CONTEST),
     )?;
-    let units: Vec<Listed<'_>> = publication.precincts().collect();
-    let mut areas: BTreeMap<(&str, Place<'_>), Vec<Listed<'_>>> = BTreeMap::new();
+    let units: Vec<UnitWithRow<'_>> = publication.precincts().collect();
+    let mut areas: BTreeMap<(&str, PlaceId<'_>), Vec<UnitWithRow<'_>>> = BTreeMap::new();
     for (unit, row) in &units {
         let place = area_of(unit);
         let name = area_name(&publication.roster, &publication.rules, unit);
         areas.entry((name, place)).or_default().push((unit, row));
     }
     let edition: Vec<String> = edition(publication).collect();
-    let mut put = |cells: Vec<String>, place: Place<'_>, units: &[Listed<'_>]| {
+    let mut put = |cells: Vec<String>, place: PlaceId<'_>, units: &[UnitWithRow<'_>]| {
         let last = after_contest(publication, supplement, place, units);
         table.write_record(cells.iter().chain(&edition).chain(&last))
     };
     put(
-        area_row(publication, &columns, ("", Place::STATE), &units),
-        Place::STATE,
+        area_row(publication, &columns, ("", PlaceId::STATE), &units),
+        PlaceId::STATE,
         &units,
     )?;
     for (area, units) in &areas {
@@ -129,13 +129,13 @@ fn write(publication: &Publication, supplement: &Supplement) -> Result<Vec<u8>, 
 fn after_contest(
     publication: &Publication,
     supplement: &Supplement,
-    place: Place<'_>,
-    units: &[Listed<'_>],
+    place: PlaceId<'_>,
+    units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
     let [part, all] =
         [published.count(), units.len()].map(|it| u64::try_from(it).unwrap_or(u64::MAX));
-    let outcome = (place == Place::STATE).then(|| supplement.outcome_cells(&publication.rules));
+    let outcome = (place == PlaceId::STATE).then(|| supplement.outcome_cells(&publication.rules));
     let [text, elected, passed, is_final] = outcome.unwrap_or_default();
     let [passed, is_final] =
         [passed, is_final].map(|it| it.replace("true", "Yes").replace("false", "No"));
@@ -170,14 +170,14 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         format!("{}{mark}", group.name)
     };
     let columns = ranking.into_iter().chain(form.columns().iter().map(named));
-    let of_groups = columns.flat_map(|(column, title)| {
+    let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
             heading: as_text(&format!("{}, {title}", name(group))),
             column,
             group: Some(&group.id),
         })
     });
-    room.chain(of_groups).collect()
+    room.chain(group_columns).collect()
 }
 
 /// Stands for the sum that ranks the groups of a count. A count has no equivalents, so their id is free.
@@ -186,8 +186,8 @@ const TOTAL: ColumnId = ColumnId::SDE;
 fn area_row(
     publication: &Publication,
     columns: &[FigureColumn<'_>],
-    (name, place): (&str, Place<'_>),
-    units: &[Listed<'_>],
+    (name, place): (&str, PlaceId<'_>),
+    units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
     let rules = &publication.rules;
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
@@ -205,7 +205,7 @@ fn area_row(
                 row.of(rules, rules.form().result()).to_string()
             }
             (Some(row), Some(_)) => {
-                let cells = crate::cells::of_area(rules, Basis::Reported, row);
+                let cells = crate::cells::area_cells(rules, Basis::Reported, row);
                 let cell = cells.into_iter().find(|(_, id, _)| id == column);
                 cell.map(|(.., figure)| figure).unwrap_or_default()
             }
@@ -222,7 +222,7 @@ fn area_row(
         .iter()
         .filter(|(_, it)| matches!(it.report, Report::Withheld(_)));
     let note = note_on_sum(impossible.count(), withheld.count());
-    let level = if place == Place::STATE {
+    let level = if place == PlaceId::STATE {
         "Total"
     } else {
         "County"
@@ -241,9 +241,9 @@ fn area_row(
 fn note_on_sum(impossible: usize, withheld: usize) -> String {
     let precincts = |count: usize| (count > 0).then(|| caucus::counted(count, "precinct"));
     let notes = [
-        precincts(impossible).map(|some| format!("Includes {some} whose figures cannot be right")),
+        precincts(impossible).map(|text| format!("Includes {text} whose figures cannot be right")),
         precincts(withheld)
-            .map(|some| format!("Leaves out {some} whose figures are not published")),
+            .map(|text| format!("Leaves out {text} whose figures are not published")),
     ];
     notes.into_iter().flatten().collect::<Vec<_>>().join(". ")
 }
@@ -252,7 +252,7 @@ fn unit_row(
     rules: &Rules,
     columns: &[FigureColumn<'_>],
     area: &str,
-    (unit, row): Listed<'_>,
+    (unit, row): UnitWithRow<'_>,
 ) -> Vec<String> {
     let status = match (&row.report, row.standing) {
         (Report::Silent, _) | (_, Standing::Silent) => "Not reported",
@@ -339,7 +339,7 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
     } in columns.iter().filter(|it| it.column != TOTAL)
     {
         let differs = || PressFault::Differs(heading.clone());
-        let at = headings
+        let index = headings
             .iter()
             .position(|it| it == heading)
             .ok_or_else(differs)?;
@@ -354,7 +354,7 @@ fn check(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
         {
             let rows = records.iter().filter(|record| record.get(0) == Some(level));
             let cells = rows
-                .filter_map(|record| record.get(at))
+                .filter_map(|record| record.get(index))
                 .filter(|cell| !cell.is_empty());
             if cells.map(str::parse::<u128>).sum::<Result<u128, _>>() != Ok(expected) {
                 return Err(differs());

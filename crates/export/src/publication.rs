@@ -243,21 +243,21 @@ impl Publication {
     /// The rows of the units that have this part of the rules on their sheet.
     pub(crate) fn units_of<'a>(&'a self, part: &'a Rules) -> impl Iterator<Item = &'a UnitRow> {
         let contest = part.contest().filter(|_| self.rules.has_contests());
-        let listed = self.listed().filter(move |(unit, _)| {
+        let listed = self.unit_rows().filter(move |(unit, _)| {
             contest.is_none_or(|contest| self.rules.of_unit(unit).part(contest.id).is_some())
         });
         listed.map(|(_, row)| row)
     }
 
     /// The units with their rows, ascending by id.
-    pub(crate) fn listed(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
+    pub(crate) fn unit_rows(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
         let rows = self.units.iter();
         rows.filter_map(|row| Some((self.roster.unit(&row.unit)?, row)))
     }
 
     /// The same without the test line.
     pub(crate) fn precincts(&self) -> impl Iterator<Item = (&Unit, &UnitRow)> {
-        let listed = self.listed();
+        let listed = self.unit_rows();
         listed.filter(|(unit, _)| !self.roster.is_test_line(unit))
     }
 }

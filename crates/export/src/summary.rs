@@ -60,8 +60,8 @@ impl Summary {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let own = precincts.iter();
-        let own = own.filter(|it| roster.unit(&it.unit.id).is_some());
+        let contest_units = precincts.iter();
+        let contest_units = contest_units.filter(|it| roster.unit(&it.unit.id).is_some());
         let results = match shown {
             _ if rules.has_contests() => None,
             Shown::Everything => view.counted_results(Basis::Reported)?,
@@ -70,7 +70,7 @@ impl Summary {
         };
         let (mut progress, mut impossible, mut open) =
             (Progress::default(), Vec::new(), Vec::new());
-        for summary in own.clone() {
+        for summary in contest_units.clone() {
             let is_shown = shown == Shown::Everything || summary.release == Release::Released;
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
@@ -90,7 +90,7 @@ impl Summary {
             };
             open.push((summary.unit.id.clone(), reason));
         }
-        let mut reported = own.filter(|it| it.standing != Standing::Silent);
+        let mut reported = contest_units.filter(|it| it.standing != Standing::Silent);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
         Ok(Some(Self {
             official: Official::of(

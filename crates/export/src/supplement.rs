@@ -6,7 +6,7 @@ use ledger::{Fault, Tables, View};
 use crate::announcement::Announcement;
 use crate::map::Map;
 use crate::night::Shown;
-use crate::place::{Level, Place};
+use crate::place::{Level, PlaceId};
 
 /// The outcomes and the map of a [`Publication`](crate::Publication). The default has neither.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -58,7 +58,7 @@ impl Supplement {
         .collect()
     }
 
-    pub(crate) fn fips(&self, place: Place<'_>) -> Option<&'static str> {
+    pub(crate) fn fips(&self, place: PlaceId<'_>) -> Option<&'static str> {
         let county = CountyId::parse(place.id)
             .ok()
             .filter(|_| place.level == Level::County)?;

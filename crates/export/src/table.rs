@@ -7,7 +7,7 @@ use crate::Format;
 use crate::facts::{Column, ExpectedFacts, Fact};
 use crate::fault::{Difference, ExportFault};
 use crate::names::as_text;
-use crate::place::{Level, Place, place_of};
+use crate::place::{Level, PlaceId, place_of};
 
 /// The content of a column.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -28,14 +28,14 @@ pub(crate) fn read(
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
     let unreadable = |error: csv::Error| ExportFault::unreadable(format, &error);
-    let stranger = |written: &str| {
+    let unexpected = |written: &str| {
         let written = written.to_owned();
         ExportFault::whole(format, Difference::Stranger { written })
     };
     let mut table = csv::Reader::from_reader(bytes);
     let header = table.headers().map_err(unreadable)?.clone();
     let headings = header.iter();
-    let headings = headings.map(|text| heading(text).ok_or_else(|| stranger(text)));
+    let headings = headings.map(|text| heading(text).ok_or_else(|| unexpected(text)));
     let headings = headings.collect::<Result<Vec<_>, _>>()?;
     let keys = ["unit", "level", "place", "basis", "group", "set", "figure"];
     let keys = keys.map(|name| header.iter().position(|heading| heading == name));
@@ -47,22 +47,22 @@ pub(crate) fn read(
                 .unwrap_or_default()
         });
         let place = match unit {
-            "" => place_of(level, place).ok_or_else(|| stranger(level))?,
-            unit => Level::Unit.of(unit),
+            "" => place_of(level, place).ok_or_else(|| unexpected(level))?,
+            unit => Level::Unit.with_id(unit),
         };
         for (heading, text) in headings.iter().zip(&record) {
-            heading.meet(expected, place, text, !unit.is_empty())?;
+            heading.check_fact(expected, place, text, !unit.is_empty())?;
         }
         let column = match (basis, group, set) {
             ("", "", "") if figure.is_empty() => continue,
             ("recomputed", "", "undecided") => Column::Fact(Fact::Undecided),
             _ => Column::Cell(
-                Basis::parse(basis).ok_or_else(|| stranger(basis))?,
-                ColumnId::parse(set).ok_or_else(|| stranger(set))?,
+                Basis::parse(basis).ok_or_else(|| unexpected(basis))?,
+                ColumnId::parse(set).ok_or_else(|| unexpected(set))?,
                 group,
             ),
         };
-        expected.meet(place, column, figure)?;
+        expected.check_fact(place, column, figure)?;
     }
     Ok(())
 }
@@ -70,12 +70,12 @@ pub(crate) fn read(
 impl Heading<'_> {
     /// Compares a cell of this column with the expected one. A wide table has one row for each unit. A tidy
     /// table repeats the facts about a place in each of its rows.
-    fn meet(
+    fn check_fact(
         self,
         expected: &ExpectedFacts<'_>,
-        place: Place<'_>,
+        place: PlaceId<'_>,
         text: &str,
-        once: bool,
+        is_wide: bool,
     ) -> Result<(), ExportFault> {
         let (place, column) = match self {
             Self::Key => return Ok(()),
@@ -84,19 +84,19 @@ impl Heading<'_> {
             {
                 return Ok(());
             }
-            Self::Fact(fact) if Fact::OF_OUTCOME.contains(&fact) => {
-                (Place::WHOLE, Column::Fact(fact))
+            Self::Fact(fact) if Fact::OUTCOME_FACTS.contains(&fact) => {
+                (PlaceId::WHOLE, Column::Fact(fact))
             }
-            Self::Whole(fact) => (Place::WHOLE, Column::Fact(fact)),
+            Self::Whole(fact) => (PlaceId::WHOLE, Column::Fact(fact)),
             Self::Fact(Fact::Level) if place.level == Level::National => return Ok(()),
             Self::Fact(fact) => (place, Column::Fact(fact)),
             Self::Figure(basis, set, group) => (place, Column::Cell(basis, set, group)),
         };
-        let meet = |text| {
-            if once && place != Place::WHOLE {
-                return expected.meet(place, column, text);
+        let check_fact = |text| {
+            if is_wide && place != PlaceId::WHOLE {
+                return expected.check_fact(place, column, text);
             }
-            expected.repeat(place, column, text).map(drop)
+            expected.check_repeated(place, column, text).map(drop)
         };
         // A name that begins like a formula is written with an apostrophe.
         match text.strip_prefix('\'') {
@@ -104,9 +104,9 @@ impl Heading<'_> {
                 if matches!(self, Self::Fact(Fact::Name | Fact::Outcome | Fact::Elected))
                     && as_text(name) == text =>
             {
-                meet(name).or_else(|_| meet(text))
+                check_fact(name).or_else(|_| check_fact(text))
             }
-            Some(_) | None => meet(text),
+            Some(_) | None => check_fact(text),
         }
     }
 }

@@ -26,10 +26,10 @@ use caucus::{Basis, DistrictId, GroupId, Rules};
 use serde::Serialize;
 
 use crate::areas::{Area, areas, rows};
-use crate::cells::{Cell, of_area, of_unit};
+use crate::cells::{Cell, area_cells, unit_cells};
 use crate::facts::{certified_at, joined};
 use crate::names::as_text;
-use crate::place::{Place, area_of};
+use crate::place::{PlaceId, area_of};
 use crate::publication::{Figures, Publication};
 use crate::supplement::Supplement;
 
@@ -81,7 +81,7 @@ pub(crate) fn write(
 ) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.status().as_str();
-    let at = |level, place| CsvRow {
+    let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
         log_size: publication.log.size.get(),
@@ -96,13 +96,16 @@ pub(crate) fn write(
             publication,
             supplement,
             &area,
-            at(area.place.level.as_str(), area.place.id),
+            base_row(area.place.level.as_str(), area.place.id),
         );
         let mut figures = Vec::new();
         for basis in Basis::ALL {
             for row in rows(publication, basis, area.place).unwrap_or_default() {
                 let group = row.group.as_ref().map_or("", GroupId::as_str);
-                figures.extend(of_group(group, of_area(&publication.rules, basis, row)));
+                figures.extend(group_figures(
+                    group,
+                    area_cells(&publication.rules, basis, row),
+                ));
             }
         }
         write_rows(&mut table, row, figures)?;
@@ -111,27 +114,27 @@ pub(crate) fn write(
         for row in rows {
             let group = row.group.as_str();
             let figure = (*basis, group, "delegates".into(), row.delegates.to_string());
-            write_rows(&mut table, at("national", &row.part), vec![figure])?;
+            write_rows(&mut table, base_row("national", &row.part), vec![figure])?;
         }
     }
-    for (unit, shown) in publication.listed() {
-        let head = shown.report.head();
+    for (unit, unit_row) in publication.unit_rows() {
+        let head = unit_row.report.head();
         let row = CsvRow {
             name: as_text(&unit.name),
             within: unit.kind.area(),
-            published: shown.report.published().as_str(),
-            standing: shown.standing.as_str(),
-            marks: joined(&shown.marks),
-            findings: joined(&shown.findings),
+            published: unit_row.report.published().as_str(),
+            standing: unit_row.standing.as_str(),
+            marks: joined(&unit_row.marks),
+            findings: joined(&unit_row.findings),
             seq: head.map(|head| head.seq),
             leaf: head.map(|head| head.leaf.get()),
             leaf_hash: head.map(|head| head.hash.to_hex()).unwrap_or_default(),
             test_line: publication.roster.is_test_line(unit).then_some(true),
             fips_code: supplement.fips(area_of(unit)),
-            ..at(unit.kind.as_str(), unit.id.as_str())
+            ..base_row(unit.kind.as_str(), unit.id.as_str())
         };
-        let figures = shown.report.figures();
-        let figures = figures.map(|figures| of_sheet(&publication.rules, figures));
+        let figures = unit_row.report.figures();
+        let figures = figures.map(|figures| sheet_figures(&publication.rules, figures));
         write_rows(&mut table, row, figures.unwrap_or_default())?;
     }
     let written = table.into_inner();
@@ -146,7 +149,7 @@ fn area_row<'a>(
     row: CsvRow<'a>,
 ) -> CsvRow<'a> {
     let outcome =
-        (area.place == Place::STATE).then(|| supplement.outcome_cells(&publication.rules));
+        (area.place == PlaceId::STATE).then(|| supplement.outcome_cells(&publication.rules));
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
         outcome.unwrap_or_default().map(|it| as_text(&it));
     CsvRow {
@@ -170,23 +173,23 @@ fn area_row<'a>(
 }
 
 /// The figures of a unit: those of the room, then group by group.
-fn of_sheet<'a>(rules: &'a Rules, shown: &Figures) -> Vec<Figure<'a>> {
+fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<Figure<'a>> {
     let room = rules.form().room().iter().map(|column| {
-        let number = shown.worksheet.number(column.id, None).to_string();
+        let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)
     });
     let undecided = rules.award().map(|_| {
-        let undecided = shown.recomputed.undecided.to_string();
+        let undecided = figures.recomputed.undecided.to_string();
         (Basis::Recomputed, "", "undecided".into(), undecided)
     });
     let groups = rules.groups().iter();
-    let groups =
-        groups.flat_map(|group| of_group(group.id.as_str(), of_unit(rules, shown, &group.id)));
+    let groups = groups
+        .flat_map(|group| group_figures(group.id.as_str(), unit_cells(rules, figures, &group.id)));
     room.chain(undecided).chain(groups).collect()
 }
 
 /// Cells as figures of a group.
-fn of_group(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'_>> {
+fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = Figure<'_>> {
     let cells = cells.into_iter();
     cells.map(move |(basis, set, figure)| (basis, group, set.to_string().into(), figure))
 }

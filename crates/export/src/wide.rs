@@ -15,7 +15,7 @@
 
 use caucus::{Column, Rules, Unit};
 
-use crate::cells::of_unit;
+use crate::cells::unit_cells;
 use crate::facts::{Fact, certified_at, joined};
 use crate::place::area_of;
 use crate::publication::{Figures, Publication, UnitRow};
@@ -50,24 +50,24 @@ pub(crate) fn write(
         .into_iter()
         .chain(headings.iter().map(String::as_str));
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
-    table.write_record(header.chain(Fact::OF_OUTCOME.map(Fact::as_str)))?;
+    table.write_record(header.chain(Fact::OUTCOME_FACTS.map(Fact::as_str)))?;
     let outcome = supplement
         .outcome_cells(rules)
         .map(|it| crate::names::as_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
-    for (unit, row) in publication.listed() {
+    for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
             Some(figures) => figure_cells(rules, figures),
             None => vec![String::new(); headings.len()],
         };
         let cells = facts(publication, unit, row).into_iter().chain(figures);
         let test_line = publication.roster.is_test_line(unit).then_some("true");
-        let place =
+        let location =
             [test_line, supplement.fips(area_of(unit))].map(|it| it.unwrap_or_default().to_owned());
         table.write_record(
             cells
                 .chain(status.clone())
-                .chain(place)
+                .chain(location)
                 .chain(outcome.clone()),
         )?;
     }
@@ -76,20 +76,20 @@ pub(crate) fn write(
         .map_err(|error| error.into_error().into())
 }
 
-/// The headings of all figures. Those of a group are in the order of [`of_unit`].
+/// The headings of all figures. Those of a group are in the order of [`unit_cells`].
 fn figure_headings(rules: &Rules) -> Vec<String> {
     let (form, name) = (rules.form(), |column: &Column| column.id.to_string());
     let mut headings: Vec<String> = form.room().iter().map(name).collect();
-    let mut of_group: Vec<String> = form.columns().iter().map(name).collect();
+    let mut group_headings: Vec<String> = form.columns().iter().map(name).collect();
     if rules.award().is_some() {
         headings.push("undecided".to_owned());
-        of_group.push("sde".to_owned());
+        group_headings.push("sde".to_owned());
         let result = form.result().columns();
-        of_group.extend(result.map(|column| format!("recomputed {column}")));
-        of_group.push("recomputed sde".to_owned());
+        group_headings.extend(result.map(|column| format!("recomputed {column}")));
+        group_headings.push("recomputed sde".to_owned());
     }
     for group in rules.groups() {
-        headings.extend(of_group.iter().map(|it| format!("{} {it}", group.id)));
+        headings.extend(group_headings.iter().map(|it| format!("{} {it}", group.id)));
     }
     headings
 }
@@ -99,7 +99,7 @@ fn figure_cells(rules: &Rules, figures: &Figures) -> Vec<String> {
     let room = rules.form().room().iter().map(number);
     let undecided = rules.award().map(|_| figures.recomputed.undecided);
     let groups = rules.groups().iter();
-    let groups = groups.flat_map(|group| of_unit(rules, figures, &group.id));
+    let groups = groups.flat_map(|group| unit_cells(rules, figures, &group.id));
     room.chain(undecided.map(|it| it.to_string()))
         .chain(groups.map(|(.., figure)| figure))
         .collect()

@@ -10,7 +10,7 @@ use text::windows_1252;
 use ttf_parser::{Face, GlyphId};
 
 const REGULAR: &[u8] = include_bytes!("../fonts/NotoSans-Regular.ttf");
-const HEAVY: &[u8] = include_bytes!("../fonts/NotoSans-Bold.ttf");
+const BOLD: &[u8] = include_bytes!("../fonts/NotoSans-Bold.ttf");
 
 /// The encoding of an embedded font: a character's code is the number of its glyph.
 const IDENTITY: SystemInfo<'static> = SystemInfo {
@@ -21,26 +21,26 @@ const IDENTITY: SystemInfo<'static> = SystemInfo {
 
 /// Objects of an embedded font: the font, its glyphs, their description, the font file, and the map from glyphs
 /// to letters.
-pub(crate) const OBJECTS: usize = 5;
+pub(crate) const OBJECTS_PER_FONT: usize = 5;
 
 /// The typeface of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Type {
+pub(crate) enum Typeface {
     /// Helvetica.
     Plain,
     /// Helvetica in bold.
     Bold,
     /// Courier, for texts that people type.
-    Typed,
+    Monospace,
 }
 
-impl Type {
+impl Typeface {
     /// Its name on every page.
     pub(crate) const fn name(self) -> Name<'static> {
         Name(match self {
             Self::Plain => b"P",
             Self::Bold => b"B",
-            Self::Typed => b"T",
+            Self::Monospace => b"T",
         })
     }
 }
@@ -48,14 +48,14 @@ impl Type {
 /// Noto Sans, regular and bold, with the glyphs that were used.
 pub(crate) struct Fonts {
     regular: EmbeddedFont,
-    heavy: EmbeddedFont,
+    bold: EmbeddedFont,
 }
 
 impl Fonts {
     pub(crate) fn new() -> Self {
         Self {
             regular: EmbeddedFont::new(b"N", b"NotoSans", REGULAR),
-            heavy: EmbeddedFont::new(b"M", b"NotoSans-Bold", HEAVY),
+            bold: EmbeddedFont::new(b"M", b"NotoSans-Bold", BOLD),
         }
     }
 
@@ -76,15 +76,17 @@ impl Fonts {
     pub(crate) fn show(
         &mut self,
         page: &mut Content,
-        kind: Type,
+        kind: Typeface,
         size: f32,
         (x, y): (f32, f32),
         text: &str,
     ) {
         let (font, bytes) = match (windows_1252(text), kind) {
             (Some(bytes), _) => (kind.name(), bytes),
-            (None, Type::Plain) => (self.regular.name, self.regular.encode(text)),
-            (None, Type::Bold | Type::Typed) => (self.heavy.name, self.heavy.encode(text)),
+            (None, Typeface::Plain) => (self.regular.name, self.regular.encode(text)),
+            (None, Typeface::Bold | Typeface::Monospace) => {
+                (self.bold.name, self.bold.encode(text))
+            }
         };
         page.begin_text()
             .set_font(font, size)
@@ -100,15 +102,15 @@ impl Fonts {
         }
         // The bold font is the wider one.
         let widths = text.chars().filter_map(|character| {
-            let glyph = self.heavy.glyph(character)?;
-            Some(self.heavy.width(glyph) / 1_000.0)
+            let glyph = self.bold.glyph(character)?;
+            Some(self.bold.width(glyph) / 1_000.0)
         });
         Some(widths.sum())
     }
 
     /// The embedded fonts that were used.
     pub(crate) fn used(&self) -> impl Iterator<Item = &EmbeddedFont> {
-        let both = [&self.regular, &self.heavy].into_iter();
+        let both = [&self.regular, &self.bold].into_iter();
         both.filter(|font| !font.characters.is_empty())
     }
 }
@@ -166,21 +168,21 @@ impl EmbeddedFont {
         bytes
     }
 
-    /// Writes the font as [`OBJECTS`] objects, starting with `first`. Returns none if the font cannot be reduced
+    /// Writes the font as [`OBJECTS_PER_FONT`] objects, starting with `first`. Returns none if the font cannot be reduced
     /// to the glyphs that were used.
     pub(crate) fn write(&self, pdf: &mut Pdf, first: i32) -> Option<()> {
-        let [own, glyphs, descriptor, file, says] =
-            [0, 1, 2, 3, 4].map(|place| Ref::new(first.saturating_add(place)));
+        let [font, glyphs, descriptor, file, unicode_map] =
+            [0, 1, 2, 3, 4].map(|index| Ref::new(first.saturating_add(index)));
         let face = self.face.as_ref()?;
         let subset = subsetter::subset(self.file, 0, &self.glyphs).ok()?;
         // The prefix marks a font that does not contain all its glyphs.
         let title = [b"TALLYN+", self.title].concat();
         let title = Name(&title);
-        pdf.type0_font(own)
+        pdf.type0_font(font)
             .base_font(title)
             .encoding_predefined(Name(b"Identity-H"))
             .descendant_font(glyphs)
-            .to_unicode(says);
+            .to_unicode(unicode_map);
         let mut cid = pdf.cid_font(glyphs);
         cid.subtype(CidFontType::Type2)
             .base_font(title)
@@ -212,7 +214,7 @@ impl EmbeddedFont {
         for (number, character) in &self.characters {
             map.pair(*number, *character);
         }
-        pdf.cmap(says, &map.finish());
+        pdf.cmap(unicode_map, &map.finish());
         Some(())
     }
 }

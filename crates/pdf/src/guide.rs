@@ -1,6 +1,6 @@
 //! Guides: one page of instructions for people who are in a hurry.
 
-use crate::fonts::{Fonts, Type};
+use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
 use crate::qr::TooLarge;
 use crate::{Paper, Sheet};
@@ -29,10 +29,10 @@ pub struct Section {
 
 /// The largest type size of the text. A longer guide gets a smaller one, so that it fits on one
 /// page.
-const TEXT: f32 = 12.5;
+const MAX_TYPE_SIZE: f32 = 12.5;
 
 /// The smallest type size that people can read at arm's length.
-const SMALLEST: f32 = 8.0;
+const MIN_TYPE_SIZE: f32 = 8.0;
 
 impl Sheet for Guide {
     fn texts(&self) -> Vec<&str> {
@@ -45,11 +45,11 @@ impl Sheet for Guide {
     }
 
     fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
-        let mut size = TEXT;
+        let mut size = MAX_TYPE_SIZE;
         loop {
             let mut page = Page::new(paper, fonts);
             self.write(&mut page, size);
-            if page.y >= MARGIN || size <= SMALLEST {
+            if page.y >= MARGIN || size <= MIN_TYPE_SIZE {
                 return Ok(page.finish());
             }
             size -= 0.5;
@@ -60,27 +60,27 @@ impl Sheet for Guide {
 impl Guide {
     fn write(&self, page: &mut Page<'_>, size: f32) {
         if !self.banner.is_empty() {
-            page.indented(Type::Bold, 2.0 * size, 0.0, &self.banner);
+            page.indented(Typeface::Bold, 2.0 * size, 0.0, &self.banner);
         }
-        page.indented(Type::Bold, 1.7 * size, 0.0, &self.title);
+        page.indented(Typeface::Bold, 1.7 * size, 0.0, &self.title);
         page.y -= 0.5 * size;
         for (name, value) in &self.facts {
-            page.indented(Type::Bold, 1.1 * size, 0.0, &format!("{name}: {value}"));
+            page.indented(Typeface::Bold, 1.1 * size, 0.0, &format!("{name}: {value}"));
         }
         for section in &self.sections {
             page.y -= size;
-            page.indented(Type::Bold, 1.2 * size, 0.0, &section.title);
+            page.indented(Typeface::Bold, 1.2 * size, 0.0, &section.title);
             for (name, text) in &section.items {
                 page.y -= 0.3 * size;
-                let is_number = name.chars().all(|sign| sign.is_ascii_digit());
+                let is_number = name.chars().all(|ch| ch.is_ascii_digit());
                 if is_number {
                     let top = page.y;
-                    page.line(Type::Bold, size, MARGIN, name);
+                    page.line(Typeface::Bold, size, MARGIN, name);
                     page.y = top;
                 } else {
-                    page.indented(Type::Bold, size, 0.0, name);
+                    page.indented(Typeface::Bold, size, 0.0, name);
                 }
-                page.indented(Type::Plain, size, 1.8 * size, text);
+                page.indented(Typeface::Plain, size, 1.8 * size, text);
             }
         }
     }
@@ -110,8 +110,8 @@ mod tests {
             let pdf = guides(Paper::Letter, &[guide(steps)]).unwrap();
             let text = String::from_utf8_lossy(&pdf);
             let heights = text.lines().filter_map(|line| {
-                let place = line.strip_suffix(" Td")?;
-                place.split(' ').next_back()?.parse::<f32>().ok()
+                let index = line.strip_suffix(" Td")?;
+                index.split(' ').next_back()?.parse::<f32>().ok()
             });
             let lowest = heights.fold(f32::MAX, f32::min);
             assert!((MARGIN..800.0).contains(&lowest), "{steps}: {lowest}");

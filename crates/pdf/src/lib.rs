@@ -14,7 +14,7 @@ pub mod statement;
 
 use pdf_writer::{Name, Pdf, Rect, Ref};
 
-use self::fonts::{Fonts, OBJECTS, Type};
+use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
 use self::qr::TooLarge;
 
 pub use guide::{Guide, Section};
@@ -148,7 +148,7 @@ pub enum Error {
     #[error(
         "`{text}` cannot be printed: there are no letters for {}; cards have those of Latin, Greek, Cyrillic and \
          Vietnamese",
-        spelled(characters)
+        quoted_list(characters)
     )]
     Unprintable {
         /// The text.
@@ -164,7 +164,7 @@ pub enum Error {
     TooMany,
 }
 
-fn spelled(characters: &[char]) -> String {
+fn quoted_list(characters: &[char]) -> String {
     let each = characters.iter().map(|character| format!("`{character}`"));
     each.collect::<Vec<_>>().join(", ")
 }
@@ -178,7 +178,7 @@ const CATALOG: i32 = 1;
 const PAGES: i32 = 2;
 const PLAIN: i32 = 3;
 const BOLD: i32 = 4;
-const TYPED: i32 = 5;
+const MONOSPACE: i32 = 5;
 /// From here on, each sheet has two objects: the page and its content.
 const FIRST_PAGE: i32 = 6;
 
@@ -197,12 +197,15 @@ fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
     let mut fonts = Fonts::new();
     let drawn = draw(paper, sheets, &mut fonts)?;
     // The embedded fonts come after all pages, so that the pages' object numbers do not depend on them.
-    let after = count
+    let first_font_id = count
         .checked_mul(2)
         .and_then(|pages| pages.checked_add(FIRST_PAGE));
-    let after = after.ok_or(Error::TooMany)?;
-    let page_ids = (FIRST_PAGE..after).step_by(2);
-    let embedded: Vec<_> = (after..).step_by(OBJECTS).zip(fonts.used()).collect();
+    let first_font_id = first_font_id.ok_or(Error::TooMany)?;
+    let page_ids = (FIRST_PAGE..first_font_id).step_by(2);
+    let embedded: Vec<_> = (first_font_id..)
+        .step_by(OBJECTS_PER_FONT)
+        .zip(fonts.used())
+        .collect();
     let mut pdf = Pdf::new();
     pdf.catalog(Ref::new(CATALOG)).pages(Ref::new(PAGES));
     pdf.pages(Ref::new(PAGES))
@@ -211,32 +214,32 @@ fn document(paper: Paper, sheets: &[impl Sheet]) -> Result<Vec<u8>, Error> {
     for (id, base) in [
         (PLAIN, "Helvetica"),
         (BOLD, "Helvetica-Bold"),
-        (TYPED, "Courier-Bold"),
+        (MONOSPACE, "Courier-Bold"),
     ] {
         pdf.type1_font(Ref::new(id))
             .base_font(Name(base.as_bytes()))
             .encoding_predefined(Name(b"WinAnsiEncoding"));
     }
     let (width, height) = paper.size();
-    for (drawn, id) in drawn.iter().zip(page_ids) {
+    for (content, id) in drawn.iter().zip(page_ids) {
         let content_id = Ref::new(id.saturating_add(1));
         let mut page = pdf.page(Ref::new(id));
         page.media_box(Rect::new(0.0, 0.0, width, height))
             .parent(Ref::new(PAGES))
             .contents(content_id);
         let mut resources = page.resources();
-        let mut named = resources.fonts();
-        named
-            .pair(Type::Plain.name(), Ref::new(PLAIN))
-            .pair(Type::Bold.name(), Ref::new(BOLD))
-            .pair(Type::Typed.name(), Ref::new(TYPED));
+        let mut font_dict = resources.fonts();
+        font_dict
+            .pair(Typeface::Plain.name(), Ref::new(PLAIN))
+            .pair(Typeface::Bold.name(), Ref::new(BOLD))
+            .pair(Typeface::Monospace.name(), Ref::new(MONOSPACE));
         for (id, font) in &embedded {
-            named.pair(font.name, Ref::new(*id));
+            font_dict.pair(font.name, Ref::new(*id));
         }
-        drop(named);
+        drop(font_dict);
         drop(resources);
         drop(page);
-        pdf.stream(content_id, drawn);
+        pdf.stream(content_id, content);
     }
     for (id, font) in embedded {
         font.write(&mut pdf, id).ok_or(Error::Font)?;
@@ -295,13 +298,13 @@ mod tests {
                 .filter_map(|word| word.parse().ok())
                 .collect();
             let [x, y, w, h] = <[f32; 4]>::try_from(numbers).unwrap();
-            let place = |value: f32| {
+            let index = |value: f32| {
                 (0..=u16::MAX)
                     .find(|step: &u16| f32::from(*step) >= value * SCALE)
                     .map_or(0, usize::from)
             };
-            for row in place(842.0 - y - h)..place(842.0 - y) {
-                for column in place(x)..place(x + w) {
+            for row in index(842.0 - y - h)..index(842.0 - y) {
+                for column in index(x)..index(x + w) {
                     pixels[row * width + column] = 0;
                 }
             }

@@ -2,7 +2,7 @@
 
 use pdf_writer::Content;
 
-use crate::fonts::{Fonts, Type};
+use crate::fonts::{Fonts, Typeface};
 use crate::qr::{self, TooLarge};
 use crate::{Card, Notice, NoticeKind, Paper};
 
@@ -10,51 +10,51 @@ use crate::{Card, Notice, NoticeKind, Paper};
 pub(crate) const MARGIN: f32 = 50.0;
 
 /// The side of a code: 60 mm. A phone can read it at arm's length.
-pub(crate) const CODE: f32 = 170.0;
+pub(crate) const CODE_SIDE: f32 = 170.0;
 
 /// The side of a second code: 39 mm, with squares of more than half a millimetre.
-const SECOND_CODE: f32 = 110.0;
+const SECOND_CODE_SIDE: f32 = 110.0;
 
 /// The type size of the banner, if the paper is wide enough for it.
-const BANNER: f32 = 44.0;
+const BANNER_SIZE: f32 = 44.0;
 
-const TITLE: f32 = 22.0;
+const TITLE_SIZE: f32 = 22.0;
 
 /// Space for a group's number in front of the group.
-const NUMBER: f32 = 22.0;
+const NUMBER_WIDTH: f32 = 22.0;
 
 /// Groups in one column. Among so few, readers find their place again at a glance.
-const COLUMN: usize = 7;
+const GROUPS_PER_COLUMN: usize = 7;
 
 /// Space between two columns of groups.
 const GAP: f32 = 30.0;
 
 /// The largest type size of groups. Long codes in several columns get a smaller one, so that none runs off the paper.
-const GROUPS: f32 = 20.0;
+const GROUP_SIZE: f32 = 20.0;
 
 /// The width of a character relative to its height. All characters of Courier have the same width.
-const GROUP_CHARACTER: f32 = 0.6;
+const COURIER_WIDTH: f32 = 0.6;
 
 /// Draws a card and returns the content of its page.
 pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
     let mut sheet = Page::new(paper, fonts);
     if !card.banner.is_empty() {
         // The banner must not be cut off at the edge.
-        let size = BANNER.min(sheet.width / type_width(sheet.fonts, &card.banner));
-        sheet.line(Type::Bold, size, MARGIN, &card.banner);
+        let size = BANNER_SIZE.min(sheet.width / text_width(sheet.fonts, &card.banner));
+        sheet.line(Typeface::Bold, size, MARGIN, &card.banner);
     }
-    let size = TITLE.min(sheet.width / type_width(sheet.fonts, &card.title));
-    sheet.line(Type::Bold, size, MARGIN, &card.title);
+    let size = TITLE_SIZE.min(sheet.width / text_width(sheet.fonts, &card.title));
+    sheet.line(Typeface::Bold, size, MARGIN, &card.title);
     sheet.y -= 6.0;
     if let Some(notice) = &card.notice {
         sheet.notice(notice);
     }
-    for (place, (name, value)) in card.facts.iter().enumerate() {
+    for (index, (name, value)) in card.facts.iter().enumerate() {
         // The first fact says whose card it is, which people must see from afar.
-        let (font, size) = if place == 0 {
-            (Type::Bold, 15.0)
+        let (font, size) = if index == 0 {
+            (Typeface::Bold, 15.0)
         } else {
-            (Type::Plain, 12.0)
+            (Typeface::Plain, 12.0)
         };
         sheet.indented(font, size, 0.0, &format!("{name}: {value}"));
     }
@@ -62,26 +62,26 @@ pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u
     let top = sheet.y;
     let mut left = MARGIN;
     if let Some(scan) = &card.scan {
-        sheet.code(scan, CODE)?;
-        left += CODE + GAP;
+        sheet.code(scan, CODE_SIDE)?;
+        left += CODE_SIDE + GAP;
     }
-    let columns = card.groups.chunks(COLUMN);
+    let columns = card.groups.chunks(GROUPS_PER_COLUMN);
     let characters: f32 = columns.clone().map(longest).sum();
-    let between = columns.clone().map(|_| NUMBER + GAP).sum::<f32>() - GAP;
-    let room = MARGIN + sheet.width - left - between;
-    let size = GROUPS.min(room / (characters.max(1.0) * GROUP_CHARACTER));
+    let gaps = columns.clone().map(|_| NUMBER_WIDTH + GAP).sum::<f32>() - GAP;
+    let available = MARGIN + sheet.width - left - gaps;
+    let size = GROUP_SIZE.min(available / (characters.max(1.0) * COURIER_WIDTH));
     let mut lowest = sheet.y;
-    for (first, column) in (0..).step_by(COLUMN).zip(columns) {
+    for (first, column) in (0..).step_by(GROUPS_PER_COLUMN).zip(columns) {
         sheet.y = top;
         for (number, group) in (first + 1..).zip(column) {
             // The number is in another typeface, so that people don't read or type it with the group.
-            let typed = left + NUMBER;
-            sheet.line(Type::Typed, size, typed, group);
+            let group_x = left + NUMBER_WIDTH;
+            sheet.line(Typeface::Monospace, size, group_x, group);
             if card.groups.len() > 1 {
-                sheet.beside(Type::Plain, 10.0, left, &format!("{number}."));
+                sheet.write_inline(Typeface::Plain, 10.0, left, &format!("{number}."));
             }
         }
-        left += NUMBER + longest(column) * size * GROUP_CHARACTER + GAP;
+        left += NUMBER_WIDTH + longest(column) * size * COURIER_WIDTH + GAP;
         lowest = lowest.min(sheet.y);
     }
     sheet.y = lowest;
@@ -98,7 +98,7 @@ fn draw_foot(sheet: &mut Page<'_>, card: &Card) -> Result<(), TooLarge> {
     };
     sheet.y -= 2.0 * gap;
     for paragraph in &card.advice {
-        sheet.indented(Type::Plain, size, 0.0, paragraph);
+        sheet.indented(Typeface::Plain, size, 0.0, paragraph);
         sheet.y -= gap;
     }
     let Some(second) = &card.second else {
@@ -107,15 +107,15 @@ fn draw_foot(sheet: &mut Page<'_>, card: &Card) -> Result<(), TooLarge> {
     sheet.y -= gap;
     sheet.rule(MARGIN, sheet.width);
     sheet.y -= 10.0;
-    let (top, indent) = (sheet.y, SECOND_CODE + 16.0);
-    sheet.code(&second.scan, SECOND_CODE)?;
+    let (top, indent) = (sheet.y, SECOND_CODE_SIDE + 16.0);
+    sheet.code(&second.scan, SECOND_CODE_SIDE)?;
     sheet.y = top;
     for sentence in &second.advice {
-        sheet.indented(Type::Bold, 12.0, indent, sentence);
+        sheet.indented(Typeface::Bold, 12.0, indent, sentence);
         sheet.y -= gap;
     }
-    let size = 13.0_f32.min((sheet.width - indent) / type_width(sheet.fonts, &second.address));
-    sheet.line(Type::Plain, size, MARGIN + indent, &second.address);
+    let size = 13.0_f32.min((sheet.width - indent) / text_width(sheet.fonts, &second.address));
+    sheet.line(Typeface::Plain, size, MARGIN + indent, &second.address);
     Ok(())
 }
 
@@ -154,14 +154,14 @@ impl<'f> Page<'f> {
     fn notice(&mut self, notice: &Notice) {
         const LARGEST: f32 = 17.0;
         const EDGE: f32 = 8.0;
-        let room = self.width - 2.0 * EDGE;
-        let widths = notice.lines.iter().map(|line| type_width(self.fonts, line));
-        let size = widths.fold(LARGEST, |size, width| size.min(room / width));
+        let available = self.width - 2.0 * EDGE;
+        let widths = notice.lines.iter().map(|line| text_width(self.fonts, line));
+        let size = widths.fold(LARGEST, |size, width| size.min(available / width));
         let lines = u16::try_from(notice.lines.len()).unwrap_or(u16::MAX);
         let height = f32::from(lines) * size * 1.3 + 2.0 * EDGE;
-        let below = self.y - height;
+        let bottom = self.y - height;
         self.content.save_state();
-        self.content.rect(MARGIN, below, self.width, height);
+        self.content.rect(MARGIN, bottom, self.width, height);
         match notice.kind {
             NoticeKind::Secret => {
                 self.content.fill_nonzero();
@@ -175,25 +175,25 @@ impl<'f> Page<'f> {
         // This leaves room below the text for its descenders.
         self.y -= EDGE - 3.0;
         for line in &notice.lines {
-            self.line(Type::Bold, size, MARGIN + EDGE, line);
+            self.line(Typeface::Bold, size, MARGIN + EDGE, line);
         }
         self.content.restore_state();
-        self.y = below - 8.0;
+        self.y = bottom - 8.0;
     }
 
-    pub(crate) fn line(&mut self, kind: Type, size: f32, x: f32, text: &str) {
+    pub(crate) fn line(&mut self, kind: Typeface, size: f32, x: f32, text: &str) {
         self.y -= size * 1.3;
-        self.beside(kind, size, x, text);
+        self.write_inline(kind, size, x, text);
     }
 
     /// Writes text on the same line as the last one.
-    pub(crate) fn beside(&mut self, kind: Type, size: f32, x: f32, text: &str) {
+    pub(crate) fn write_inline(&mut self, kind: Typeface, size: f32, x: f32, text: &str) {
         self.fonts
             .show(&mut self.content, kind, size, (x, self.y), text);
     }
 
     /// Writes a paragraph at the distance `indent` from the margin, broken between words into lines.
-    pub(crate) fn indented(&mut self, kind: Type, size: f32, indent: f32, text: &str) {
+    pub(crate) fn indented(&mut self, kind: Typeface, size: f32, indent: f32, text: &str) {
         for line in wrapped(self.fonts, text, (self.width - indent) / size) {
             self.line(kind, size, MARGIN + indent, &line);
         }
@@ -210,9 +210,9 @@ impl<'f> Page<'f> {
 
     /// Draws a code as filled squares, with its upper left corner at the margin.
     pub(crate) fn code(&mut self, text: &str, width: f32) -> Result<(), TooLarge> {
-        let (dark, side) = qr::dark(text)?;
+        let (dark_squares, side) = qr::dark_squares(text)?;
         let square = width / f32::from(side);
-        for (column, row) in dark {
+        for (column, row) in dark_squares {
             let x = MARGIN + f32::from(column) * square;
             let y = self.y - (f32::from(row) + 1.0) * square;
             self.content.rect(x, y, square, square);
@@ -228,7 +228,7 @@ pub(crate) fn wrapped(fonts: &Fonts, paragraph: &str, width: f32) -> Vec<String>
     let mut lines: Vec<String> = Vec::new();
     for word in paragraph.split_whitespace() {
         match lines.last_mut() {
-            Some(line) if type_width(fonts, line) + SPACE + type_width(fonts, word) <= width => {
+            Some(line) if text_width(fonts, line) + SPACE + text_width(fonts, word) <= width => {
                 line.push(' ');
                 line.push_str(word);
             }
@@ -242,7 +242,7 @@ const SPACE: f32 = 0.28;
 
 /// The greatest possible width of a text, bold or not, relative to the height of its type. Only PDF viewers have the
 /// exact widths of Helvetica, so these are the largest in each group of characters.
-pub(crate) fn type_width(fonts: &Fonts, text: &str) -> f32 {
+pub(crate) fn text_width(fonts: &Fonts, text: &str) -> f32 {
     if let Some(width) = fonts.width(text) {
         return width;
     }

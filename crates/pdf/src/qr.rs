@@ -8,14 +8,14 @@ pub(crate) struct TooLarge;
 
 /// The dark squares of a code, by column and row from the upper left, and how many squares a side
 /// has. With level M, a scanner can read the code if up to 15 % of it is dirty.
-pub(crate) fn dark(text: &str) -> Result<(Vec<(u16, u16)>, u16), TooLarge> {
+pub(crate) fn dark_squares(text: &str) -> Result<(Vec<(u16, u16)>, u16), TooLarge> {
     let code = QrCode::with_error_correction_level(text, EcLevel::M).map_err(|_| TooLarge)?;
     let side = u16::try_from(code.width()).map_err(|_| TooLarge)?;
-    let places = (0..side).flat_map(|row| (0..side).map(move |column| (column, row)));
+    let positions = (0..side).flat_map(|row| (0..side).map(move |column| (column, row)));
     let colors = code.into_colors();
-    let dark = places
+    let dark_squares = positions
         .zip(colors)
         .filter(|(_, color)| *color == Color::Dark)
-        .map(|(place, _)| place);
-    Ok((dark.collect(), side))
+        .map(|(position, _)| position);
+    Ok((dark_squares.collect(), side))
 }

@@ -24,7 +24,7 @@ use caucus::{
 
 use files::{files, name_of, turnout_of};
 use spreadsheet::{Table, TableError, Wrong};
-use votes::{ListedPrecinct, Turnout, VOTES, VotesFile, key};
+use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, key};
 
 /// The count of a night.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -76,7 +76,7 @@ pub fn has_votes(file: &Path) -> bool {
 impl NightCount {
     /// Reads the first vote of a folder.
     pub fn read(folder: &Path) -> Result<Self, TableError> {
-        Self::of_files(folder, &files(folder, "votes-")?, None)
+        Self::from_files(folder, &files(folder, "votes-")?, None)
     }
 
     /// Reads the count of a file in `folder`: all states if it is named as one, or else the file alone. `office`
@@ -91,34 +91,34 @@ impl NightCount {
             .iter()
             .any(|state| state.file_name() == file.file_name())
         {
-            Self::of_files(folder, &states, office)
+            Self::from_files(folder, &states, office)
         } else {
-            Self::of_files(folder, &[file], office)
+            Self::from_files(folder, &[file], office)
         }
     }
 
-    fn of_files(
+    fn from_files(
         folder: &Path,
         paths: &[impl AsRef<Path>],
         office: Option<&str>,
     ) -> Result<Self, TableError> {
         let paths = || paths.iter().map(AsRef::as_ref);
         let tables: Vec<Table> = paths()
-            .map(|path| Table::read(path, &VOTES))
+            .map(|path| Table::read(path, &VOTE_COLUMNS))
             .collect::<Result<_, _>>()?;
-        let read = paths()
+        let vote_files = paths()
             .zip(&tables)
             .map(|(path, table)| VotesFile::read(path, table, office));
-        let mut read: Vec<VotesFile<'_>> = read.collect::<Result<_, _>>()?;
-        read.iter_mut().for_each(sums::remove);
-        let mut places = PlaceNames {
-            ids_repeat: read.iter().any(VotesFile::repeats_ids),
+        let mut vote_files: Vec<VotesFile<'_>> = vote_files.collect::<Result<_, _>>()?;
+        vote_files.iter_mut().for_each(sums::remove);
+        let mut names = PlaceNames {
+            ids_repeat: vote_files.iter().any(VotesFile::repeats_ids),
             ..PlaceNames::default()
         };
         let turnouts = files(folder, "turnout-")?;
         let (mut states, mut others) = (Vec::new(), Vec::new());
-        for mut votes in read {
-            if !places.is_same_vote(&votes) {
+        for mut votes in vote_files {
+            if !names.is_same_vote(&votes) {
                 others.push(votes.name);
                 continue;
             }
@@ -131,13 +131,13 @@ impl NightCount {
                     votes.name
                 )),
             }
-            states.push(places.state(votes)?);
+            states.push(names.state(votes)?);
         }
         if states.is_empty() {
             let folder = folder.display().to_string();
             return Err(TableError::NoSnapshot { folder });
         }
-        places.put_together(states, others)
+        names.into_count(states, others)
     }
 }
 
@@ -227,18 +227,18 @@ impl PlaceNames {
         }
         let number = format!("_{}", self.shortened.len().saturating_add(1));
         let id = self.shortened.entry(text.to_owned()).or_insert_with(|| {
-            let room = TOKEN_MAX.saturating_sub(number.len());
+            let max_len = TOKEN_MAX.saturating_sub(number.len());
             key(text)
                 .chars()
                 .filter(char::is_ascii)
-                .take(room)
+                .take(max_len)
                 .chain(number.chars())
                 .collect()
         });
         id.clone()
     }
 
-    fn put_together(
+    fn into_count(
         self,
         states: Vec<CountFiles>,
         others: Vec<String>,
@@ -267,7 +267,7 @@ impl PlaceNames {
             };
             Unit { id, kind, name }
         });
-        let roster = Roster::new(counties, units).map_err(made)?;
+        let roster = Roster::new(counties, units).map_err(build_error)?;
         let sheets = |state: CountFiles| State {
             name: state.name,
             warnings: state.warnings,
@@ -331,9 +331,9 @@ fn rules(
     let groups: String = groups.collect();
     let head = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let text = format!("{head}{room}column votes Votes\nresult votes\n{checks}{groups}");
-    Rules::parse(&text).map_err(|error| made(error.to_string()))
+    Rules::parse(&text).map_err(|error| build_error(error.to_string()))
 }
 
-fn made(what: String) -> TableError {
+fn build_error(what: String) -> TableError {
     TableError::NotMade { what }
 }

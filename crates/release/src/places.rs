@@ -36,7 +36,7 @@ pub struct Places {
     /// Counties and units.
     pub roster: Roster,
     /// The units by their ids in the party's feed.
-    sited: BTreeMap<String, UnitLabel>,
+    labels: BTreeMap<String, UnitLabel>,
     /// The skipped lines above the headers of the two files.
     pub skipped: Vec<SkippedLines>,
 }
@@ -61,18 +61,18 @@ impl Places {
         let counties = counties(&county_table)?;
         let table = Table::read(&table_in(dir, "precincts"), &UNIT_COLUMNS)?;
         let mut units = BTreeMap::new();
-        let mut sited = BTreeMap::new();
+        let mut labels = BTreeMap::new();
         for row in table.rows() {
             let unit = unit(row, rules, &counties)?;
-            let feed = row.text("precinct_id").to_owned();
-            let site = UnitLabel {
+            let feed_id = row.text("precinct_id").to_owned();
+            let label = UnitLabel {
                 unit: unit.id.clone(),
                 county: row.text("county").to_owned(),
                 code: row.text("code").to_owned(),
                 batch: row.parse("published_batch_utc", Stamp::parse, Wrong::NotAStamp)?,
             };
-            if sited.insert(feed.clone(), site).is_some() {
-                return Err(row.wrong("precinct_id", Wrong::Twice(feed)));
+            if labels.insert(feed_id.clone(), label).is_some() {
+                return Err(row.wrong("precinct_id", Wrong::Twice(feed_id)));
             }
             let id = unit.id.clone();
             if units.insert(id.clone(), unit).is_some() {
@@ -88,21 +88,21 @@ impl Places {
         let skipped = [&county_table, &table].into_iter();
         Ok(Self {
             roster,
-            sited,
+            labels,
             skipped: skipped.filter_map(|table| table.skipped.clone()).collect(),
         })
     }
 
     /// Finds a unit by its id in the party's feed.
-    pub fn sited(&self, precinct_id: &str) -> Option<&UnitLabel> {
-        self.listed(precinct_id).map(|(_, sited)| sited)
+    pub fn label(&self, precinct_id: &str) -> Option<&UnitLabel> {
+        self.find_label(precinct_id).map(|(_, label)| label)
     }
 
-    /// Like [`Self::sited`], but also returns the id as it is listed. Programs without whole numbers
+    /// Like [`Self::label`], but also returns the id as it is listed. Programs without whole numbers
     /// write 11 as 11.0.
-    pub(crate) fn listed(&self, precinct_id: &str) -> Option<(&String, &UnitLabel)> {
-        let exact = self.sited.get_key_value(precinct_id);
-        exact.or_else(|| self.sited.get_key_value(precinct_id.strip_suffix(".0")?))
+    pub(crate) fn find_label(&self, precinct_id: &str) -> Option<(&String, &UnitLabel)> {
+        let exact = self.labels.get_key_value(precinct_id);
+        exact.or_else(|| self.labels.get_key_value(precinct_id.strip_suffix(".0")?))
     }
 }
 

@@ -25,44 +25,44 @@ pub(crate) fn attendance(
             Some(Kind::Precinct { .. }) | None => {}
         }
     }
-    let of_pool = |(id, sites): (&PoolId, Vec<&Published>)| {
+    let pool_attendance = |(id, sites): (&PoolId, Vec<&Published>)| {
         let attendance = divisor(rules, rules.pool(id)?, &sites);
         Some((id.clone(), People::of_sum(attendance)))
     };
-    sites.into_iter().filter_map(of_pool).collect()
+    sites.into_iter().filter_map(pool_attendance).collect()
 }
 
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
 /// the one nearest to the counted heads.
 fn divisor(rules: &Rules, pool: &Pool, sites: &[&Published]) -> u64 {
-    let heads = sites
+    let head_count = sites
         .iter()
         .fold(0, |sum: u64, site| sum.saturating_add(site.counted().get()));
     // Attendance and first alignment differ by a few percent. The search covers 20 percent in both
     // directions.
-    let reach = heads / 5;
-    let mut best = (0, heads);
-    for distance in 0..=reach {
-        for all in [
-            heads.saturating_sub(distance),
-            heads.saturating_add(distance),
+    let radius = head_count / 5;
+    let mut best = (0, head_count);
+    for distance in 0..=radius {
+        for attendance in [
+            head_count.saturating_sub(distance),
+            head_count.saturating_add(distance),
         ] {
-            let explained = |site: &&&Published| explains(rules, pool, all, site);
+            let explained = |site: &&&Published| explains(rules, pool, attendance, site);
             let count = sites.iter().filter(explained).count();
             if count > best.0 {
-                best = (count, all);
+                best = (count, attendance);
             }
         }
     }
     best.1
 }
 
-/// Whether a pool of `all` people explains every figure of a site.
-fn explains(rules: &Rules, pool: &Pool, all: u64, site: &Published) -> bool {
+/// Whether a pool of `attendance` people explains every figure of a site.
+fn explains(rules: &Rules, pool: &Pool, attendance: u64, site: &Published) -> bool {
     let attendees = site.counted();
-    let elect = rules.satellite_delegates(attendees).get();
-    let above = [pool.worth.get(), attendees.get()];
-    let worth = DelegateWorth::new(above, [all, elect]);
+    let seats = rules.satellite_delegates(attendees).get();
+    let numerator = [pool.worth.get(), attendees.get()];
+    let worth = DelegateWorth::new(numerator, [attendance, seats]);
     let exact = |worth: DelegateWorth, sde| worth.exactly(sde).is_some();
     worth.is_some_and(|worth| site.cells.values().all(|cell| exact(worth, cell.sde)))
 }

@@ -41,9 +41,9 @@ impl Series {
     /// The series of these snapshots, in this order.
     pub fn of(snapshots: Vec<Snapshot>) -> Self {
         let mut steps = Vec::with_capacity(snapshots.len());
-        let mut before = Shown::new();
+        let mut before = CellsByUnit::new();
         for snapshot in snapshots {
-            let now = shown(&before, &snapshot);
+            let now = cells_after(&before, &snapshot);
             steps.push(Step::between(&before, &now, snapshot));
             before = now;
         }
@@ -67,7 +67,7 @@ impl Series {
 }
 
 /// The published figures of each unit that the newest release shows.
-type Shown = BTreeMap<UnitId, PublishedCells>;
+type CellsByUnit = BTreeMap<UnitId, PublishedCells>;
 
 /// A unit's published cells.
 struct PublishedCells {
@@ -78,20 +78,20 @@ struct PublishedCells {
 
 /// The published figures after a snapshot. A snapshot without equivalents does not withdraw earlier
 /// ones.
-fn shown(before: &Shown, snapshot: &Snapshot) -> Shown {
+fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
     let units = snapshot.units.iter().map(|(id, published)| {
         let earlier = match snapshot.equivalents {
             Equivalents::Published => None,
             Equivalents::Absent => before.get(id),
         };
-        let known = PublishedCells {
+        let cells_now = PublishedCells {
             cells: earlier.map_or_else(
                 || published.cells.clone(),
                 |earlier| with_equivalents(&published.cells, &earlier.cells),
             ),
             equivalents: earlier.map_or(snapshot.equivalents, |earlier| earlier.equivalents),
         };
-        (id.clone(), known)
+        (id.clone(), cells_now)
     });
     units.collect()
 }
@@ -118,18 +118,18 @@ fn changed(before: &PublishedCells, now: &PublishedCells) -> Option<Finding> {
 }
 
 impl Step {
-    fn between(before: &Shown, now: &Shown, snapshot: Snapshot) -> Self {
-        let only = |here: &Shown, there: &Shown| {
-            let units = here.keys().filter(|id| !there.contains_key(*id));
+    fn between(before: &CellsByUnit, now: &CellsByUnit, snapshot: Snapshot) -> Self {
+        let keys_only_in = |left: &CellsByUnit, right: &CellsByUnit| {
+            let units = left.keys().filter(|id| !right.contains_key(*id));
             units.cloned().collect()
         };
-        let changed = now.iter().filter_map(|(unit, here)| {
-            let finding = changed(before.get(unit)?, here)?;
+        let changed = now.iter().filter_map(|(unit, cells)| {
+            let finding = changed(before.get(unit)?, cells)?;
             Some((unit.clone(), finding))
         });
         Self {
-            added: only(now, before),
-            gone: only(before, now),
+            added: keys_only_in(now, before),
+            gone: keys_only_in(before, now),
             changed: changed.collect(),
             snapshot,
         }

@@ -49,22 +49,22 @@ impl Sheets {
     }
 
     fn add(&mut self, rules: &Rules, roster: &Roster, unit: &Unit, published: &Published) {
-        let behind = match &unit.kind {
+        let report = match &unit.kind {
             Kind::Precinct { county, .. } => roster
                 .county(county)
                 .map(|county| precinct(county, published)),
             Kind::Satellite { pool } => rules.pool(pool).map(|pool| {
-                let all = self.pools.get(&pool.id).copied().unwrap_or_default();
-                site(rules, pool, all, published)
+                let pool_attendance = self.pools.get(&pool.id).copied().unwrap_or_default();
+                site(rules, pool, pool_attendance, published)
             }),
         };
         // This always succeeds: a roster has the counties of its precincts, and satellites were
         // read with the rules' pools.
-        let Some(behind) = behind else { return };
-        if let Some(finding) = behind.finding {
+        let Some(report) = report else { return };
+        if let Some(finding) = report.finding {
             self.findings.insert(unit.id.clone(), finding);
         }
-        let sheet = worksheet(published, behind.attendees, behind.given);
+        let sheet = worksheet(published, report.attendees, report.given);
         self.units.insert(unit.id.clone(), sheet);
     }
 }
@@ -96,8 +96,13 @@ fn precinct(county: &County, published: &Published) -> InferredReport {
     }
 }
 
-fn site(rules: &Rules, pool: &Pool, all: People, published: &Published) -> InferredReport {
-    let site = published_site(rules, pool, all, &[], &published.cells);
+fn site(
+    rules: &Rules,
+    pool: &Pool,
+    pool_attendance: People,
+    published: &Published,
+) -> InferredReport {
+    let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
     let counted = published.counted();
     let (attendees, given) = match site {
@@ -106,9 +111,9 @@ fn site(rules: &Rules, pool: &Pool, all: People, published: &Published) -> Infer
             given, attendees, ..
         } => (attendees, given),
         PublishedSite::NotMultiple => {
-            let elect = rules.satellite_delegates(counted).get();
-            let above = [pool.worth.get(), counted.get()];
-            let worth = DelegateWorth::new(above, [all.get(), elect]);
+            let seats = rules.satellite_delegates(counted).get();
+            let numerator = [pool.worth.get(), counted.get()];
+            let worth = DelegateWorth::new(numerator, [pool_attendance.get(), seats]);
             (counted, nearest(worth, published))
         }
     };
@@ -131,7 +136,7 @@ fn nearest(worth: Option<DelegateWorth>, published: &Published) -> Reported {
 
 fn worksheet(published: &Published, attendees: People, reported: Reported) -> Worksheet {
     let cells = || published.cells.iter();
-    let read = Alignments {
+    let alignments = Alignments {
         attendees,
         first: cells()
             .map(|(group, cell)| (group.clone(), cell.first))
@@ -142,5 +147,5 @@ fn worksheet(published: &Published, attendees: People, reported: Reported) -> Wo
         reported,
         ties: Vec::new(),
     };
-    read.into()
+    alignments.into()
 }

@@ -57,14 +57,14 @@ impl Snapshot {
         };
         let mut units: BTreeMap<UnitId, (Published, Row<'_>)> = BTreeMap::new();
         for row in table.rows() {
-            let (precinct_id, sited) = sited(row, places)?;
+            let (precinct_id, label) = find_unit(row, places)?;
             let attendees = attendees(row)?;
             let cell = cell(row, attendees, equivalents)?;
             let group = group(row, rules)?;
-            let (published, last) = units.entry(sited.unit.clone()).or_insert_with(|| {
+            let (published, last) = units.entry(label.unit.clone()).or_insert_with(|| {
                 let published = Published {
                     precinct_id: precinct_id.clone(),
-                    batch: sited.batch.clone(),
+                    batch: label.batch.clone(),
                     attendees,
                     cells: PublishedRow::new(),
                 };
@@ -111,14 +111,17 @@ impl Snapshot {
 
 /// Finds the row's unit. The row's county and code must match it, because a wrong id with valid
 /// figures would pass every other check.
-fn sited<'a>(row: Row<'_>, places: &'a Places) -> Result<(&'a String, &'a UnitLabel), TableError> {
+fn find_unit<'a>(
+    row: Row<'_>,
+    places: &'a Places,
+) -> Result<(&'a String, &'a UnitLabel), TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
         return Err(row.wrong("precinct_id", Wrong::NoUnit));
     }
     let unknown = || row.wrong("precinct_id", Wrong::UnknownUnit(id.to_owned()));
-    let (listed_id, sited) = places.listed(id).ok_or_else(unknown)?;
-    for (field, listed) in [("county", &sited.county), ("code", &sited.code)] {
+    let (listed_id, label) = places.find_label(id).ok_or_else(unknown)?;
+    for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !is_same(here, listed) {
             let wrong = Wrong::OtherUnit {
@@ -128,23 +131,23 @@ fn sited<'a>(row: Row<'_>, places: &'a Places) -> Result<(&'a String, &'a UnitLa
             return Err(row.wrong(field, wrong));
         }
     }
-    Ok((listed_id, sited))
+    Ok((listed_id, label))
 }
 
 /// Whether a field matches the listed one. Spreadsheets remove the leading zeros of a code such as
 /// `02`. This is accepted, because the id already identifies the unit.
-fn is_same(here: &str, listed: &str) -> bool {
+fn is_same(actual: &str, listed: &str) -> bool {
     let number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let plain = |text: &str| text.trim_start_matches('0').to_owned();
-    here == listed || number(here) && number(listed) && plain(here) == plain(listed)
+    actual == listed || number(actual) && number(listed) && plain(actual) == plain(listed)
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
 fn group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
     let text = row.text("candidate");
     let id = text.to_lowercase();
-    let called = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
-    let group = rules.groups().iter().find(called);
+    let matches_name = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;
+    let group = rules.groups().iter().find(matches_name);
     group
         .map(|group| group.id.clone())
         .ok_or_else(|| row.wrong("candidate", Wrong::UnknownGroup(text.to_owned())))
@@ -185,11 +188,11 @@ fn cell(
 }
 
 fn other_attendance(here: Option<People>, before: &Published) -> Wrong {
-    let shown = |attendees: Option<People>| {
+    let to_text = |attendees: Option<People>| {
         attendees.map_or_else(String::new, |attendees| attendees.to_string())
     };
     Wrong::OtherAttendance {
-        here: shown(here),
-        before: shown(before.attendees),
+        here: to_text(here),
+        before: to_text(before.attendees),
     }
 }

@@ -16,10 +16,10 @@ impl Stamp {
     /// Parses a time in February 2020. All releases are from that month.
     pub fn parse(text: &str) -> Option<Self> {
         let time = DateTime::strptime("%Y-%m-%dT%H:%M:%S%.f", text).ok()?;
-        let since = time.duration_since(FEBRUARY).as_millis();
+        let elapsed = time.duration_since(FEBRUARY).as_millis();
         (time.first_of_month().date() == FEBRUARY.date()).then_some(Self {
             text: text.to_owned(),
-            ms: since.try_into().ok()?,
+            ms: elapsed.try_into().ok()?,
         })
     }
 

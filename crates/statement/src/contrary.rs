@@ -12,7 +12,7 @@ use receipt::leaf::{Decision, LeafKind};
 use crate::source::{Part, Source, capitalised, ending_with_reason};
 
 /// How many cells of a record are printed.
-const CELLS: usize = 8;
+const MAX_CELLS: usize = 8;
 
 #[derive(Debug)]
 pub(crate) struct Contrary {
@@ -68,7 +68,7 @@ impl Contrary {
                 counted_as(with_commas(&count), "is", "are")
             ),
         };
-        let effect = match (self.by_unsettled.is_empty(), self.by_all.is_empty()) {
+        let consequence = match (self.by_unsettled.is_empty(), self.by_all.is_empty()) {
             (false, _) => format!(
                 "If the unsettled figures are right, {} is different",
                 outcomes(source, &self.by_unsettled)
@@ -80,7 +80,7 @@ impl Contrary {
             (true, true) => "No outcome above would change if those figures were right".to_owned(),
         };
         format!(
-            "{all} from the figures that count. {state}. {effect}. See the list after the totals."
+            "{all} from the figures that count. {state}. {consequence}. See the list after the totals."
         )
     }
 
@@ -89,7 +89,7 @@ impl Contrary {
         for (record, changed) in &self.records {
             let mut settled = match record.settled_by {
                 Some(leaf) => settlement(source, leaf)?,
-                None => format!("NOT SETTLED. {}", open_words(source, record)?),
+                None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
                 settled = format!(
@@ -103,7 +103,7 @@ impl Contrary {
                 record.leaf
             );
             rows.push(vec![
-                source.place(&record.unit),
+                source.unit_name(&record.unit),
                 kind,
                 cells(&source.night.rules, record),
                 settled,
@@ -139,19 +139,19 @@ fn changed_by<'r>(
         .map(|it| (it, it.if_right(&source.night.rules)))
         .collect();
     let mut changed = BTreeSet::new();
-    for (place, part) in source.parts.iter().enumerate() {
+    for (index, part) in source.parts.iter().enumerate() {
         let (mut scenario, mut has_changed) = (part.scenario.clone(), false);
         for (record, sheet) in &sheets {
             has_changed |= scenario.exchange(&record.unit, record.counted.as_ref(), Some(sheet))?;
         }
         changed
-            .extend((has_changed && scenario.winners() != part.ranking.winners()).then_some(place));
+            .extend((has_changed && scenario.winners() != part.ranking.winners()).then_some(index));
     }
     Ok(changed)
 }
 
-fn outcomes(source: &Source<'_>, places: &BTreeSet<usize>) -> String {
-    let parts: Vec<&Part<'_>> = places
+fn outcomes(source: &Source<'_>, indices: &BTreeSet<usize>) -> String {
+    let parts: Vec<&Part<'_>> = indices
         .iter()
         .filter_map(|it| source.parts.get(*it))
         .collect();
@@ -167,8 +167,8 @@ fn cells(rules: &Rules, record: &ContraryRecord) -> String {
         let counts = counts.map_or_else(|| "none".to_owned(), with_commas);
         Some(format!("{}: {claimed} ({counts})", cell_name(rules, &cell)))
     });
-    let mut lines: Vec<String> = lines.take(CELLS).collect();
-    let more = record.cells.len().saturating_sub(CELLS);
+    let mut lines: Vec<String> = lines.take(MAX_CELLS).collect();
+    let more = record.cells.len().saturating_sub(MAX_CELLS);
     lines.extend((more > 0).then(|| format!("and {more} more")));
     lines.join("\n")
 }
@@ -189,7 +189,7 @@ fn cell_name(rules: &Rules, cell: &Cell) -> String {
     }
 }
 
-fn open_words(source: &Source<'_>, record: &ContraryRecord) -> Result<String, Fault> {
+fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String, Fault> {
     let state = match record.kind {
         RecordKind::UpheldDispute => "A reviewer upheld it, but the precinct was not corrected.",
         RecordKind::Dispute => "It has no answer.",

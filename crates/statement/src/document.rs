@@ -74,11 +74,11 @@ impl<'v> Document<'v> {
             Some(it) => format!("Certified as of {}.", in_words(it.signed, zone)),
         }];
         lines.extend(self.corrected.map(|outcomes| {
-            let effect = match outcomes.iter().filter(|it| !it.correction().is_empty()).count() {
+            let consequence = match outcomes.iter().filter(|it| !it.correction().is_empty()).count() {
                 0 => "The corrections change no outcome".to_owned(),
                 count => format!("The corrections change {}", caucus::counted(count, "outcome")),
             };
-            format!("Corrected since certification. This statement shows what was certified, and is out of date. {effect}.")
+            format!("Corrected since certification. This statement shows what was certified, and is out of date. {consequence}.")
         }));
         lines.extend(self.recovery.map(|recovery| {
             format!(
@@ -118,7 +118,7 @@ impl<'v> Document<'v> {
                 .iter()
                 .flat_map(|part| totals::overall(source, part)),
         );
-        blocks.extend(totals::by_place(
+        blocks.extend(totals::by_area(
             source,
             self.lists_precincts,
             &contrary.units(),

@@ -41,13 +41,13 @@ impl Extent {
             let unit = roster.as_ref().and_then(|it| Some((it, it.unit(id)?)));
             unit.is_none_or(|(roster, unit)| !roster.is_test_line(unit))
         };
-        let is_of_publishers =
+        let is_publishing =
             |it: &UnitEvent| matches!(it, UnitEvent::Released | UnitEvent::Withheld);
         for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
             has_later_records |= view
                 .unit_changes(leaf)?
                 .iter()
-                .any(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_of_publishers));
+                .any(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_publishing));
         }
         Ok(Self {
             size,

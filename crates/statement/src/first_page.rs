@@ -15,8 +15,8 @@ use crate::source::{Part, Source};
 /// `later` are the outcomes after a correction.
 pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2] {
     let facts = source.parts.iter().map(|part| {
-        let (words, winners) = (&part.announcement, part.ranking.winners());
-        let later = later.iter().find(|it| it.contest == words.contest);
+        let (announcement, winners) = (&part.announcement, part.ranking.winners());
+        let later = later.iter().find(|it| it.contest == announcement.contest);
         let correction = later
             .map(Announcement::correction)
             .filter(|it| !it.is_empty());
@@ -26,12 +26,12 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
             ""
         };
         let correction = correction.map(|it| format!("\n{it}"));
-        let is_left = winners.write_ins_could_win
+        let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let blank = if is_left && words.is_certified && part.ranking.elects() {
+        let blank = if is_unresolved && announcement.is_certified && part.ranking.elects() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
-        } else if words.is_certified && part.ranking.delegates().is_some() && !part.ranking.is_settled() {
+        } else if announcement.is_certified && part.ranking.delegates().is_some() && !part.ranking.is_settled() {
             "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"
         } else {
             ""
@@ -42,8 +42,8 @@ pub(crate) fn outcomes(source: &Source<'_>, later: &[Announcement]) -> [Block; 2
                 Some(it) => counted(it.total(), "national delegate"),
                 None => part.summary.rules().method_in_words().join("; "),
             },
-            title: format!("{mark}{}", words.title()),
-            text: (words.details() + &correction.unwrap_or_default())
+            title: format!("{mark}{}", announcement.title()),
+            text: (announcement.details() + &correction.unwrap_or_default())
                 .trim()
                 .to_owned(),
             blank: blank.to_owned(),
@@ -103,12 +103,12 @@ fn precincts(source: &Source<'_>) -> Result<String, Fault> {
             "{included} of {units} precincts have reported: {confirmed} confirmed, {once} reported once, {review} under review"
         )
     }];
-    let some = |count: u64| (count > 0).then(|| with_commas(&count));
+    let nonzero = |count: u64| (count > 0).then(|| with_commas(&count));
     sentences.extend(
-        some(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
+        nonzero(all.impossible).map(|it| format!("The figures of {it} of them cannot be right")),
     );
     sentences.extend(
-        some(public.unpublished)
+        nonzero(public.unpublished)
             .map(|it| format!("The totals include {it} of them that were not published")),
     );
     Ok(caucus::with_full_stops(sentences))
@@ -147,7 +147,7 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
                 contest.map_or((canvass.counts, &canvass.lead), |it| (it.counts, &it.lead));
             counts.checked < counts.units && !lead.decided
         };
-        let effect = match source
+        let consequence = match source
             .parts
             .iter()
             .filter(is_open)
@@ -157,13 +157,13 @@ fn paper(source: &Source<'_>, canvass: &Canvass) -> String {
             [] => "cannot change an outcome".to_owned(),
             open => format!("could change {}", source.outcomes(open)),
         };
-        let rest = counted_as(
+        let unchecked_count = counted_as(
             with_commas(&units.saturating_sub(checked)),
             "precinct is",
             "precincts are",
         );
         sentences.push(format!(
-            "{rest} not checked against paper. That paper {effect}"
+            "{unchecked_count} not checked against paper. That paper {consequence}"
         ));
     }
     caucus::with_full_stops(sentences)
@@ -191,7 +191,7 @@ pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Result<Vec<Bl
             .night
             .roster
             .unit(&row.unit)
-            .map(|it| source.place(it));
+            .map(|it| source.unit_name(it));
         names.entry(label).or_default().extend(name);
     }
     for (unit, reason) in source.view.questioned_units()? {
@@ -199,7 +199,7 @@ pub(crate) fn unchecked(source: &Source<'_>, canvass: &Canvass) -> Result<Vec<Bl
             names
                 .entry("With an open dispute")
                 .or_default()
-                .push(source.place(&unit));
+                .push(source.unit_name(&unit));
         }
     }
     if names.is_empty() {

@@ -22,7 +22,7 @@ pub(crate) struct History {
 }
 
 /// One contest while its leaves are taken back.
-struct Past<'p> {
+struct ContestRewind<'p> {
     part: &'p Part<'p>,
     scenario: Scenario,
     winners: Winners,
@@ -32,20 +32,20 @@ impl History {
     /// Walks from the newest leaf to the oldest.
     pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
         let (view, mut history) = (source.view, Self::default());
-        let (closed, own) = (view.closed()?, source.night.certification.map(|it| it.by));
-        let past = source.parts.iter().map(|part| Past {
+        let (closed, own_leaf) = (view.closed()?, source.night.certification.map(|it| it.by));
+        let rewinds = source.parts.iter().map(|part| ContestRewind {
             part,
             scenario: part.scenario.clone(),
             winners: part.ranking.winners(),
         });
-        let mut past: Vec<Past<'_>> = past.collect();
+        let mut rewinds: Vec<ContestRewind<'_>> = rewinds.collect();
         for index in (0..source.night.log.size.get()).rev().map(LeafIndex::new) {
             let leaf = source.leaf(index)?;
-            let mut events = history.acts(source, index, &leaf)?;
+            let mut events = history.describe_act(source, index, &leaf)?;
             let is_after_close = closed.is_some_and(|it| index >= it);
-            if is_after_close && Some(index) != own {
-                events.extend(history.closes(source, index, &leaf, &past)?);
-                events.extend(changes(source, index, &leaf, &mut past)?);
+            if is_after_close && Some(index) != own_leaf {
+                events.extend(history.describe_close(source, index, &leaf, &rewinds)?);
+                events.extend(undo_and_describe(source, index, &leaf, &mut rewinds)?);
             }
             if let Some(header) = leaf.header().filter(|_| !events.is_empty()) {
                 let rows = if is_after_close {
@@ -97,7 +97,7 @@ impl History {
     }
 
     /// The words for an amendment, a change of the roster, a stolen key or a recovery.
-    fn acts(
+    fn describe_act(
         &mut self,
         source: &Source<'_>,
         index: LeafIndex,
@@ -129,13 +129,13 @@ impl History {
         Ok(vec![capitalised(&what) + &ending_with_reason(leaf)])
     }
 
-    /// The words for the first close, or for an earlier certification. `past` has the outcomes at that leaf.
-    fn closes(
+    /// The words for the first close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
+    fn describe_close(
         &mut self,
         source: &Source<'_>,
         index: LeafIndex,
         leaf: &Leaf,
-        past: &[Past<'_>],
+        rewinds: &[ContestRewind<'_>],
     ) -> Result<Option<String>, Fault> {
         let (Leaf::Close(close), view) = (leaf, source.view) else {
             return Ok(None);
@@ -146,18 +146,18 @@ impl History {
         let code = ShortCode::of_leaf(&merkle::leaf_hash(&view.leaf(index)?.unwrap_or_default()));
         if self.earlier.is_empty() {
             let which = format!("{} (code {code})", source.day(close.header.time));
-            let changed = past
+            let changed = rewinds
                 .iter()
                 .filter(|it| it.winners != it.part.ranking.winners());
-            let effect = match changed.map(|it| it.part).collect::<Vec<_>>().as_slice() {
+            let consequence = match changed.map(|it| it.part).collect::<Vec<_>>().as_slice() {
                 [] => "No outcome has changed".to_owned(),
                 parts => capitalised(&format!("{} has changed since", source.outcomes(parts))),
             };
             self.earlier = match view.revoked_certification()? {
                 Some(_) => format!(
-                    "The certification of {which} has ended, because one of its keys was revoked as stolen. {effect}."
+                    "The certification of {which} has ended, because one of its keys was revoked as stolen. {consequence}."
                 ),
-                None => format!("This statement replaces that of {which}. {effect}."),
+                None => format!("This statement replaces that of {which}. {consequence}."),
             };
         }
         Ok(Some(format!(
@@ -167,72 +167,72 @@ impl History {
 }
 
 /// Takes a leaf back. Returns the words for the precincts that it changed, and for its effect on the outcomes.
-fn changes(
+fn undo_and_describe(
     source: &Source<'_>,
     index: LeafIndex,
     leaf: &Leaf,
-    past: &mut [Past<'_>],
+    rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
     let (mut units, mut changed) = (BTreeMap::<UnitId, Unit>::new(), Vec::new());
-    for contest in past {
-        let own = contest.part.view.undo(&mut contest.scenario, index)?;
-        if !own.is_empty() || matches!(leaf, Leaf::Roster(_)) {
+    for contest in rewinds {
+        let undone = contest.part.view.undo(&mut contest.scenario, index)?;
+        if !undone.is_empty() || matches!(leaf, Leaf::Roster(_)) {
             let before = contest.scenario.winners();
             changed.extend((before != contest.winners).then_some(contest.part));
             contest.winners = before;
         }
-        units.extend(own.into_iter().map(|it| (it.id.clone(), it)));
+        units.extend(undone.into_iter().map(|it| (it.id.clone(), it)));
     }
     let changes = source.view.unit_changes(index)?;
-    let words = changes
+    let sentences = changes
         .iter()
-        .filter_map(|it| Some(event(it, &source.place(units.get(&it.unit)?))));
-    let mut words: Vec<String> = words.collect();
+        .filter_map(|it| Some(describe_change(it, &source.unit_name(units.get(&it.unit)?))));
+    let mut sentences: Vec<String> = sentences.collect();
     if !changed.is_empty() {
-        words.push(format!("This changed {}.", source.outcomes(&changed)));
-    } else if !words.is_empty() {
-        words.push("No outcome changed.".to_owned());
+        sentences.push(format!("This changed {}.", source.outcomes(&changed)));
+    } else if !sentences.is_empty() {
+        sentences.push("No outcome changed.".to_owned());
     }
-    Ok(words)
+    Ok(sentences)
 }
 
-fn event(change: &UnitChange, place: &str) -> String {
+fn describe_change(change: &UnitChange, unit_name: &str) -> String {
     let has = |event| change.deeds.contains(&event);
     if has(UnitEvent::Voided) {
-        format!("The report of {place} was voided.")
+        format!("The report of {unit_name} was voided.")
     } else if has(UnitEvent::Recounted) {
-        format!("{place} was recounted.")
+        format!("{unit_name} was recounted.")
     } else if has(UnitEvent::Recanvassed) || has(UnitEvent::Taken) {
         let which = change.before.head.map_or("first", |_| "other");
-        format!("Reviewers gave {place} {which} figures.")
+        format!("Reviewers gave {unit_name} {which} figures.")
     } else if has(UnitEvent::Corrected) {
-        format!("{place} corrected its report.")
+        format!("{unit_name} corrected its report.")
     } else if has(UnitEvent::Reported) {
-        format!("{place} reported.")
+        format!("{unit_name} reported.")
     } else if has(UnitEvent::Accepted) {
-        format!("Reviewers accepted the figures of {place}.")
+        format!("Reviewers accepted the figures of {unit_name}.")
     } else {
-        format!("The figures of {place} are in doubt again.")
+        format!("The figures of {unit_name} are in doubt again.")
     }
 }
 
 fn roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
-    let place = |id| {
+    let unit_name = |id| {
         Ok::<_, Fault>(
             source
                 .view
                 .unit(id)?
-                .map(|it| source.place(&it.unit))
+                .map(|it| source.unit_name(&it.unit))
                 .unwrap_or_default(),
         )
     };
     Ok(match amendment {
-        Amendment::Add(unit) => format!("the precinct {} was added", source.place(unit)),
-        Amendment::Close(unit) => format!("the precinct {} was closed", place(unit)?),
+        Amendment::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
+        Amendment::Close(unit) => format!("the precinct {} was closed", unit_name(unit)?),
         Amendment::Merge { from, into, .. } => format!(
             "the precinct {} was merged into {}",
-            place(from)?,
-            place(into)?
+            unit_name(from)?,
+            unit_name(into)?
         ),
         Amendment::Withdraw(group) => {
             let name = source.night.rules.row_name(group);

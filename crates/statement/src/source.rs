@@ -47,12 +47,12 @@ impl<'v> Source<'v> {
         for summary in Summary::of_contests(view, Shown::Everything)? {
             let (rules, contest) = (summary.rules(), summary.rules().contest());
             let view = view.of_contest(contest.map(|it| it.id));
-            let found = (
+            let inputs = (
                 summary.ranking(),
                 Announcement::read(&view, &summary)?,
                 view.scenario()?,
             );
-            if let (Some(ranking), Some(announcement), Some(scenario)) = found {
+            if let (Some(ranking), Some(announcement), Some(scenario)) = inputs {
                 let name = contest
                     .map_or_else(|| rules.title(), |it| &it.name)
                     .to_owned();
@@ -87,7 +87,7 @@ impl<'v> Source<'v> {
     }
 
     /// A precinct's name, after that of its county if there are several.
-    pub(crate) fn place(&self, unit: &Unit) -> String {
+    pub(crate) fn unit_name(&self, unit: &Unit) -> String {
         match area_name(&self.night.roster, &self.night.rules, unit) {
             area if self.has_areas => format!("{area}: {}", unit.name),
             _ => unit.name.clone(),
@@ -96,11 +96,11 @@ impl<'v> Source<'v> {
 
     /// `the outcome of A and B`. Without contests, or if they are many, it has no names.
     pub(crate) fn outcomes(&self, parts: &[&Part<'_>]) -> String {
-        const NAMED: usize = 4;
+        const MAX_NAMES: usize = 4;
         let names: Vec<String> = parts.iter().map(|it| format!("“{}”", it.name)).collect();
         match names.len() {
             _ if !self.night.rules.has_contests() => "the outcome".to_owned(),
-            ..=NAMED => format!("the outcome of {}", listed(&names, "and")),
+            ..=MAX_NAMES => format!("the outcome of {}", listed(&names, "and")),
             count => format!("the outcome of {count} contests"),
         }
     }

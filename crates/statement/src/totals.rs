@@ -13,13 +13,13 @@ use pdf::statement::{Block, Column};
 use crate::source::{Part, Source, capitalised};
 
 /// As many columns of numbers as fit beside a name.
-const COLUMNS: usize = 7;
+const MAX_COLUMNS: usize = 7;
 
 /// An election with more precincts, in several counties, lists them only on request.
-const MOST_PRECINCTS: usize = 100;
+const MAX_PRECINCTS: usize = 100;
 
 /// A place with its sums. They are empty if it has no report.
-type PlaceRow = (String, Vec<ResultRow>);
+type NamedSums = (String, Vec<ResultRow>);
 
 /// A number that each candidate has.
 #[derive(Clone, Copy)]
@@ -46,7 +46,7 @@ impl<'r> Figure<'r> {
             .iter()
             .enumerate()
             .filter(|(_, it)| is_shown(it.id));
-        let columns = columns.map(|(place, it)| Self::Column(place, &it.name));
+        let columns = columns.map(|(position, it)| Self::Column(position, &it.name));
         let last = match rules.award() {
             Some(_) => Some(Self::Equivalents),
             None => (form.columns().len() > 1).then_some(Self::Result),
@@ -64,12 +64,12 @@ impl<'r> Figure<'r> {
         })
     }
 
-    fn of(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
+    fn cell_text(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
         let row = rows
             .iter()
             .find(|it| it.group.as_ref() == Some(&line.group));
         let number = row.and_then(|row| match self {
-            Self::Column(place, _) => row.numbers.get(place).map(with_commas),
+            Self::Column(position, _) => row.numbers.get(position).map(with_commas),
             Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(all) => line.total.percent_of(all, 1).map(|it| format!("{it}%")),
@@ -104,11 +104,11 @@ pub(crate) fn overall(source: &Source<'_>, part: &Part<'_>) -> Vec<Block> {
     };
     let heading = rules.contest().map_or("Totals", |_| &part.name);
     let mut blocks = vec![Block::Heading(heading.to_owned())];
-    for figures in figures.chunks(COLUMNS) {
+    for figures in figures.chunks(MAX_COLUMNS) {
         let rows = lines.iter().map(|line| {
             let (remark, numbers) = (
                 remark(part, line),
-                figures.iter().map(|it| it.of(rules, totals, line)),
+                figures.iter().map(|it| it.cell_text(rules, totals, line)),
             );
             let cells = once(name(line)).chain(numbers).chain([remark.to_owned()]);
             (["Elected", "Passed"].contains(&remark), cells.collect())
@@ -213,12 +213,12 @@ fn notes(source: &Source<'_>, part: &Part<'_>, totals: &[ResultRow]) -> Vec<Stri
 
 /// What the certified figures mean for a line.
 fn remark(part: &Part<'_>, line: &Line) -> &'static str {
-    let (words, winners) = (&part.announcement, part.ranking.winners());
-    match words
+    let (announcement, winners) = (&part.announcement, part.ranking.winners());
+    match announcement
         .passed
         .filter(|_| part.ranking.in_favour() == Some(line))
     {
-        _ if !words.is_certified => "",
+        _ if !announcement.is_certified => "",
         Some(true) => "Passed",
         Some(false) => "Failed",
         None if !part.ranking.elects() => "",
@@ -233,13 +233,13 @@ fn remark(part: &Part<'_>, line: &Line) -> &'static str {
 }
 
 /// The tables by county and by precinct. The `marked` precincts have a contrary record.
-pub(crate) fn by_place(
+pub(crate) fn by_area(
     source: &Source<'_>,
     lists_precincts: bool,
     marked: &BTreeSet<&UnitId>,
 ) -> Vec<Block> {
     let (night, mut blocks) = (&source.night, Vec::new());
-    let is_large = night.roster.precincts().count() > MOST_PRECINCTS && source.has_areas;
+    let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.has_areas;
     let mut has_marks = false;
     for part in &source.parts {
         let roster = night.roster.part(&night.rules, part.summary.rules());
@@ -254,13 +254,13 @@ pub(crate) fn by_place(
         let precinct = |(unit, figures): (&Unit, Option<&Figures>)| {
             let mark = if marked.contains(&unit.id) { "*" } else { "" };
             (
-                source.place(unit) + mark,
+                source.unit_name(unit) + mark,
                 figures
                     .map(|it| rows_of(part.summary.rules(), it))
                     .unwrap_or_default(),
             )
         };
-        let precincts: Vec<PlaceRow> = units.map(precinct).collect();
+        let precincts: Vec<NamedSums> = units.map(precinct).collect();
         if (lists_precincts || !is_large) && precincts.len() > 1 {
             has_marks |= !marked.is_empty();
             blocks.extend(tables("Precinct", part, &precincts));
@@ -279,7 +279,7 @@ pub(crate) fn by_place(
 }
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
-fn tables(noun: &str, part: &Part<'_>, places: &[PlaceRow]) -> Vec<Block> {
+fn tables(noun: &str, part: &Part<'_>, places: &[NamedSums]) -> Vec<Block> {
     let (rules, lines) = (part.summary.rules(), part.ranking.lines());
     let total = (
         "Total".to_owned(),
@@ -317,16 +317,16 @@ fn tables(noun: &str, part: &Part<'_>, places: &[PlaceRow]) -> Vec<Block> {
             noun.to_lowercase()
         )));
         let numbers = |rows: &[ResultRow]| -> Vec<String> {
-            let of_room = rows.iter().find(|it| it.group.is_none());
-            let of_room = room.clone().map(|(at, _)| {
-                of_room
-                    .and_then(|it| it.numbers.get(at))
+            let room_row = rows.iter().find(|it| it.group.is_none());
+            let room_cells = room.clone().map(|(index, _)| {
+                room_row
+                    .and_then(|it| it.numbers.get(index))
                     .map_or_else(|| "-".to_owned(), with_commas)
             });
             lines
                 .iter()
-                .map(|line| figure.of(rules, rows, line))
-                .chain(of_room)
+                .map(|line| figure.cell_text(rules, rows, line))
+                .chain(room_cells)
                 .collect()
         };
         let all = places.iter().map(|it| (false, it)).chain([(true, &total)]);
@@ -346,11 +346,11 @@ fn side_by_side(
 ) -> Vec<Block> {
     let width = headings
         .len()
-        .div_ceil(headings.len().div_ceil(COLUMNS).max(1))
+        .div_ceil(headings.len().div_ceil(MAX_COLUMNS).max(1))
         .max(1);
-    let tables = headings.chunks(width).enumerate().map(|(at, headings)| {
+    let tables = headings.chunks(width).enumerate().map(|(index, headings)| {
         let rows = rows.iter().map(|(is_total, name, numbers)| {
-            let numbers = numbers.iter().skip(at * width).take(width);
+            let numbers = numbers.iter().skip(index * width).take(width);
             (*is_total, once(*name).chain(numbers).cloned().collect())
         });
         table(noun, headings.iter().cloned(), rows)
@@ -384,7 +384,7 @@ fn rows_of(part: &Rules, figures: &Figures) -> Vec<ResultRow> {
 }
 
 /// Each county and pool that has a precinct.
-fn counties(roster: &Roster, summary: &Summary) -> Vec<PlaceRow> {
+fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
     let Some(results) = summary.results() else {
         return Vec::new();
     };

@@ -52,10 +52,10 @@ impl PaperCounts {
             "{} of {} {} {} with paper.",
             with_commas(&self.agrees),
             with_commas(&self.units),
-            by_number(self.units, "precinct", "precincts"),
-            by_number(self.agrees, "agrees", "agree"),
+            pluralise(self.units, "precinct", "precincts"),
+            pluralise(self.agrees, "agrees", "agree"),
         )];
-        for (count, one, many, rest) in [
+        for (count, one, many, suffix) in [
             (self.differs, "differs", "differ", ""),
             (
                 self.overruled,
@@ -68,8 +68,8 @@ impl PaperCounts {
             (self.missing, "is", "are", " missing"),
         ] {
             if count > 0 {
-                let verb = by_number(count, one, many);
-                sentences.push(format!("{} {verb}{rest}.", with_commas(&count)));
+                let verb = pluralise(count, one, many);
+                sentences.push(format!("{} {verb}{suffix}.", with_commas(&count)));
             }
         }
         sentences.join(" ")
@@ -87,6 +87,6 @@ impl FromIterator<PaperState> for PaperCounts {
 }
 
 /// The singular or the plural.
-pub(super) const fn by_number(count: u64, one: &'static str, many: &'static str) -> &'static str {
+pub(super) const fn pluralise(count: u64, one: &'static str, many: &'static str) -> &'static str {
     if count == 1 { one } else { many }
 }

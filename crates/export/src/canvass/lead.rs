@@ -10,9 +10,9 @@ use ledger::{Fault, PaperState, Tables, View};
 use serde::{Deserialize, Serialize};
 
 use super::UnitRecords;
-use super::counts::{PaperCounts, by_number};
+use super::counts::{PaperCounts, pluralise};
 use crate::announcement::Announcement;
-use crate::number::PLACES;
+use crate::number::SDE_DECIMALS;
 use crate::open::OpenPrecincts;
 use crate::summary::Summary;
 
@@ -74,20 +74,20 @@ enum Cause {
 }
 
 /// The precincts of one area.
-struct Units<'u> {
-    recorded: BTreeMap<&'u UnitId, &'u UnitRecords>,
+struct AreaUnits<'u> {
+    unit_view: BTreeMap<&'u UnitId, &'u UnitRecords>,
     open: &'u OpenPrecincts,
 }
 
 /// The outlook of one count.
-pub(super) struct Areas {
+pub(super) struct AreaOutlooks {
     pub(super) whole: Lead,
     pub(super) districts: Vec<DistrictOutlook>,
     can_change: bool,
 }
 
 /// The outlook of all contests together, and of each.
-pub(super) fn of_contests<T: Tables>(
+pub(super) fn contest_outlooks<T: Tables>(
     view: &View<'_, T>,
     summaries: &[Summary],
     units: &[UnitRecords],
@@ -97,63 +97,72 @@ pub(super) fn of_contests<T: Tables>(
         let Some(contest) = part.rules().contest() else {
             continue;
         };
-        let own = units.iter();
-        let own = own.filter(|it| part.roster.unit(&it.recorded.unit.id).is_some());
-        let own: Vec<&UnitRecords> = own.collect();
-        let areas = of_areas(&view.of_contest(Some(contest.id)), part, &own)?;
+        let contest_units = units.iter();
+        let contest_units =
+            contest_units.filter(|it| part.roster.unit(&it.unit_view.unit.id).is_some());
+        let contest_units: Vec<&UnitRecords> = contest_units.collect();
+        let areas = area_outlooks(&view.of_contest(Some(contest.id)), part, &contest_units)?;
         open += usize::from(areas.can_change);
         contests.push(CanvassContest {
             contest: contest.id.to_string(),
             contest_name: contest.name.clone(),
-            counts: own.iter().map(|unit| unit.paper.state).collect(),
+            counts: contest_units.iter().map(|unit| unit.paper.state).collect(),
             lead: areas.whole,
             districts: areas.districts,
         });
     }
-    Ok((Lead::of_all(&contests, open), contests))
+    Ok((Lead::from_contests(&contests, open), contests))
 }
 
 /// The outlook of one count as a whole, and in each district.
-pub(super) fn of_areas<T: Tables>(
+pub(super) fn area_outlooks<T: Tables>(
     view: &View<'_, T>,
     summary: &Summary,
     units: &[&UnitRecords],
-) -> Result<Areas, Fault> {
+) -> Result<AreaOutlooks, Fault> {
     let (rules, open) = (summary.rules(), OpenPrecincts::read(view, summary)?);
     let sheets = units.iter();
-    let sheets = sheets.map(|unit| unit.recorded.worksheet.as_ref()?.part(rules));
+    let sheets = sheets.map(|unit| unit.unit_view.worksheet.as_ref()?.part(rules));
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().zip(&sheets);
-    let states = states.map(|(unit, sheet)| state(unit, sheet.as_ref()));
-    let mut areas = Areas {
+    let states = states.map(|(unit, sheet)| unit_state(unit, sheet.as_ref()));
+    let mut areas = AreaOutlooks {
         whole: Lead::none("No candidate can lead."),
         districts: Vec::new(),
         can_change: false,
     };
     for prospect in &open.prospects(summary, states)? {
-        let recorded = units.iter().map(|it| (&it.recorded.unit.id, *it)).collect();
-        let mut own = Units {
-            recorded,
+        let unit_view = units
+            .iter()
+            .map(|it| (&it.unit_view.unit.id, *it))
+            .collect();
+        let mut area_units = AreaUnits {
+            unit_view,
             open: &open,
         };
         match &prospect.outlook.contest {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
-                let words = ranking
+                let headline = ranking
                     .as_ref()
                     .map(|it| Announcement::without_outlook(view, summary, it));
-                areas.whole = Lead::new(rules, ranking.zip(words.transpose()?), prospect, &own);
+                areas.whole = Lead::new(
+                    rules,
+                    ranking.zip(headline.transpose()?),
+                    prospect,
+                    &area_units,
+                );
                 areas.can_change = prospect.can_change;
             }
             OutlookArea::District(id) => {
-                own.recorded.retain(|_, it| {
-                    summary.roster.district_of(rules, &it.recorded.unit) == Some(id)
+                area_units.unit_view.retain(|_, it| {
+                    summary.roster.district_of(rules, &it.unit_view.unit) == Some(id)
                 });
                 let ranking = summary.of_district(id);
-                let words = ranking.as_ref().map(Ranking::headline_text);
+                let headline = ranking.as_ref().map(Ranking::headline_text);
                 areas.districts.push(DistrictOutlook {
                     id: id.to_string(),
-                    lead: Lead::new(rules, ranking.zip(words), prospect, &own),
+                    lead: Lead::new(rules, ranking.zip(headline), prospect, &area_units),
                 });
             }
         }
@@ -162,11 +171,11 @@ pub(super) fn of_areas<T: Tables>(
 }
 
 /// An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-const fn state<'u>(unit: &'u UnitRecords, worksheet: Option<&'u Worksheet>) -> UnitState<'u> {
+const fn unit_state<'u>(unit: &'u UnitRecords, worksheet: Option<&'u Worksheet>) -> UnitState<'u> {
     UnitState {
-        unit: &unit.recorded.unit,
+        unit: &unit.unit_view.unit,
         worksheet,
-        standing: unit.recorded.standing,
+        standing: unit.unit_view.standing,
         dispute: if unit.paper.state.is_checked() {
             Dispute::Settled
         } else {
@@ -192,34 +201,35 @@ impl Lead {
         rules: &Rules,
         ranked: Option<(Ranking, String)>,
         prospect: &Prospect,
-        units: &Units<'_>,
+        units: &AreaUnits<'_>,
     ) -> Self {
         let outlook = &prospect.outlook;
         let reported = || {
             units
-                .recorded
+                .unit_view
                 .values()
-                .filter(|it| it.recorded.head.is_some())
+                .filter(|it| it.unit_view.head.is_some())
         };
         if reported().next().is_none() {
             return Self::none("No precinct has reported.");
         }
-        let Some((ranking, words)) = ranked.filter(|_| reported().any(|unit| unit.is_shown)) else {
+        let Some((ranking, headline)) = ranked.filter(|_| reported().any(|unit| unit.is_shown))
+        else {
             return Self::none("No figures are published.");
         };
         let (leaders, margin) = ranking.first();
-        let places = rules.award().map_or(0, |_| PLACES);
+        let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
         Self {
-            outlook: format!("{words} {}", verdict(prospect, units)),
+            outlook: format!("{headline} {}", verdict(prospect, units)),
             leaders: leaders.iter().map(|line| line.name.clone()).collect(),
-            margin: (ranking.candidates().len() > 1).then(|| margin.decimal(places)),
+            margin: (ranking.candidates().len() > 1).then(|| margin.decimal(decimals)),
             decided: prospect.decision() == Decision::Decided,
             unbounded: outlook.unbounded,
         }
     }
 
     /// Sums up several contests. It names no leader, and is decided if every contest is. `open` of them can change.
-    fn of_all(contests: &[CanvassContest], open: usize) -> Self {
+    fn from_contests(contests: &[CanvassContest], open: usize) -> Self {
         let leads = contests.iter().map(|contest| &contest.lead);
         let outlook = match (open, contests.len()) {
             (0, all) => {
@@ -248,7 +258,7 @@ impl Lead {
 }
 
 /// Names the open questions, and says whether they could change the outcome.
-fn verdict(prospect: &Prospect, units: &Units<'_>) -> String {
+fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
     let causes = match listed(&causes(&prospect.outlook, units), "and") {
         none if none.is_empty() && !prospect.can_change => {
             return "No open question can change that.".to_owned();
@@ -262,20 +272,22 @@ fn verdict(prospect: &Prospect, units: &Units<'_>) -> String {
         (true, count) => format!(
             "The {causes} could change the outcome. The number of voters is unknown for {} open {}, so there is no limit.",
             with_commas(&count),
-            by_number(count, "precinct", "precincts"),
+            pluralise(count, "precinct", "precincts"),
         ),
     }
 }
 
-fn causes(outlook: &Outlook, units: &Units<'_>) -> Vec<String> {
+fn causes(outlook: &Outlook, units: &AreaUnits<'_>) -> Vec<String> {
     let mut counts: BTreeMap<Cause, u64> = BTreeMap::new();
     for question in &outlook.questions {
         let is_contradicted = units.open.reason(&question.unit) == Some(OpenReason::Contradicted);
         let unit = units
-            .recorded
+            .unit_view
             .get(&question.unit)
             .filter(|_| !is_contradicted);
-        let cause = unit.map_or(Cause::Contradiction, |unit| Cause::of(unit, question.kind));
+        let cause = unit.map_or(Cause::Contradiction, |unit| {
+            Cause::from_unit(unit, question.kind)
+        });
         *counts.entry(cause).or_default() += 1;
     }
     // Precincts without paper are unchecked too, so one word is enough for both.
@@ -283,14 +295,14 @@ fn causes(outlook: &Outlook, units: &Units<'_>) -> Vec<String> {
         let missing = counts.remove(&Cause::Missing).unwrap_or_default();
         *counts.entry(Cause::Unchecked).or_default() += missing;
     }
-    let words = counts.into_iter().map(|(cause, count)| cause.words(count));
-    words.map(str::to_owned).collect()
+    let phrases = counts.into_iter().map(|(cause, count)| cause.phrase(count));
+    phrases.map(str::to_owned).collect()
 }
 
 impl Cause {
-    fn of(unit: &UnitRecords, kind: OpenKind) -> Self {
+    fn from_unit(unit: &UnitRecords, kind: OpenKind) -> Self {
         match kind {
-            _ if !unit.is_shown && unit.recorded.head.is_some() => Self::Unpublished,
+            _ if !unit.is_shown && unit.unit_view.head.is_some() => Self::Unpublished,
             _ if unit.paper.state == PaperState::Missing => Self::Missing,
             _ if !unit.paper.state.is_checked() => Self::Unchecked,
             OpenKind::Silent => Self::Missing,
@@ -300,7 +312,7 @@ impl Cause {
         }
     }
 
-    const fn words(self, count: u64) -> &'static str {
+    const fn phrase(self, count: u64) -> &'static str {
         let (one, many) = match self {
             Self::Missing => ("missing paper sheet", "missing paper sheets"),
             Self::Unchecked => ("unchecked precinct", "unchecked precincts"),
@@ -313,6 +325,6 @@ impl Cause {
             ),
             Self::Chance => ("unrecorded game of chance", "unrecorded games of chance"),
         };
-        by_number(count, one, many)
+        pluralise(count, one, many)
     }
 }

@@ -72,7 +72,7 @@ pub struct CanvassUnit {
     /// The name of its county or pool.
     pub county: String,
     /// The state of its paper.
-    #[serde(with = "state_word")]
+    #[serde(with = "state_serde")]
     #[cfg_attr(test, schemars(with = "String", extend("enum" = PaperState::ALL.map(PaperState::as_str))))]
     pub paper: PaperState,
     /// The leaf of the record that gives this state.
@@ -83,7 +83,7 @@ pub struct CanvassUnit {
 
 /// One unit's records and the state of its paper.
 struct UnitRecords {
-    recorded: UnitView,
+    unit_view: UnitView,
     paper: Paper,
     is_shown: bool,
 }
@@ -102,15 +102,15 @@ impl Canvass {
         let summaries = Summary::of_contests(view, shown)?;
         let (lead, districts, contests) = match summaries.as_slice() {
             [only] if !rules.has_contests() => {
-                let areas = lead::of_areas(view, only, &Vec::from_iter(&units))?;
+                let areas = lead::area_outlooks(view, only, &Vec::from_iter(&units))?;
                 (areas.whole, areas.districts, Vec::new())
             }
             _ => {
-                let (lead, contests) = lead::of_contests(view, &summaries, &units)?;
+                let (lead, contests) = lead::contest_outlooks(view, &summaries, &units)?;
                 (lead, Vec::new(), contests)
             }
         };
-        let listed = units.iter().map(|unit| unit.listed(view, &roster, &rules));
+        let rows = units.iter().map(|unit| unit.to_row(view, &roster, &rules));
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             unreleased: shown == Shown::Everything,
@@ -121,7 +121,7 @@ impl Canvass {
             districts,
             contests,
             counties: areas(&roster, &rules, &units),
-            units: listed.collect::<Result<_, _>>()?,
+            units: rows.collect::<Result<_, _>>()?,
         }))
     }
 
@@ -152,20 +152,20 @@ impl UnitRecords {
         shown: Shown,
     ) -> Result<Option<Self>, Fault> {
         let paper = view.paper(unit)?;
-        Ok(view.unit(&unit.id)?.map(|recorded| Self {
-            is_shown: shown == Shown::Everything || recorded.release == Release::Released,
-            recorded,
+        Ok(view.unit(&unit.id)?.map(|unit_view| Self {
+            is_shown: shown == Shown::Everything || unit_view.release == Release::Released,
+            unit_view,
             paper,
         }))
     }
 
-    fn listed<T: Tables>(
+    fn to_row<T: Tables>(
         &self,
         view: &View<'_, T>,
         roster: &Roster,
         rules: &Rules,
     ) -> Result<CanvassUnit, Fault> {
-        let unit = &self.recorded.unit;
+        let unit = &self.unit_view.unit;
         Ok(CanvassUnit {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
@@ -179,11 +179,11 @@ impl UnitRecords {
 
     /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
     fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
-        let is_held = self.recorded.held_for.contains(&FindingCode::HeldByReview);
+        let is_held = self.unit_view.held_for.contains(&FindingCode::HeldByReview);
         if !is_held || self.paper.overruled_by.is_some() {
-            return overruled_because(view, &self.paper);
+            return overrule_reason(view, &self.paper);
         }
-        let mut trail = view.trail(&self.recorded.unit.id)?.into_iter();
+        let mut trail = view.trail(&self.unit_view.unit.id)?.into_iter();
         let hold = trail.rfind(|leaf| {
             leaf.units
                 .iter()
@@ -195,7 +195,7 @@ impl UnitRecords {
 }
 
 /// The reviewer's reason for overruling the paper. It may contain figures.
-pub(crate) fn overruled_because<T: Tables>(
+pub(crate) fn overrule_reason<T: Tables>(
     view: &View<'_, T>,
     paper: &Paper,
 ) -> Result<Option<String>, Fault> {
@@ -206,7 +206,7 @@ pub(crate) fn overruled_because<T: Tables>(
 fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassArea> {
     let mut areas = BTreeMap::new();
     for records in units {
-        let unit = &records.recorded.unit;
+        let unit = &records.unit_view.unit;
         let area = areas.entry((unit.kind.as_str(), unit.kind.area()));
         let area = area.or_insert_with(|| CanvassArea {
             id: unit.kind.area().to_owned(),
@@ -219,20 +219,22 @@ fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassAr
 }
 
 /// A state in JSON. The ledger does not depend on serde.
-mod state_word {
+mod state_serde {
     use ledger::PaperState;
     use serde::de::Error as _;
     use serde::{Deserialize as _, Deserializer, Serializer};
 
     pub(super) fn serialize<S: Serializer>(
         state: &impl std::fmt::Display,
-        to: S,
+        serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        to.collect_str(state)
+        serializer.collect_str(state)
     }
 
-    pub(super) fn deserialize<'de, D: Deserializer<'de>>(from: D) -> Result<PaperState, D::Error> {
-        let word = String::deserialize(from)?;
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<PaperState, D::Error> {
+        let word = String::deserialize(deserializer)?;
         PaperState::parse(&word).ok_or_else(|| D::Error::custom(format!("unknown state `{word}`")))
     }
 }

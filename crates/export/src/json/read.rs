@@ -11,7 +11,7 @@ use super::{COUNT_SCHEMA, SCHEMA};
 use crate::Format;
 use crate::facts::{Column, ExpectedFacts, Fact};
 use crate::fault::{Difference, ExportFault};
-use crate::place::{Level, Place, place_of};
+use crate::place::{Level, PlaceId, place_of};
 
 /// An object's members in their order, including repeated ones. Empty for null.
 #[derive(Default)]
@@ -48,43 +48,47 @@ impl<'a> Deserialize<'a> for Object<'a> {
 /// Reads the document back and compares every fact with the publication.
 pub(crate) fn read(expected: &ExpectedFacts<'_>, bytes: &[u8]) -> Result<(), ExportFault> {
     let document: Object<'_> = serde_json::from_slice(bytes).map_err(|error| unreadable(&error))?;
-    let meet = JsonFacts(expected);
+    let checker = JsonFacts(expected);
     for (name, value) in &document.0 {
         match *name {
             "schema" if [SCHEMA, COUNT_SCHEMA].contains(&parse::<&str>(value)?) => {}
-            "contest" => meet.fact(Place::WHOLE, Fact::Contest.as_str(), value)?,
-            "contest_name" => meet.fact(Place::WHOLE, Fact::ContestName.as_str(), value)?,
+            "contest" => checker.fact(PlaceId::WHOLE, Fact::Contest.as_str(), value)?,
+            "contest_name" => checker.fact(PlaceId::WHOLE, Fact::ContestName.as_str(), value)?,
             "log" => {
                 for (name, value) in parse::<Object<'_>>(value)?.0 {
-                    meet.fact(Place::WHOLE, &format!("log_{name}"), value)?;
+                    checker.fact(PlaceId::WHOLE, &format!("log_{name}"), value)?;
                 }
             }
             // It follows from the rows of `national`, which are compared.
             "national_open" => {}
-            "outcome" => meet.outcome(&parse(value)?)?,
+            "outcome" => checker.outcome(&parse(value)?)?,
             "groups" => {
                 for group in parse::<Vec<Object<'_>>>(value)? {
-                    meet.place(Level::Group.of(group.word("group")?), &group)?;
+                    checker.place(Level::Group.with_id(group.str_member("group")?), &group)?;
                 }
             }
             "areas" => {
                 for area in parse::<Vec<Object<'_>>>(value)? {
-                    let level = area.word("level")?;
-                    let place = place_of(level, area.word("place")?);
-                    meet.place(place.ok_or_else(|| stranger(level))?, &area)?;
+                    let level = area.str_member("level")?;
+                    let place = place_of(level, area.str_member("place")?);
+                    checker.place(place.ok_or_else(|| unexpected(level))?, &area)?;
                 }
             }
             "units" => {
                 for unit in parse::<Vec<Object<'_>>>(value)? {
-                    meet.place(Level::Unit.of(unit.word("unit")?), &unit)?;
+                    checker.place(Level::Unit.with_id(unit.str_member("unit")?), &unit)?;
                 }
             }
             "national" => {
                 for (basis, row) in rows(value)? {
-                    meet.row(Level::National.of(row.word("part")?), basis, &row)?;
+                    checker.row(
+                        Level::National.with_id(row.str_member("part")?),
+                        basis,
+                        &row,
+                    )?;
                 }
             }
-            name => meet.fact(Place::WHOLE, name, value)?,
+            name => checker.fact(PlaceId::WHOLE, name, value)?,
         }
     }
     Ok(())
@@ -94,7 +98,7 @@ fn unreadable(error: &serde_json::Error) -> ExportFault {
     ExportFault::unreadable(Format::Json, error)
 }
 
-fn stranger(written: &str) -> ExportFault {
+fn unexpected(written: &str) -> ExportFault {
     let written = written.to_owned();
     ExportFault::whole(Format::Json, Difference::Stranger { written })
 }
@@ -107,7 +111,7 @@ fn parse<'a, T: Deserialize<'a>>(value: &'a RawValue) -> Result<T, ExportFault> 
 fn rows(value: &RawValue) -> Result<Vec<(Basis, Object<'_>)>, ExportFault> {
     let mut all = Vec::new();
     for (word, rows) in parse::<Object<'_>>(value)?.0 {
-        let basis = Basis::parse(word).ok_or_else(|| stranger(word))?;
+        let basis = Basis::parse(word).ok_or_else(|| unexpected(word))?;
         let rows = parse::<Vec<Object<'_>>>(rows)?.into_iter();
         all.extend(rows.map(|row| (basis, row)));
     }
@@ -116,9 +120,9 @@ fn rows(value: &RawValue) -> Result<Vec<(Basis, Object<'_>)>, ExportFault> {
 
 impl<'a> Object<'a> {
     /// A member that is an id or a word, and therefore has no escapes.
-    fn word(&self, name: &str) -> Result<&'a str, ExportFault> {
+    fn str_member(&self, name: &str) -> Result<&'a str, ExportFault> {
         let member = self.0.iter().find(|(other, _)| *other == name);
-        parse(member.ok_or_else(|| stranger(name))?.1)
+        parse(member.ok_or_else(|| unexpected(name))?.1)
     }
 }
 
@@ -126,7 +130,7 @@ struct JsonFacts<'e, 'a>(&'e ExpectedFacts<'a>);
 
 impl JsonFacts<'_, '_> {
     /// Compares everything about a place, including its figures.
-    fn place(&self, place: Place<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
+    fn place(&self, place: PlaceId<'_>, members: &Object<'_>) -> Result<(), ExportFault> {
         for (name, value) in &members.0 {
             match *name {
                 "group" | "place" | "unit" => {}
@@ -156,17 +160,17 @@ impl JsonFacts<'_, '_> {
                 "is_final" => Fact::Final,
                 _ => continue,
             };
-            self.fact(Place::WHOLE, fact.as_str(), value)?;
+            self.fact(PlaceId::WHOLE, fact.as_str(), value)?;
         }
         Ok(())
     }
 
     /// Compares one group's figures.
-    fn row(&self, place: Place<'_>, basis: Basis, row: &Object<'_>) -> Result<(), ExportFault> {
+    fn row(&self, place: PlaceId<'_>, basis: Basis, row: &Object<'_>) -> Result<(), ExportFault> {
         // The room's row has no group.
         let group = match row.0.iter().find(|(name, _)| *name == "group") {
             Some((_, value)) if value.get() == "null" => "",
-            Some(_) | None => row.word("group")?,
+            Some(_) | None => row.str_member("group")?,
         };
         for (name, value) in &row.0 {
             match *name {
@@ -184,7 +188,7 @@ impl JsonFacts<'_, '_> {
 
     fn figure(
         &self,
-        place: Place<'_>,
+        place: PlaceId<'_>,
         basis: Basis,
         group: &str,
         name: &str,
@@ -192,17 +196,19 @@ impl JsonFacts<'_, '_> {
     ) -> Result<(), ExportFault> {
         if name == "sde_exact" {
             let column = Column::Exact(basis, group);
-            return self.0.meet(place, column, parse(value)?);
+            return self.0.check_fact(place, column, parse(value)?);
         }
-        let set = ColumnId::parse(name).ok_or_else(|| stranger(name))?;
+        let set = ColumnId::parse(name).ok_or_else(|| unexpected(name))?;
         self.0
-            .meet(place, Column::Cell(basis, set, group), digits(value)?)
+            .check_fact(place, Column::Cell(basis, set, group), digits(value)?)
     }
 
     /// Compares a fact that has the name of its member. Null and an empty list contain no fact.
-    fn fact(&self, place: Place<'_>, name: &str, value: &RawValue) -> Result<(), ExportFault> {
+    fn fact(&self, place: PlaceId<'_>, name: &str, value: &RawValue) -> Result<(), ExportFault> {
         if place.level == Level::Group && (name, value.get()) == ("withdrawn", "true") {
-            return self.0.meet(place, Column::Fact(Fact::Candidacy), name);
+            return self
+                .0
+                .check_fact(place, Column::Fact(Fact::Candidacy), name);
         }
         let Some(fact) = Fact::parse(name) else {
             // Every other member is a number of the room.
@@ -211,17 +217,17 @@ impl JsonFacts<'_, '_> {
         let column = Column::Fact(fact);
         match value.get() {
             "null" | "[]" => Ok(()),
-            word @ ("true" | "false") => self.0.meet(place, column, word),
+            word @ ("true" | "false") => self.0.check_fact(place, column, word),
             _ if fact == Fact::Elected => {
                 self.0
-                    .meet(place, column, &parse::<Vec<String>>(value)?.join("; "))
+                    .check_fact(place, column, &parse::<Vec<String>>(value)?.join("; "))
             }
-            _ if fact.is_number() => self.0.meet(place, column, digits(value)?),
+            _ if fact.is_number() => self.0.check_fact(place, column, digits(value)?),
             _ if matches!(fact, Fact::Marks | Fact::Findings) => {
                 let words: Vec<&str> = parse(value)?;
-                self.0.meet(place, column, &words.join(" "))
+                self.0.check_fact(place, column, &words.join(" "))
             }
-            _ => self.0.meet(place, column, &parse::<String>(value)?),
+            _ => self.0.check_fact(place, column, &parse::<String>(value)?),
         }
     }
 }
@@ -230,5 +236,7 @@ impl JsonFacts<'_, '_> {
 fn digits(value: &RawValue) -> Result<&str, ExportFault> {
     let digits = value.get();
     let is_number = digits.starts_with(|first: char| first.is_ascii_digit());
-    is_number.then_some(digits).ok_or_else(|| stranger(digits))
+    is_number
+        .then_some(digits)
+        .ok_or_else(|| unexpected(digits))
 }

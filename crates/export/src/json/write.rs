@@ -207,8 +207,8 @@ pub(crate) fn write(
         });
         (basis.as_str(), rows.collect())
     });
-    let units = publication.listed();
-    let units = units.map(|(of, row)| unit(&publication.rules, of, row));
+    let units = publication.unit_rows();
+    let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
     let document = SnapshotFile {
         schema: match publication.rules.form().column(ColumnId::ATTENDEES) {
             Some(_) => SCHEMA,
@@ -275,7 +275,7 @@ fn area_row<'a>(
         Some((basis.as_str(), {
             let rows = rows
                 .iter()
-                .map(|of_group| row(&publication.rules, of_group));
+                .map(|result_row| row(&publication.rules, result_row));
             rows.collect()
         }))
     });

@@ -10,9 +10,9 @@ use super::output::{
 use super::values::{PARTY, STATE, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, rows};
-use crate::cells::{Cell, of_area, of_unit};
+use crate::cells::{Cell, area_cells, unit_cells};
 use crate::number::Decimal;
-use crate::place::{Level, Place};
+use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
 use crate::supplement::Supplement;
 
@@ -42,10 +42,10 @@ impl<'a> Contest<'a> {
     }
 
     /// The place of its own district, if some units do not have it.
-    fn own_district(&self) -> Option<Place<'a>> {
+    fn own_district(&self) -> Option<PlaceId<'a>> {
         let is_partial = self.units.len() < self.publication.units.len();
         let heading = self.heading().filter(|_| is_partial)?;
-        Some(Level::Contest.of(heading.id.as_str()))
+        Some(Level::Contest.with_id(heading.id.as_str()))
     }
 
     /// The id that a group has in the publication.
@@ -67,7 +67,7 @@ impl<'a> Contest<'a> {
     pub(super) fn district(&self) -> Option<OutputGpUnit<'a>> {
         let (place, (reported, total)) = (self.own_district()?, self.progress());
         let units = self.units.iter();
-        let units = units.map(|row| gp_id(Level::Unit.of(row.unit.as_str())));
+        let units = units.map(|row| gp_id(Level::Unit.with_id(row.unit.as_str())));
         Some(OutputGpUnit {
             id: gp_id(place),
             r#type: "other",
@@ -165,21 +165,25 @@ impl<'a> Contest<'a> {
         let is_count = rules.award().is_none();
         let areas = areas.iter().map(|area| (area.place, area.place));
         // The contest's district has all its units, so it has the sums of the state.
-        let district = self.own_district().map(|own| (own, Place::STATE));
+        let district = self.own_district().map(|own| (own, PlaceId::STATE));
         for (place, summed) in areas.chain(district) {
             let listed = rows(self.publication, Basis::Reported, summed).unwrap_or_default();
             if let Some(row) = listed.iter().find(|row| row.group.as_ref() == Some(group)) {
                 let result = is_count.then(|| row.sde.decimal(0));
-                let cells = of_area(rules, Basis::Reported, row);
+                let cells = area_cells(rules, Basis::Reported, row);
                 counts.extend(vote_counts(place, cells, result));
             }
         }
         for row in &self.units {
             if let Some(figures) = row.report.figures() {
-                let place = Level::Unit.of(row.unit.as_str());
+                let place = Level::Unit.with_id(row.unit.as_str());
                 let result = figures.worksheet.of_group(rules.form().result(), group);
                 let result = is_count.then(|| result.to_string());
-                counts.extend(vote_counts(place, of_unit(rules, figures, group), result));
+                counts.extend(vote_counts(
+                    place,
+                    unit_cells(rules, figures, group),
+                    result,
+                ));
             }
         }
         counts
@@ -205,7 +209,7 @@ fn variation(method: Method, has_candidates: bool) -> Option<&'static str> {
 
 /// One group's cells at one place, and in a count its result.
 fn vote_counts(
-    place: Place<'_>,
+    place: PlaceId<'_>,
     cells: Vec<Cell>,
     result: Option<String>,
 ) -> impl Iterator<Item = OutputVoteCounts> {

@@ -184,7 +184,7 @@ impl Text {
 }
 
 /// The value of the identifier with this `OtherType`.
-pub(super) fn identified<'a>(list: &'a [Identifier], kind: &str) -> Option<&'a str> {
+pub(super) fn identifier_value<'a>(list: &'a [Identifier], kind: &str) -> Option<&'a str> {
     list.iter()
         .find(|one| one.r#type == "other" && one.other_type == kind)
         .map(|one| one.value.as_str())

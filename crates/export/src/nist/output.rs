@@ -52,7 +52,7 @@ pub(super) struct OutputIdentifier<'a> {
     rename_all = "PascalCase"
 )]
 pub(super) struct OutputText<'a> {
-    pub(super) text: [OutputWords<'a>; 1],
+    pub(super) text: [OutputString<'a>; 1],
 }
 
 #[derive(Default, Serialize)]
@@ -61,7 +61,7 @@ pub(super) struct OutputText<'a> {
     rename = "ElectionResults.LanguageString",
     rename_all = "PascalCase"
 )]
-pub(super) struct OutputWords<'a> {
+pub(super) struct OutputString<'a> {
     pub(super) content: Cow<'a, str>,
     pub(super) language: &'static str,
 }

@@ -3,8 +3,8 @@
 use std::borrow::Cow;
 
 use super::EARLY;
-use super::output::{OutputIdentifier, OutputText, OutputWords};
-use crate::place::Place;
+use super::output::{OutputIdentifier, OutputString, OutputText};
+use crate::place::PlaceId;
 
 pub(super) const STATE: &str = "gp-state";
 pub(super) const PARTY: &str = "party";
@@ -18,7 +18,7 @@ pub(super) fn identifier<'a>(kind: &'static str, value: &'a str) -> OutputIdenti
 }
 
 pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
-    let words = OutputWords {
+    let words = OutputString {
         content: content.into(),
         language: "en",
     };
@@ -26,7 +26,7 @@ pub(super) fn text<'a>(content: impl Into<Cow<'a, str>>) -> OutputText<'a> {
 }
 
 /// An id that is also valid in the standard's XML, because it begins with a letter.
-pub(super) fn gp_id(place: Place<'_>) -> String {
+pub(super) fn gp_id(place: PlaceId<'_>) -> String {
     match place.id {
         "" => STATE.to_owned(),
         id => format!("gp-{}-{id}", place.level),

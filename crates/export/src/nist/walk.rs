@@ -17,9 +17,9 @@ pub(super) struct Walk<'a> {
     /// References, in the order of the document.
     pub(super) references: Vec<Reference<'a>>,
     /// Objects whose `Other…` field does not match, by class and field.
-    pub(super) others: Vec<(String, Other)>,
+    pub(super) others: Vec<(String, OtherMismatch)>,
     /// Names that are repeated in one object.
-    pub(super) doubles: Vec<String>,
+    pub(super) repeated_names: Vec<String>,
 }
 
 /// One reference.
@@ -34,11 +34,11 @@ pub(super) struct Reference<'a> {
 
 /// Why an `Other…` field does not match.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Other {
+pub(super) enum OtherMismatch {
     /// The field says `other`, and there is no explanation.
     Missing,
     /// The field does not say `other`, but there is an explanation.
-    Unasked,
+    Unexpected,
 }
 
 /// The fields that an `Other…` field can explain.
@@ -160,7 +160,7 @@ impl<'a> Visitor<'a> for Node<'_, 'a> {
         while let Some(ChildContent::Text(name)) = map.next_key_seed(Node(self.0))? {
             let value = map.next_value_seed(Node(self.0))?;
             if fields.iter().any(|(other, _)| *other == name) {
-                self.0.doubles.push(name.to_string());
+                self.0.repeated_names.push(name.to_string());
             }
             fields.push((name, value));
         }
@@ -185,14 +185,16 @@ impl<'a> Walk<'a> {
             }
         };
         for (field, other) in OTHERS {
-            let found = match (text(field).as_deref(), text(other)) {
-                (Some("other"), None) => Some(Other::Missing),
-                (Some("other"), Some(what)) if what.trim().is_empty() => Some(Other::Missing),
+            let mismatch = match (text(field).as_deref(), text(other)) {
+                (Some("other"), None) => Some(OtherMismatch::Missing),
+                (Some("other"), Some(what)) if what.trim().is_empty() => {
+                    Some(OtherMismatch::Missing)
+                }
                 (Some("other"), Some(_)) | (_, None) => None,
-                (_, Some(_)) => Some(Other::Unasked),
+                (_, Some(_)) => Some(OtherMismatch::Unexpected),
             };
             self.others
-                .extend(found.map(|found| (format!("{class}.{other}"), found)));
+                .extend(mismatch.map(|mismatch| (format!("{class}.{other}"), mismatch)));
         }
         if let Some(id) = text("@id") {
             self.ids.push((id, class.clone()));

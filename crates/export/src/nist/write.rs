@@ -18,7 +18,7 @@ use super::{
 };
 use crate::Official;
 use crate::areas::{Area, areas, places_of};
-use crate::place::{Level, Place, area_of};
+use crate::place::{Level, PlaceId, area_of};
 use crate::publication::{Mark, Mode, Publication, Published, UnitRow};
 use crate::supplement::Supplement;
 
@@ -29,13 +29,13 @@ pub(crate) fn write(
 ) -> Result<Vec<u8>, serde_json::Error> {
     let (areas, contests) = (areas(publication), Contest::all(publication));
     let whole = areas.first().map(|area| area.counts).unwrap_or_default();
-    let registered = BTreeMap::from_iter(of_room(publication, &areas, REGISTERED));
+    let registered = BTreeMap::from_iter(room_numbers(publication, &areas, REGISTERED));
     let (prefix, test_type) = match publication.mode {
         Mode::Live => ("", None),
         Mode::Rehearsal => (REHEARSAL, Some("rehearsal")),
     };
-    let units = publication.listed();
-    let units = units.map(|(of, row)| unit(&publication.rules, of, row));
+    let units = publication.unit_rows();
+    let units = units.map(|(roster_unit, row)| unit(&publication.rules, roster_unit, row));
     let log = publication.log;
     let report = OutputReport {
         format: "precinct-level",
@@ -54,8 +54,8 @@ pub(crate) fn write(
         test_type,
         notes: notes(publication) + &outcomes(&publication.rules, supplement),
         external_identifier: vec![
-            other(LOG_SIZE, log.size.to_string()),
-            other(LOG_ROOT, log.root.to_hex()),
+            other_identifier(LOG_SIZE, log.size.to_string()),
+            other_identifier(LOG_ROOT, log.root.to_hex()),
         ],
         gp_unit: areas
             .iter()
@@ -84,9 +84,9 @@ fn status(publication: &Publication, complete: bool) -> &'static str {
     }
     if !complete {
         "unofficial-partial"
-    } else if marked(publication, Mark::Recounted) > 0 {
+    } else if count_marked(publication, Mark::Recounted) > 0 {
         "recount"
-    } else if marked(publication, Mark::Corrected) > 0 {
+    } else if count_marked(publication, Mark::Corrected) > 0 {
         "correction"
     } else {
         "unofficial-complete"
@@ -94,7 +94,7 @@ fn status(publication: &Publication, complete: bool) -> &'static str {
 }
 
 /// How many units have a mark.
-fn marked(publication: &Publication, mark: Mark) -> usize {
+fn count_marked(publication: &Publication, mark: Mark) -> usize {
     let units = publication.units.iter();
     units.filter(|row| row.marks.contains(&mark)).count()
 }
@@ -113,8 +113,8 @@ fn notes(publication: &Publication) -> String {
          reported{sets}{certified}",
         publication.log.size,
         publication.log.root.to_hex(),
-        marked(publication, Mark::Corrected),
-        marked(publication, Mark::Recounted),
+        count_marked(publication, Mark::Corrected),
+        count_marked(publication, Mark::Recounted),
     )
 }
 
@@ -128,7 +128,10 @@ fn outcomes(rules: &Rules, supplement: &Supplement) -> String {
 }
 
 /// An identifier of a kind that the standard does not name.
-fn other<'a>(kind: &'static str, value: impl Into<Cow<'a, str>>) -> OutputIdentifier<'a> {
+fn other_identifier<'a>(
+    kind: &'static str,
+    value: impl Into<Cow<'a, str>>,
+) -> OutputIdentifier<'a> {
     OutputIdentifier {
         r#type: "other",
         other_type: Some(kind),
@@ -168,7 +171,7 @@ fn area_unit<'a>(
     let units = units.filter(|unit| area_of(unit) == place);
     let parts = parts
         .map(|part| part.place)
-        .chain(units.map(|unit| Level::Unit.of(unit.id.as_str())))
+        .chain(units.map(|unit| Level::Unit.with_id(unit.id.as_str())))
         .map(gp_id);
     OutputGpUnit {
         id: gp_id(place),
@@ -190,12 +193,12 @@ fn unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a>
     };
     let mut identifiers = vec![identifier("state-level", row.unit.as_str())];
     if let Some(head) = row.report.head() {
-        identifiers.push(other(RECEIPT, head.hash.to_hex()));
-        identifiers.push(other(LEAF, head.leaf.to_string()));
-        identifiers.push(other(SEQ, head.seq.to_string()));
+        identifiers.push(other_identifier(RECEIPT, head.hash.to_hex()));
+        identifiers.push(other_identifier(LEAF, head.leaf.to_string()));
+        identifiers.push(other_identifier(SEQ, head.seq.to_string()));
     }
     OutputGpUnit {
-        id: gp_id(Level::Unit.of(row.unit.as_str())),
+        id: gp_id(Level::Unit.with_id(row.unit.as_str())),
         r#type,
         other_type,
         name: text(&unit.name),
@@ -267,7 +270,7 @@ fn election<'a>(
         r#type: "other",
         other_type: "caucus",
         election_scope_id: STATE,
-        external_identifier: [other(ELECTION, publication.election.as_str())],
+        external_identifier: [other_identifier(ELECTION, publication.election.as_str())],
         candidate: contests
             .iter()
             .flat_map(|it| it.candidates(supplement))
@@ -279,7 +282,7 @@ fn election<'a>(
 
 /// The numbers of the room for the released units, and their sums for areas.
 fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCounts> {
-    let numbers = |name| of_room(publication, areas, name);
+    let numbers = |name| room_numbers(publication, areas, name);
     let mut totals: BTreeMap<String, (Option<u64>, Option<u64>)> = BTreeMap::new();
     for (place, cast) in numbers(BALLOTS) {
         totals.entry(place).or_default().0 = Some(cast);
@@ -300,7 +303,7 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
     let others = room.map(|column| column.id.as_str());
     let others = others.filter(|name| ![BALLOTS, REJECTED, REGISTERED].contains(name));
     let others = others.map(|name| (name.to_owned(), numbers(name)));
-    let others = others.chain(of_contests(publication, areas));
+    let others = others.chain(contest_numbers(publication, areas));
     let others = others.flat_map(|(name, numbers)| {
         let is_rejected = name.split_once('.').is_some_and(|(_, it)| it == REJECTED);
         numbers.into_iter().map(move |(gp_unit_id, number)| {
@@ -318,12 +321,15 @@ fn ballots(publication: &Publication, areas: &[Area<'_>]) -> Vec<OutputBallotCou
 }
 
 /// The numbers that each contest has, under names such as `governor.rejected`.
-fn of_contests(publication: &Publication, areas: &[Area<'_>]) -> Vec<(String, Vec<(String, u64)>)> {
+fn contest_numbers(
+    publication: &Publication,
+    areas: &[Area<'_>],
+) -> Vec<(String, Vec<(String, u64)>)> {
     let rules = &publication.rules;
     let mut all = Vec::new();
     for contest in rules.parts().filter_map(Rules::contest) {
         for column in rules.numbers_in_row(&contest.id.row()) {
-            let numbers = of_cell(publication, areas, &Cell::of(column.id, &contest.id.row()));
+            let numbers = cell_numbers(publication, areas, &Cell::of(column.id, &contest.id.row()));
             all.push((format!("{}.{}", contest.id, column.id), numbers));
         }
     }
@@ -331,7 +337,7 @@ fn of_contests(publication: &Publication, areas: &[Area<'_>]) -> Vec<(String, Ve
 }
 
 /// A number of the room for areas and units, by their ids. Empty if the form does not have it.
-fn of_room(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(String, u64)> {
+fn room_numbers(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(String, u64)> {
     let mut room = publication
         .rules
         .form()
@@ -341,19 +347,19 @@ fn of_room(publication: &Publication, areas: &[Area<'_>], name: &str) -> Vec<(St
     let Some(column) = room.find(|column| column.as_str() == name) else {
         return Vec::new();
     };
-    of_cell(publication, areas, &Cell::total(column))
+    cell_numbers(publication, areas, &Cell::total(column))
 }
 
 /// A cell for the released units that have it, and its sums for their areas, by their ids.
-fn of_cell(publication: &Publication, areas: &[Area<'_>], cell: &Cell) -> Vec<(String, u64)> {
-    let mut sums: BTreeMap<Place<'_>, u64> = BTreeMap::new();
+fn cell_numbers(publication: &Publication, areas: &[Area<'_>], cell: &Cell) -> Vec<(String, u64)> {
+    let mut sums: BTreeMap<PlaceId<'_>, u64> = BTreeMap::new();
     let mut units = Vec::new();
-    for (unit, row) in publication.listed() {
+    for (unit, row) in publication.unit_rows() {
         let figures = row.report.figures();
         let Some(number) = figures.and_then(|figures| figures.worksheet.get(cell)) else {
             continue;
         };
-        units.push((gp_id(Level::Unit.of(row.unit.as_str())), *number));
+        units.push((gp_id(Level::Unit.with_id(row.unit.as_str())), *number));
         for place in places_of(publication, unit) {
             let sum = sums.entry(place).or_default();
             *sum = sum.saturating_add(*number);

@@ -35,7 +35,7 @@ struct Palette {
     reports: u64,
     people: BTreeMap<GroupId, u64>,
     /// With the ids that reports use.
-    given: Vec<GroupId>,
+    assigned: Vec<GroupId>,
 }
 
 impl Colours {
@@ -46,7 +46,7 @@ impl Colours {
             return Ok(());
         };
         let size = view.tree_size()?;
-        while self.size < size && rules.parts().any(|part| self.has_more_for(part)) {
+        while self.size < size && rules.parts().any(|part| self.has_free_colour(part)) {
             for change in view.unit_changes(LeafIndex::new(self.size.get()))? {
                 if let (None, Some(head)) = (change.before.head, change.after.head)
                     && !change.unit.is_canary()
@@ -63,12 +63,17 @@ impl Colours {
     /// The number of a group's colour, from 0. With contests, pass the id that reports use.
     pub fn of(&self, group: &GroupId) -> Option<usize> {
         let mut palettes = self.palettes.values();
-        palettes.find_map(|palette| palette.given.iter().position(|given| given == group))
+        palettes.find_map(|palette| {
+            palette
+                .assigned
+                .iter()
+                .position(|assigned| assigned == group)
+        })
     }
 
-    fn has_more_for(&self, part: &Rules) -> bool {
+    fn has_free_colour(&self, part: &Rules) -> bool {
         let palette = self.palettes.get(&part.contest().map(|it| it.id));
-        palette.map_or(0, |it| it.given.len()) < COLOURS.min(part.groups().len())
+        palette.map_or(0, |it| it.assigned.len()) < COLOURS.min(part.groups().len())
     }
 
     fn count(&mut self, rules: &Rules, sheet: &Worksheet) {
@@ -96,8 +101,8 @@ impl Palette {
         ranked.sort_by_key(|(_, people)| Reverse(**people));
         for (group, _) in ranked.into_iter().take(leaders) {
             let group = rules.whole_group(group);
-            if self.given.len() < COLOURS && !self.given.contains(&group) {
-                self.given.push(group);
+            if self.assigned.len() < COLOURS && !self.assigned.contains(&group) {
+                self.assigned.push(group);
             }
         }
     }

@@ -92,7 +92,7 @@ pub(super) fn list<T: Tables>(
         let summary = Summary::of(&view, Shown::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
         let Some((mut contest, summary)) =
-            summary.and_then(|it| Some((ListedContest::of(&it, &withdrawn, colours)?, it)))
+            summary.and_then(|it| Some((ListedContest::new(&it, &withdrawn, colours)?, it)))
         else {
             continue;
         };
@@ -105,7 +105,7 @@ pub(super) fn list<T: Tables>(
 }
 
 impl ListedContest {
-    fn of(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
+    fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
         let (part, progress) = (summary.rules(), summary.progress());
         let heading = part.contest()?;
         let ranking = summary.ranking();
@@ -121,7 +121,7 @@ impl ListedContest {
         });
         let first = ranking.first().0.iter().map(|it| it.group.to_string());
         let mut leaders: Vec<String> = first.collect();
-        let headline = is_shown.then(|| Headline::of(part, &ranking));
+        let headline = is_shown.then(|| Headline::new(part, &ranking));
         Some(Self {
             id: heading.id.to_string(),
             name: heading.name.clone(),
@@ -143,7 +143,10 @@ pub(super) fn ids(rules: &Rules) -> impl Iterator<Item = ContestId> {
 }
 
 /// Whether an act that names these cells concerns a contest. One that names none, or the room, concerns all.
-pub(super) fn is_about<'c>(contest: ContestId, cells: impl Iterator<Item = &'c Cell>) -> bool {
+pub(super) fn concerns_contest<'c>(
+    contest: ContestId,
+    cells: impl Iterator<Item = &'c Cell>,
+) -> bool {
     let mut owners = cells
         .map(|cell| ContestId::split(cell.group.as_ref()?))
         .peekable();

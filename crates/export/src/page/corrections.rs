@@ -7,12 +7,12 @@ use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use merkle::LeafIndex;
 use serde::Serialize;
 
-use super::contests::is_about;
+use super::contests::concerns_contest;
 use super::edits::{self, ListedEdit};
 use crate::feed::ChangeKind;
 
 /// The number of changes that are kept. A night has fewer, so the list of corrections is complete.
-const CHANGES: usize = 10_000;
+const MAX_CHANGES: usize = 10_000;
 
 /// The changes that were read from the log, the oldest first.
 #[derive(Debug, Clone, Default)]
@@ -102,7 +102,7 @@ impl CorrectionLog {
             return Ok(());
         }
         let mut kinds = crate::change_kinds(change).into_iter();
-        let Some(kind) = kinds.find(|kind| is_told(*kind, before.is_none())) else {
+        let Some(kind) = kinds.find(|kind| is_listed(*kind, before.is_none())) else {
             return Ok(());
         };
         let cells = match change.after.head {
@@ -113,8 +113,8 @@ impl CorrectionLog {
         if change.unit.is_canary() || (kind == ChangeKind::Correction && cells.is_none()) {
             return Ok(());
         }
-        if self.0.len() >= 2 * CHANGES {
-            self.0.drain(..CHANGES);
+        if self.0.len() >= 2 * MAX_CHANGES {
+            self.0.drain(..MAX_CHANGES);
         }
         self.0.push(Arc::new(FigureChange {
             leaf,
@@ -129,21 +129,25 @@ impl CorrectionLog {
         Ok(())
     }
 
-    /// At most `most` changes, with names from the current state. Figures of withheld units are left out. The
+    /// At most `limit` changes, with names from the current state. Figures of withheld units are left out. The
     /// view of one contest has only the changes that concern it.
-    pub fn newest<T: Tables>(&self, view: &View<'_, T>, most: usize) -> Result<Corrections, Fault> {
+    pub fn newest<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        limit: usize,
+    ) -> Result<Corrections, Fault> {
         let roster = view.shared_roster()?;
-        let mut own = Vec::new();
-        for change in self.0.iter().rev().take(CHANGES) {
+        let mut relevant = Vec::new();
+        for change in self.0.iter().rev().take(MAX_CHANGES) {
             if change.concerns(view, roster.as_deref())? {
-                own.push(change);
+                relevant.push(change);
             }
         }
-        let changes = own.iter().take(most);
-        let changes = changes.filter_map(|change| Some(change.shown(view, roster.as_ref()?)));
+        let changes = relevant.iter().take(limit);
+        let changes = changes.filter_map(|change| Some(change.to_public(view, roster.as_ref()?)));
         Ok(Corrections {
             tree_size: view.tree_size()?.get(),
-            total: own.len(),
+            total: relevant.len(),
             changes: changes.collect::<Result<_, _>>()?,
             edits: edits::read(view)?,
         })
@@ -165,11 +169,13 @@ impl FigureChange {
         if roster.is_none_or(|it| it.unit(&self.unit).is_none()) {
             return Ok(view.released(&self.unit)?.is_none() && view.unit(&self.unit)?.is_some());
         }
-        Ok(is_about(contest, self.cells.iter().map(|it| &it.cell))
-            || view.released(&self.unit)? != Some(Release::Released))
+        Ok(
+            concerns_contest(contest, self.cells.iter().map(|it| &it.cell))
+                || view.released(&self.unit)? != Some(Release::Released),
+        )
     }
 
-    fn shown<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
+    fn to_public<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
         let closed = match roster.unit(&self.unit) {
             Some(_) => None,
             None => view.unit(&self.unit)?.map(|it| it.unit),
@@ -198,7 +204,7 @@ impl FigureChange {
                 Some(rules) if is_released => self
                     .cells
                     .iter()
-                    .filter_map(|it| ChangedCell::of(&rules, it))
+                    .filter_map(|it| ChangedCell::new(&rules, it))
                     .collect(),
                 Some(_) | None => Vec::new(),
             },
@@ -208,7 +214,7 @@ impl FigureChange {
 
 impl ChangedCell {
     /// `None` for a cell of another contest.
-    fn of(rules: &Rules, difference: &Difference) -> Option<Self> {
+    fn new(rules: &Rules, difference: &Difference) -> Option<Self> {
         let cell = rules.part_cell(&difference.cell)?;
         let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
         Some(Self {
@@ -240,7 +246,7 @@ fn cells_between<T: Tables>(
     })
 }
 
-fn is_told(kind: ChangeKind, is_first: bool) -> bool {
+fn is_listed(kind: ChangeKind, is_first: bool) -> bool {
     match kind {
         ChangeKind::Report => is_first,
         ChangeKind::Correction

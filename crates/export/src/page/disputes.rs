@@ -11,7 +11,7 @@ use receipt::leaf::{Answered, ClaimedCell, Leaf};
 use serde::Serialize;
 
 use super::area_name;
-use super::contests::is_about;
+use super::contests::concerns_contest;
 use crate::Shown;
 
 /// The disputes and decisions that were read from the log, the oldest first.
@@ -165,9 +165,10 @@ impl DisputeLog {
         (index, time): (LeafIndex, Option<u64>),
         change: &UnitChange,
     ) -> Result<(), Fault> {
-        let did = |event| change.deeds.contains(&event);
-        let decision = DECISIONS.into_iter().find(|(event, _)| did(*event));
-        let is_listed = decision.is_some() || did(UnitEvent::Disputed) || did(UnitEvent::Answered);
+        let has_event = |event| change.deeds.contains(&event);
+        let decision = DECISIONS.into_iter().find(|(event, _)| has_event(*event));
+        let is_listed =
+            decision.is_some() || has_event(UnitEvent::Disputed) || has_event(UnitEvent::Answered);
         if !is_listed || change.unit.is_canary() {
             return Ok(());
         }
@@ -177,8 +178,8 @@ impl DisputeLog {
         };
         let subject = match (leaf, decision) {
             (Leaf::Answer(answer), _) => {
-                let given = Arc::new((answer.upheld, act));
-                self.answers.insert(answer.to, given);
+                let record = Arc::new((answer.upheld, act));
+                self.answers.insert(answer.to, record);
                 return Ok(());
             }
             (Leaf::Dispute(dispute), _) => {
@@ -223,12 +224,12 @@ impl DisputeLog {
                 continue;
             }
             let about = AboutUnit::new(&roster, &rules, unit, shown);
-            let act = logged.act.shown(&about);
+            let act = logged.act.redacted(&about);
             match &logged.subject {
                 Subject::Dispute(hash, claims) => {
                     let claims = claims.iter().filter(|_| !about.withheld);
                     let named = claims.clone().map(|(claim, _)| &claim.cell);
-                    if contest.is_some_and(|id| !is_about(id, named)) {
+                    if contest.is_some_and(|id| !concerns_contest(id, named)) {
                         continue;
                     }
                     let cells = claims.map(|claim| DisputedCell::new(&rules, unit, claim));
@@ -261,7 +262,7 @@ impl DisputeLog {
                 Some((Answered::Yes, _)) => "upheld",
                 Some((Answered::No, _)) => "rejected",
             },
-            answer: answer.map(|(_, act)| act.shown(&about)),
+            answer: answer.map(|(_, act)| act.redacted(&about)),
             about,
             act,
             cells,
@@ -283,7 +284,7 @@ impl SignedAct {
         Some((leaf, act))
     }
 
-    fn shown(&self, about: &AboutUnit) -> Self {
+    fn redacted(&self, about: &AboutUnit) -> Self {
         let mut act = self.clone();
         act.reason.take_if(|_| about.withheld);
         act
@@ -291,13 +292,13 @@ impl SignedAct {
 }
 
 impl AboutUnit {
-    fn new(roster: &Roster, rules: &Rules, recorded: &UnitView, shown: Shown) -> Self {
-        let unit = &recorded.unit;
+    fn new(roster: &Roster, rules: &Rules, unit_view: &UnitView, shown: Shown) -> Self {
+        let unit = &unit_view.unit;
         Self {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             county: area_name(roster, rules, unit).to_owned(),
-            withheld: shown == Shown::Released && recorded.release == Release::Withheld,
+            withheld: shown == Shown::Released && unit_view.release == Release::Withheld,
         }
     }
 }

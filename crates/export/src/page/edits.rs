@@ -38,7 +38,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             let (contest, is_heading) = contest_of(&rules, edit.subject()).unzip();
             if contest
                 .zip(view.contest())
-                .is_some_and(|(its, own)| its != own)
+                .is_some_and(|(edited, selected)| edited != selected)
             {
                 continue;
             }
@@ -63,7 +63,10 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     for (row, leaf) in view.withdrawals()? {
         let contest = contest_of(&rules, &EditSubject::Group(row.clone())).map(|(id, _)| id);
         let part = contest.map_or(Some(&rules), |id| rules.part(id));
-        let part = part.filter(|_| view.contest().is_none_or(|own| Some(own) == contest));
+        let part = part.filter(|_| {
+            view.contest()
+                .is_none_or(|selected| Some(selected) == contest)
+        });
         let Some((part, group)) = part.and_then(|it| Some((it, it.group(&it.part_group(&row)?)?)))
         else {
             continue;

@@ -51,7 +51,7 @@ pub(super) struct Support {
 
 impl Support {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
-    pub(super) fn of(part: &Rules, rows: &[ResultRow]) -> Option<Self> {
+    pub(super) fn new(part: &Rules, rows: &[ResultRow]) -> Option<Self> {
         let ranking = Ranking::of(part, rows, &[])?;
         let (answer, threshold) = (ranking.in_favour()?, ranking.threshold()?);
         let distance = digits(&answer.total, 0).abs_diff(threshold.votes);
@@ -65,7 +65,7 @@ impl Support {
 
 impl Outcome {
     /// `None` if first place is the whole outcome.
-    pub(super) fn of(part: &Rules, ranking: &Ranking) -> Option<Self> {
+    pub(super) fn new(part: &Rules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
         let threshold = method.needs().zip(ranking.threshold());
         (!method.is_plain()).then(|| Self {

@@ -8,12 +8,12 @@ use receipt::leaf::Scope;
 use serde::Serialize;
 
 use super::{Story, is_published};
-use crate::canvass::overruled_because;
+use crate::canvass::overrule_reason;
 use crate::names::area_name;
-use crate::number::PLACES;
+use crate::number::SDE_DECIMALS;
 
 /// The largest number of notes of one unit. If it has more, the newest are listed; the log has all.
-const MOST_NOTES: usize = 256;
+const MAX_NOTES: usize = 256;
 
 /// Every unit, ascending by id.
 #[derive(Debug, Clone, Serialize)]
@@ -181,10 +181,10 @@ impl Lead {
     ) -> Result<Option<Self>, Fault> {
         let sheet = view.head(unit)?.map(|head| view.figures_of(&head));
         let sheet = sheet.transpose()?.flatten().and_then(|it| it.part(part));
-        Ok(sheet.and_then(|sheet| Self::of(part, &sheet)))
+        Ok(sheet.and_then(|sheet| Self::new(part, &sheet)))
     }
 
-    fn of(part: &Rules, sheet: &Worksheet) -> Option<Self> {
+    fn new(part: &Rules, sheet: &Worksheet) -> Option<Self> {
         let people = part.award().map(|award| &award.reads().last);
         let votes = people.unwrap_or_else(|| part.form().result());
         let rows = part.groups().iter().map(|group| ResultRow {
@@ -192,13 +192,13 @@ impl Lead {
             numbers: Vec::new(),
             sde: Sde::zero(),
         });
-        let of = |group: &GroupId| sheet.of_group(votes, group);
-        let number = |row: &ResultRow| row.group.as_ref().map_or(0, of);
+        let votes_of = |group: &GroupId| sheet.of_group(votes, group);
+        let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
         let ranking = Ranking::by_number(part, &rows.collect::<Vec<_>>(), number)?;
         let (first, _) = ranking.first();
         Some(Self {
             groups: first.iter().map(|line| line.group.to_string()).collect(),
-            value: first.first().map_or(0, |line| of(&line.group)),
+            value: first.first().map_or(0, |line| votes_of(&line.group)),
             sum: sheet.total(votes),
         })
     }
@@ -217,21 +217,21 @@ impl Precinct {
         worth: &Worth,
         id: &UnitId,
     ) -> Result<Option<Self>, Fault> {
-        let Some(recorded) = view.unit(id)? else {
+        let Some(unit_view) = view.unit(id)? else {
             return Ok(None);
         };
-        let (reason, sheet) = match recorded.release {
-            Release::Released => (None, PageSheet::read(view, worth, &recorded)?),
+        let (reason, sheet) = match unit_view.release {
+            Release::Released => (None, PageSheet::read(view, worth, &unit_view)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.by;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
                 (reason.flatten(), None)
             }
         };
-        let unit = &recorded.unit;
+        let unit = &unit_view.unit;
         let paper = view.paper(unit)?;
         let contests = worth.rules.of_unit(unit).parts().filter_map(Rules::contest);
-        let is_shown = sheet.is_some() || recorded.head.is_none();
+        let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
             id: id.to_string(),
@@ -239,12 +239,12 @@ impl Precinct {
             area: unit.kind.area().to_owned(),
             area_name: area_name(&worth.roster, &worth.rules, unit).to_owned(),
             contests: contests.map(|it| it.name.clone()).collect(),
-            state: state(recorded.standing, recorded.release),
+            state: state(unit_view.standing, unit_view.release),
             withheld_because: reason.map(|reason| reason.to_string()),
-            leaf_hash: recorded.head.map(|head| head.hash.to_hex()),
+            leaf_hash: unit_view.head.map(|head| head.hash.to_hex()),
             sheet,
             paper: is_shown.then_some(paper.state.as_str()),
-            paper_reason: overruled_because(view, &paper)?.filter(|_| is_shown),
+            paper_reason: overrule_reason(view, &paper)?.filter(|_| is_shown),
             scans: Vec::new(),
         }))
     }
@@ -261,9 +261,9 @@ impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
         worth: &Worth,
-        recorded: &UnitView,
+        unit_view: &UnitView,
     ) -> Result<Option<Self>, Fault> {
-        let (Some(worksheet), Some(source)) = (&recorded.worksheet, &recorded.source) else {
+        let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {
             return Ok(None);
         };
         let numbers = worksheet.cells().iter().map(|(cell, number)| {
@@ -274,11 +274,11 @@ impl PageSheet {
             (name, *number)
         });
         let groups = worth.rules.groups().iter().map(|group| &group.id);
-        let awarded = worth.rules.award().and(recorded.recomputed.as_ref());
+        let awarded = worth.rules.award().and(unit_view.recomputed.as_ref());
         let by_rules = groups.filter_map(|id| Some((id.to_string(), awarded?.by.get(id).get())));
-        let equivalents = awarded.map(|_| worth.of(&recorded.unit, worksheet));
+        let equivalents = awarded.map(|_| worth.of(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
-        let rules = worth.rules.of_unit(&recorded.unit);
+        let rules = worth.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
         let questions = rules.parts().filter(|part| part.is_question());
@@ -290,33 +290,33 @@ impl PageSheet {
             answers: answers.collect(),
             rules: rules.to_string(),
             withdrawn: withdrawn.iter().map(ToString::to_string).collect(),
-            size: recorded.unit.size(),
+            size: unit_view.unit.size(),
             numbers: numbers.collect(),
             worth: equivalents
-                .map(|(group, sde)| (group.to_string(), sde.decimal(PLACES)))
+                .map(|(group, sde)| (group.to_string(), sde.decimal(SDE_DECIMALS)))
                 .collect(),
             by_rules: by_rules.collect(),
-            marks: recorded.marks.names().collect(),
-            findings: recorded.findings.iter().map(Finding::of).collect(),
+            marks: unit_view.marks.names().collect(),
+            findings: unit_view.findings.iter().map(Finding::new).collect(),
             figures_leaf: source.figures.get(),
-            agreeing: recorded.witnesses.iter().map(|leaf| leaf.get()).collect(),
-            notes: notes(view, &recorded.unit.id)?,
-            story: Story::read(view, recorded)?,
+            agreeing: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
+            notes: notes(view, &unit_view.unit.id)?,
+            story: Story::read(view, unit_view)?,
         }))
     }
 }
 
 impl Finding {
-    fn of(found: &ledger::UnitFinding) -> Self {
-        let cells = found.finding.cells.iter();
+    fn new(unit_finding: &ledger::UnitFinding) -> Self {
+        let cells = unit_finding.finding.cells.iter();
         let groups = cells.filter_map(|cell| cell.group.as_ref());
         let mut groups: Vec<String> = groups.map(ToString::to_string).collect();
         groups.dedup();
         Self {
-            code: found.finding.code.as_str(),
+            code: unit_finding.finding.code.as_str(),
             groups,
-            open: found.state == FindingState::Open,
-            settled_by: match found.state {
+            open: unit_finding.state == FindingState::Open,
+            settled_by: match unit_finding.state {
                 FindingState::Settled(leaf) => Some(leaf.get()),
                 FindingState::Open | FindingState::Noted => None,
             },
@@ -326,7 +326,7 @@ impl Finding {
 
 fn notes<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Vec<Note>, Fault> {
     let trail = view.own_trail(id)?;
-    let newest = trail.iter().skip(trail.len().saturating_sub(MOST_NOTES));
+    let newest = trail.iter().skip(trail.len().saturating_sub(MAX_NOTES));
     let notes = newest.map(|change| {
         let text = view.leaf(change.leaf.index)?.unwrap_or_default();
         Ok(Note {

@@ -3,7 +3,7 @@
 use caucus::{ColumnId, Ranking, ResultRow, Rules, Sde};
 use serde::Serialize;
 
-use crate::number::PLACES;
+use crate::number::SDE_DECIMALS;
 
 /// One number for each group. The first set of an election ranks the groups.
 #[derive(Debug, Clone, Serialize)]
@@ -26,7 +26,7 @@ impl DataSet {
         };
         if rules.award().is_some() {
             return vec![
-                set("delegates", "", PLACES),
+                set("delegates", "", SDE_DECIMALS),
                 set("final", "", 0),
                 set("first", "", 0),
             ];
@@ -57,9 +57,9 @@ impl Order {
     /// One for each of [`DataSet::all`]. `result` is the ranking of the first.
     pub(super) fn all(rules: &Rules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
         let sets = DataSet::all(rules).into_iter().enumerate();
-        let orders = sets.filter_map(|(at, set)| {
-            let value = |row: &ResultRow| values(rules, row).get(at).copied().unwrap_or(0);
-            let ranking = match at {
+        let orders = sets.filter_map(|(index, set)| {
+            let value = |row: &ResultRow| values(rules, row).get(index).copied().unwrap_or(0);
+            let ranking = match index {
                 0 => result.clone(),
                 _ => Ranking::by_number(rules, rows, value)?,
             };
@@ -74,9 +74,9 @@ impl Order {
     }
 }
 
-/// A value as a whole number, of which `places` digits are decimals.
-pub(super) fn digits(value: &Sde, places: u8) -> u64 {
-    let digits = value.decimal(places).replace('.', "");
+/// A value as a whole number, of which `decimals` digits are decimals.
+pub(super) fn digits(value: &Sde, decimals: u8) -> u64 {
+    let digits = value.decimal(decimals).replace('.', "");
     digits.parse().unwrap_or(u64::MAX)
 }
 
@@ -84,7 +84,7 @@ pub(super) fn digits(value: &Sde, places: u8) -> u64 {
 pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
-            digits(&row.sde, PLACES),
+            digits(&row.sde, SDE_DECIMALS),
             row.of(rules, &award.reads().last),
             row.of(rules, &award.reads().first),
         ];

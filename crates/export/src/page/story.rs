@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::corrections::in_order_of_paper;
 
 /// The largest number of events. If a unit has more, the newest are told; the log has all.
-const MOST_EVENTS: usize = 256;
+const MAX_EVENTS: usize = 256;
 
 /// The events of one unit.
 #[derive(Debug, Clone, Serialize)]
@@ -67,14 +67,14 @@ pub struct StoryCell {
 
 impl Story {
     /// Reads a unit's story with all its contests, whether or not the unit is published.
-    pub fn read<T: Tables>(view: &View<'_, T>, recorded: &UnitView) -> Result<Self, Fault> {
+    pub fn read<T: Tables>(view: &View<'_, T>, unit_view: &UnitView) -> Result<Self, Fault> {
         let view = &view.of_contest(None);
-        let trail = view.own_trail(&recorded.unit.id)?;
+        let trail = view.own_trail(&unit_view.unit.id)?;
         let mut events = match view.shared_rules()? {
-            Some(rules) => events(view, rules.of_unit(&recorded.unit), &trail)?,
+            Some(rules) => events(view, rules.of_unit(&unit_view.unit), &trail)?,
             None => Vec::new(),
         };
-        events.drain(..events.len().saturating_sub(MOST_EVENTS));
+        events.drain(..events.len().saturating_sub(MAX_EVENTS));
         Ok(Self {
             events,
             certification: certification(view, &trail)?,
@@ -90,7 +90,7 @@ fn events<T: Tables>(
     let current = figures_after(view, trail)?;
     // A second entry may come before the report, and is then compared with that.
     let has_head = |change: &&LeafChange| change.units.iter().any(|it| it.after.head.is_some());
-    let mut counted = figures_after(
+    let mut in_force = figures_after(
         view,
         trail.iter().find(has_head).map_or(&[], slice::from_ref),
     )?;
@@ -120,9 +120,9 @@ fn events<T: Tables>(
             (Some(figures), None) => differences(rules, figures, &leaf),
             (None, _) => Vec::new(),
         };
-        let (cells, outdated) = (compared_with(&counted), compared_with(&current));
-        let is_equal = counted.as_ref().map(|_| cells.is_empty());
-        counted = new.or(counted);
+        let (cells, outdated) = (compared_with(&in_force), compared_with(&current));
+        let is_equal = in_force.as_ref().map(|_| cells.is_empty());
+        in_force = new.or(in_force);
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
             let outdated = outdated.into_iter().map(|it| Difference {
                 head: it.other,

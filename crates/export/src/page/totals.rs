@@ -289,7 +289,7 @@ impl Counties {
             let ranked = rows.zip(summary.of_county(&it.id));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.outline(&it.id)),
-                support: rows.and_then(|rows| Support::of(&rules, rows)),
+                support: rows.and_then(|rows| Support::new(&rules, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked)?
             })
         });
@@ -329,10 +329,10 @@ impl Area {
                 .count(standing, is_published(unit), is_impossible);
         }
         if let Some((rows, ranking)) = ranked.filter(|_| area.progress.included() > 0) {
-            let of_groups = rows.iter().filter(|row| row.group.is_some());
-            area.values = of_groups.map(|row| sets::values(rules, row)).collect();
+            let group_rows = rows.iter().filter(|row| row.group.is_some());
+            area.values = group_rows.map(|row| sets::values(rules, row)).collect();
             area.rankings = Order::all(rules, &ranking, rows);
-            area.headline = Headline::of(rules, &ranking);
+            area.headline = Headline::new(rules, &ranking);
         }
         area
     }
@@ -341,8 +341,10 @@ impl Area {
 fn columns(rules: &Rules) -> BTreeMap<String, String> {
     let form = rules.form();
     let all = form.room().iter().chain(form.each()).chain(form.columns());
-    let own = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
-    own.map(|it| (it.id.to_string(), it.name.clone())).collect()
+    let custom = all.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
+    custom
+        .map(|it| (it.id.to_string(), it.name.clone()))
+        .collect()
 }
 
 fn groups<T: Tables>(
@@ -389,20 +391,23 @@ fn room<T: Tables>(
     }
     let columns = rules.form().room().iter().enumerate();
     let columns = columns.filter(|(_, column)| rules.has_total_of(column.id));
-    let totals = columns.map(|(at, column)| {
+    let totals = columns.map(|(index, column)| {
         let numbers = sheets.iter().map(|sheet| sheet.number(column.id, None));
         RoomTotal {
             name: column.name.clone(),
-            value: sums.and_then(|it| it.get(at)).copied().unwrap_or(0),
+            value: sums.and_then(|it| it.get(index)).copied().unwrap_or(0),
             impossible: numbers.fold(0, u64::saturating_add),
         }
     });
     Ok(totals.collect())
 }
 
-/// The holds that decide about a unit, in the order of the log. They count only `own` units. A contest also lists the
+/// The holds that decide about a unit, in the order of the log. They count only `contest_units`. A contest also lists the
 /// holds of other precincts, because its page can show cached documents about them.
-fn holds<T: Tables>(view: &View<'_, T>, own: &[UnitSummary<'_>]) -> Result<Vec<Hold>, Fault> {
+fn holds<T: Tables>(
+    view: &View<'_, T>,
+    contest_units: &[UnitSummary<'_>],
+) -> Result<Vec<Hold>, Fault> {
     let Some(roster) = view.of_contest(None).shared_roster()? else {
         return Ok(Vec::new());
     };
@@ -412,17 +417,18 @@ fn holds<T: Tables>(view: &View<'_, T>, own: &[UnitSummary<'_>]) -> Result<Vec<H
     };
     let listed = all.iter().map(|unit| (unit, false));
     let units = listed.chain(
-        own.iter()
+        contest_units
+            .iter()
             .map(|unit| (unit, unit.standing != Standing::Silent)),
     );
-    let mut kept_back = BTreeMap::new();
-    for (unit, counts) in units.filter(|(it, _)| it.release == Release::Withheld) {
+    let mut withheld_units = BTreeMap::new();
+    for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {
-            let (_, units) = kept_back.entry(*leaf).or_insert((scope, 0));
-            *units += u64::from(counts);
+            let (_, units) = withheld_units.entry(*leaf).or_insert((scope, 0));
+            *units += u64::from(is_counted);
         }
     }
-    let holds = kept_back.into_iter().map(|(leaf, (scope, units))| {
+    let holds = withheld_units.into_iter().map(|(leaf, (scope, units))| {
         let name = match scope {
             Scope::All => None,
             Scope::County(id) => roster.county(id).map(|county| &county.name),

@@ -5,8 +5,8 @@ use pdf_writer::types::LineCapStyle;
 
 use super::layout::{Area, HEIGHT, WIDTH, count};
 use crate::Paper;
-use crate::fonts::{Fonts, Type};
-use crate::page::{type_width, wrapped};
+use crate::fonts::{Fonts, Typeface};
+use crate::page::{text_width, wrapped};
 
 pub(super) const BLACK: f32 = 0.0;
 
@@ -44,13 +44,13 @@ impl<'f> Canvas<'f> {
 
     pub(super) fn fill(&mut self, shade: f32, areas: impl IntoIterator<Item = Area>) {
         self.content.set_fill_gray(shade);
-        self.trace(areas).fill_nonzero().set_fill_gray(BLACK);
+        self.add_rects(areas).fill_nonzero().set_fill_gray(BLACK);
     }
 
     /// Draws white boxes to write in.
     pub(super) fn boxes(&mut self, areas: impl IntoIterator<Item = Area>) {
         self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
-        self.trace(areas)
+        self.add_rects(areas)
             .fill_nonzero_and_stroke()
             .set_fill_gray(BLACK);
     }
@@ -61,7 +61,7 @@ impl<'f> Canvas<'f> {
             .save_state()
             .set_stroke_gray(BLACK)
             .set_dash_pattern([4.0, 3.0], 0.0);
-        self.trace([area]).stroke().restore_state();
+        self.add_rects([area]).stroke().restore_state();
     }
 
     /// Draws the lower edge of an area.
@@ -75,7 +75,7 @@ impl<'f> Canvas<'f> {
     }
 
     /// Writes a text at the left of an area, centred in its height. A line feed begins a new line.
-    pub(super) fn text(&mut self, kind: Type, largest: f32, area: Area, text: &str) {
+    pub(super) fn text(&mut self, kind: Typeface, largest: f32, area: Area, text: &str) {
         let (size, lines) = fit(self.fonts, largest, area, text);
         let mut top = area.y + (area.height - f32::from(count(&lines)) * size * LEADING) / 2.0;
         for line in lines {
@@ -93,7 +93,7 @@ impl<'f> Canvas<'f> {
             area.y + area.height / 2.0 + 0.35 * size,
         );
         self.content.set_fill_rgb(0.08, 0.16, 0.55);
-        self.show(Type::Plain, size, x, y, digits);
+        self.show(Typeface::Plain, size, x, y, digits);
         self.content.set_fill_gray(BLACK);
     }
 
@@ -111,12 +111,12 @@ impl<'f> Canvas<'f> {
             .restore_state();
     }
 
-    fn show(&mut self, kind: Type, size: f32, x: f32, baseline: f32, text: &str) {
+    fn show(&mut self, kind: Typeface, size: f32, x: f32, baseline: f32, text: &str) {
         self.fonts
             .show(&mut self.content, kind, size, (x, -baseline), text);
     }
 
-    fn trace(&mut self, areas: impl IntoIterator<Item = Area>) -> &mut Content {
+    fn add_rects(&mut self, areas: impl IntoIterator<Item = Area>) -> &mut Content {
         for area in areas {
             self.content
                 .rect(area.x, -area.y - area.height, area.width, area.height);
@@ -129,7 +129,7 @@ impl<'f> Canvas<'f> {
 pub(super) fn fit(fonts: &Fonts, mut size: f32, area: Area, text: &str) -> (f32, Vec<String>) {
     loop {
         let width = area.width / size;
-        let is_narrow = |line: &str| type_width(fonts, line) <= width;
+        let is_narrow = |line: &str| text_width(fonts, line) <= width;
         let (mut lines, mut fits) = (Vec::new(), true);
         for paragraph in text.lines() {
             if is_narrow(paragraph) {

@@ -27,7 +27,7 @@ use receipt::Fingerprint;
 
 use super::SheetPage;
 use super::canvas::{BLACK, Canvas};
-use super::layout::{Area, CODE, Grid, HEIGHT, MARK, WIDTH, count};
+use super::layout::{Area, CODE, Grid, HEIGHT, MARK_SIDE, WIDTH, count};
 use crate::qr::TooLarge;
 
 impl SheetPage<'_> {
@@ -35,10 +35,10 @@ impl SheetPage<'_> {
         let corners = [(0, 0), (WIDTH, 0), (0, HEIGHT), (WIDTH, HEIGHT)];
         let mark = |(x, y)| {
             Area::new(
-                f32::from(x) - MARK / 2.0,
-                f32::from(y) - MARK / 2.0,
-                MARK,
-                MARK,
+                f32::from(x) - MARK_SIDE / 2.0,
+                f32::from(y) - MARK_SIDE / 2.0,
+                MARK_SIDE,
+                MARK_SIDE,
             )
         };
         canvas.fill(BLACK, corners.map(mark));
@@ -53,12 +53,12 @@ impl SheetPage<'_> {
             .to_string()
             .replace('-', "");
         let mut bits = Bits::new(Version::Normal(version));
-        let word = if self.rules.has_contests() {
+        let prefix = if self.rules.has_contests() {
             "TALLY2"
         } else {
             "TALLY1"
         };
-        bits.push_alphanumeric_data(format!("{word} {fingerprint:.8} ").as_bytes())?;
+        bits.push_alphanumeric_data(format!("{prefix} {fingerprint:.8} ").as_bytes())?;
         bits.push_numeric_data(self.grid_digits().as_bytes())?;
         if let Some(unit) = self.sheet.unit {
             bits.push_byte_data(format!(" {}", unit.id).as_bytes())?;

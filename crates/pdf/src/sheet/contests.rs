@@ -7,21 +7,21 @@ use super::layout::{Area, count};
 use super::rows::{Row, rows};
 use super::table::{PADDING, draw_number};
 use super::{SheetPage, method, words};
-use crate::fonts::Type;
+use crate::fonts::Typeface;
 
 /// The shade behind a contest's name. It is darker than a stripe, and too light to be taken for a corner mark.
-const HEADING: f32 = 0.8;
+const HEADING_SHADE: f32 = 0.8;
 
 impl SheetPage<'_> {
     pub(super) fn draw_contests(&self, canvas: &mut Canvas<'_>) {
         let (grid, rows) = (self.grid, rows(self.rules));
         let mut contest_name = String::new();
         let mut is_striped = false;
-        for (at, row) in (0..grid.first + grid.rows).zip(rows) {
+        for (position, row) in (0..grid.first + grid.rows).zip(rows) {
             if let Row::Heading(_, contest) = row {
                 contest_name = words::printable(canvas.fonts, &contest.name, contest.id.as_str());
             }
-            if at == grid.first {
+            if position == grid.first {
                 let label = match row {
                     Row::Heading(..) => words::CANDIDATE,
                     Row::Candidate(..) | Row::Totals(_) | Row::Each(..) => {
@@ -30,7 +30,10 @@ impl SheetPage<'_> {
                 };
                 self.draw_header(canvas, label);
             }
-            let Some(area) = at.checked_sub(grid.first).map(|place| grid.row(place)) else {
+            let Some(area) = position
+                .checked_sub(grid.first)
+                .map(|index| grid.row(index))
+            else {
                 continue;
             };
             match row {
@@ -52,23 +55,23 @@ impl SheetPage<'_> {
     }
 
     fn draw_contest_name(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules, name: &str) {
-        canvas.fill(HEADING, [row.inset(0.0, 0.5)]);
+        canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
         let mut area = row.inset(PADDING, 0.0);
         if let Some(lines) = method::lines(self.rules, part) {
             let (left, right) = area.split_left(area.width / 2.0);
             let lines = lines
                 .map(|line| words::printable(canvas.fonts, &line, ""))
                 .join("\n");
-            canvas.text(Type::Plain, 8.0, right, &lines);
+            canvas.text(Typeface::Plain, 8.0, right, &lines);
             area = left;
         }
-        canvas.text(Type::Bold, 12.0, area, name);
+        canvas.text(Typeface::Bold, 12.0, area, name);
     }
 
     fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Area, part: &Rules) {
         canvas.underline(BLACK, row.split_top(0.0).0);
         let name = self.grid.name(row).inset(PADDING, 0.0);
-        canvas.text(Type::Bold, 12.0, name, "Total");
+        canvas.text(Typeface::Bold, 12.0, name, "Total");
         self.draw_cells(canvas, row, |column| self.total(part, column));
     }
 
@@ -88,7 +91,7 @@ impl SheetPage<'_> {
             format!("{english} / {spanish}")
         };
         let label = row.split_left(cell.x).0.inset(PADDING, 0.0);
-        canvas.text(Type::Bold, 10.0, label, &name);
+        canvas.text(Typeface::Bold, 10.0, label, &name);
         let id = contest.id.row();
         let figure = self.figure(column.id, Some(&id));
         draw_number(canvas, cell, self.digits(column.id), figure);

@@ -4,29 +4,36 @@
 use caucus::{AwardRules, Kind, Unit};
 
 use super::canvas::{Canvas, GREY, fit};
-use super::layout::{Area, BODY_BOTTOM, CHANCE, CODE, SIGNATURES, TALLEST_NOTES, WIDTH, count};
+use super::layout::{
+    Area, BODY_BOTTOM, CHANCE_HEIGHT, CODE, MAX_NOTES_HEIGHT, SIGNATURES_TOP, WIDTH, count,
+};
 use super::words::{self, printable};
 use super::{SheetPage, banner};
-use crate::fonts::{Fonts, Type};
+use crate::fonts::{Fonts, Typeface};
 
 /// The type size of instructions.
-const SMALL: f32 = 8.0;
+const SMALL_TYPE: f32 = 8.0;
 
 /// The distance from a mark's centre to anything beside it.
-const BESIDE_MARK: f32 = 22.0;
+const MARK_CLEARANCE: f32 = 22.0;
 
 /// The symbols in each group of a receipt's code.
-const RECEIPT: [u16; 5] = [4, 4, 4, 4, 2];
+const RECEIPT_GROUPS: [u16; 5] = [4, 4, 4, 4, 2];
 
 const STUB_WIDTH: f32 = 284.0;
 
 /// The height that the notes take.
 pub(super) fn notes_height(fonts: &Fonts, notes: &[String]) -> u16 {
-    let (_, lines) = fit(fonts, SMALL, Area::strip(0, u16::MAX), &notes.join("\n"));
+    let (_, lines) = fit(
+        fonts,
+        SMALL_TYPE,
+        Area::strip(0, u16::MAX),
+        &notes.join("\n"),
+    );
     count(&lines)
         .saturating_add(1)
         .saturating_mul(10)
-        .min(TALLEST_NOTES)
+        .min(MAX_NOTES_HEIGHT)
 }
 
 impl SheetPage<'_> {
@@ -36,19 +43,19 @@ impl SheetPage<'_> {
             "Reporting sheet / Hoja de resultados   ·   Page / Página {}/{}",
             grid.page, grid.pages
         );
-        let beside_mark = |y, height| heading_line(y, height).split_left(BESIDE_MARK).1;
+        let next_to_mark = |y, height| heading_line(y, height).split_left(MARK_CLEARANCE).1;
         if banner.is_empty() {
-            canvas.text(Type::Bold, 11.0, beside_mark(-9.0, 18.0), &kind);
+            canvas.text(Typeface::Bold, 11.0, next_to_mark(-9.0, 18.0), &kind);
         } else {
-            canvas.text(Type::Bold, 15.0, beside_mark(-9.0, 18.5), &banner);
-            canvas.text(Type::Plain, 9.0, beside_mark(9.0, 12.0), &kind);
+            canvas.text(Typeface::Bold, 15.0, next_to_mark(-9.0, 18.5), &banner);
+            canvas.text(Typeface::Plain, 9.0, next_to_mark(9.0, 12.0), &kind);
         }
         let title = printable(
             canvas.fonts,
             self.rules.title(),
             self.election.id().as_str(),
         );
-        canvas.text(Type::Plain, 12.0, heading_line(23.0, 19.0), &title);
+        canvas.text(Typeface::Plain, 12.0, heading_line(23.0, 19.0), &title);
         if let Some(unit) = self.sheet.unit {
             self.draw_unit(canvas, unit);
         } else {
@@ -61,8 +68,8 @@ impl SheetPage<'_> {
             draw_field(canvas, heading_line(68.0, 19.0), 100.0, "County / Condado");
             if self.election.latest().rules().sheets().next().is_some() {
                 canvas.text(
-                    Type::Bold,
-                    SMALL,
+                    Typeface::Bold,
+                    SMALL_TYPE,
                     heading_line(89.0, 20.0),
                     words::SPARE_OF_KIND,
                 );
@@ -75,14 +82,14 @@ impl SheetPage<'_> {
             );
             match self.sheet.unit.and_then(Unit::size) {
                 Some(delegates) => {
-                    canvas.text(Type::Bold, 11.0, line, &format!("{label}: {delegates}"));
+                    canvas.text(Typeface::Bold, 11.0, line, &format!("{label}: {delegates}"));
                 }
                 None => draw_field(canvas, line, 210.0, label),
             }
         }
         canvas.text(
-            Type::Plain,
-            SMALL,
+            Typeface::Plain,
+            SMALL_TYPE,
             heading_line(110.0, 21.0),
             words::HOW_TO_FILL,
         );
@@ -90,7 +97,7 @@ impl SheetPage<'_> {
 
     fn draw_unit(&self, canvas: &mut Canvas<'_>, unit: &Unit) {
         let name = printable(canvas.fonts, &unit.name, unit.id.as_str());
-        canvas.text(Type::Bold, 22.0, heading_line(42.0, 29.0), &name);
+        canvas.text(Typeface::Bold, 22.0, heading_line(42.0, 29.0), &name);
         let area = match &unit.kind {
             Kind::Precinct { .. } => self
                 .sheet
@@ -107,8 +114,8 @@ impl SheetPage<'_> {
                 printable(canvas.fonts, name, unit.kind.area())
             )
         });
-        let place = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
-        canvas.text(Type::Plain, 11.0, heading_line(71.0, 18.0), &place);
+        let location = format!("{}ID: {}", area.unwrap_or_default(), unit.id);
+        canvas.text(Typeface::Plain, 11.0, heading_line(71.0, 18.0), &location);
     }
 
     pub(super) fn draw_foot(&self, canvas: &mut Canvas<'_>) {
@@ -116,23 +123,23 @@ impl SheetPage<'_> {
         if self.grid.is_last() {
             let (notes, rest) = self
                 .grid
-                .rest()
+                .below_totals()
                 .split_top(notes_height(canvas.fonts, &self.notes).into());
-            canvas.text(Type::Plain, SMALL, notes, &self.notes.join("\n"));
+            canvas.text(Typeface::Plain, SMALL_TYPE, notes, &self.notes.join("\n"));
             if let Some(award) = self.rules.award() {
                 draw_chance(
                     canvas,
-                    rest.split_top(CHANCE.into()).0.inset(0.0, 2.0),
+                    rest.split_top(CHANCE_HEIGHT.into()).0.inset(0.0, 2.0),
                     award,
                 );
             }
             draw_receipt(canvas, last_line);
         } else {
-            canvas.text(Type::Bold, 9.0, last_line, words::CONTINUES);
+            canvas.text(Typeface::Bold, 9.0, last_line, words::CONTINUES);
         }
         let (officers, rest) =
-            Area::new(0.0, SIGNATURES + 1.0, WIDTH.into(), 107.0).split_top(40.0);
-        let mut others = rest.inset(BESIDE_MARK, 3.0);
+            Area::new(0.0, SIGNATURES_TOP + 1.0, WIDTH.into(), 107.0).split_top(40.0);
+        let mut others = rest.inset(MARK_CLEARANCE, 3.0);
         if self.grid.is_last() {
             let stub;
             (others, stub) = others.split_left(others.width - STUB_WIDTH);
@@ -146,7 +153,7 @@ impl SheetPage<'_> {
         canvas.cutting_line(area);
         let (advice, rest) = area.inset(5.0, 2.0).split_top(22.0);
         let (address, code) = rest.split_top(14.0);
-        canvas.text(Type::Plain, SMALL, advice, words::STUB);
+        canvas.text(Typeface::Plain, SMALL_TYPE, advice, words::STUB);
         let host = self
             .sheet
             .pages
@@ -155,7 +162,7 @@ impl SheetPage<'_> {
             || words::CHECK_WITHOUT_HOST.to_owned(),
             |host| format!("{host}/check"),
         );
-        canvas.text(Type::Bold, 10.0, address, &check);
+        canvas.text(Typeface::Bold, 10.0, address, &check);
         draw_code_boxes(canvas, code.inset(0.0, 2.0), 14.0, 4.0);
     }
 }
@@ -168,8 +175,12 @@ fn heading_line(y: f32, height: f32) -> Area {
 /// A label, and a line to write on.
 fn draw_field(canvas: &mut Canvas<'_>, area: Area, label_width: f32, label: &str) {
     let (left, line) = area.split_left(label_width);
-    let size = if label.contains('\n') { SMALL } else { 10.0 };
-    canvas.text(Type::Plain, size, left, label);
+    let size = if label.contains('\n') {
+        SMALL_TYPE
+    } else {
+        10.0
+    };
+    canvas.text(Typeface::Plain, size, left, label);
     canvas.underline(GREY, line.inset(4.0, 0.0));
 }
 
@@ -183,18 +194,18 @@ fn draw_chance(canvas: &mut Canvas<'_>, area: Area, award: &AwardRules) {
     );
     let (chosen, games) = rest.split_left(160.0);
     draw_field(canvas, chosen, 40.0, "It fell on\nLe tocó a");
-    for (place, chance) in games.columns(2).zip(award.chances()) {
-        let (tick, name) = place.split_left(16.0);
+    for (game_area, chance) in games.columns(2).zip(award.chances()) {
+        let (tick, name) = game_area.split_left(16.0);
         canvas.boxes([tick.inset(3.0, 7.0)]);
-        canvas.text(Type::Plain, SMALL, name, words::chance(*chance));
+        canvas.text(Typeface::Plain, SMALL_TYPE, name, words::chance(*chance));
     }
 }
 
 fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
     let (label, boxes) = area.split_left(164.0);
     canvas.text(
-        Type::Plain,
-        SMALL,
+        Typeface::Plain,
+        SMALL_TYPE,
         label,
         "After you report: the receipt's code\nTras reportar: el código del recibo",
     );
@@ -203,7 +214,7 @@ fn draw_receipt(canvas: &mut Canvas<'_>, area: Area) {
 
 /// One box of this width for each symbol of a receipt's code, with gaps between the groups.
 fn draw_code_boxes(canvas: &mut Canvas<'_>, mut rest: Area, width: f32, gap: f32) {
-    for symbols in RECEIPT {
+    for symbols in RECEIPT_GROUPS {
         let group;
         (group, rest) = rest.split_left(width * f32::from(symbols));
         rest = rest.split_left(gap).1;
@@ -216,7 +227,7 @@ fn draw_signatures(canvas: &mut Canvas<'_>, areas: impl Iterator<Item = Area>) {
         canvas.boxes([area]);
         let height = if label.contains('\n') { 20.0 } else { 10.0 };
         canvas.text(
-            Type::Plain,
+            Typeface::Plain,
             7.5,
             area.inset(4.0, 2.0).split_top(height).0,
             label,

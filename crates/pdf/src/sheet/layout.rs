@@ -13,7 +13,7 @@ pub(super) const WIDTH: u16 = 520;
 pub(super) const HEIGHT: u16 = 716;
 
 /// The side of a corner mark. 12 points around it stay white.
-pub(super) const MARK: f32 = 18.0;
+pub(super) const MARK_SIDE: f32 = 18.0;
 
 /// The dark part of the code. 16 points around it stay white.
 pub(super) const CODE: Area = Area::new(376.0, 0.0, 116.0, 116.0);
@@ -23,20 +23,20 @@ const BODY_TOP: u16 = 136;
 pub(super) const BODY_BOTTOM: u16 = 584;
 
 /// All names and signatures lie below this line, so that one rectangle covers them in a public copy.
-pub(super) const SIGNATURES: f32 = 620.0;
+pub(super) const SIGNATURES_TOP: f32 = 620.0;
 
 pub(super) const ROOM_LABEL: u16 = 160;
 const ROOM_PITCH: u16 = 28;
 
 /// The height of the line for a game of chance.
-pub(super) const CHANCE: u16 = 28;
+pub(super) const CHANCE_HEIGHT: u16 = 28;
 
 /// The greatest height of the notes. It leaves room for a row, the spare row and the totals.
-pub(super) const TALLEST_NOTES: u16 = 250;
+pub(super) const MAX_NOTES_HEIGHT: u16 = 250;
 
 /// Rows are 6 to 11 mm high. People cannot write in lower ones.
-const LOWEST_ROW: u16 = 18;
-const HIGHEST_ROW: u16 = 32;
+const MIN_ROW_HEIGHT: u16 = 18;
+const MAX_ROW_HEIGHT: u16 = 32;
 
 const WIDEST_COLUMN: u16 = 100;
 const NARROWEST_NAME: u16 = 130;
@@ -145,52 +145,52 @@ impl Grid {
     }
 
     /// The space under the totals of the last page.
-    pub(super) fn rest(self) -> Area {
+    pub(super) fn below_totals(self) -> Area {
         let top = self.top + (self.rows + self.closing_rows) * self.pitch;
         Area::strip(top, BODY_BOTTOM.saturating_sub(top))
     }
 }
 
 /// A figure of the whole room with its label. They are on the first page, two on a line.
-pub(super) fn room_cell(place: u16) -> Area {
-    let (x, y) = (WIDTH / 2 * (place % 2), BODY_TOP + ROOM_PITCH * (place / 2));
+pub(super) fn room_cell(index: u16) -> Area {
+    let (x, y) = (WIDTH / 2 * (index % 2), BODY_TOP + ROOM_PITCH * (index / 2));
     Area::new(x.into(), y.into(), (WIDTH / 2).into(), ROOM_PITCH.into())
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
 pub(super) fn grids(rules: &Rules, notes_height: u16) -> Vec<Grid> {
-    let foot = notes_height + rules.award().map_or(0, |_| CHANCE);
+    let foot = notes_height + rules.award().map_or(0, |_| CHANCE_HEIGHT);
     let rows = rows(rules);
-    let choices = (LOWEST_ROW..=HIGHEST_ROW)
+    let choices = (MIN_ROW_HEIGHT..=MAX_ROW_HEIGHT)
         .rev()
         .map(|pitch| paginate(rules, &rows, foot, pitch));
     choices.min_by_key(Vec::len).unwrap_or_default()
 }
 
-fn paginate(rules: &Rules, of_contests: &[Row<'_>], foot: u16, pitch: u16) -> Vec<Grid> {
+fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot: u16, pitch: u16) -> Vec<Grid> {
     let columns = count(rules.form().columns());
     let (all, closing_rows) = if rules.has_contests() {
-        (count(of_contests), 1)
+        (count(contest_rows), 1)
     } else {
         (count(rules.groups()), CLOSING_ROWS)
     };
     let begins_contest =
-        |row: u16| matches!(of_contests.get(usize::from(row)), Some(Row::Heading(..)));
+        |row: u16| matches!(contest_rows.get(usize::from(row)), Some(Row::Heading(..)));
     let width = WIDEST_COLUMN.min((WIDTH - NARROWEST_NAME) / columns.max(1));
     let mut room = count(rules.form().room()).div_ceil(2) * ROOM_PITCH;
     let (mut grids, mut first) = (Vec::new(), 0);
     while first < all {
         let top = BODY_TOP + std::mem::take(&mut room) + 4 + header_height(width);
-        let (left, height) = (all - first, BODY_BOTTOM - top);
-        let rows = if (left + closing_rows) * pitch + foot <= height {
-            left
+        let (remaining, height) = (all - first, BODY_BOTTOM - top);
+        let rows = if (remaining + closing_rows) * pitch + foot <= height {
+            remaining
         } else {
             // The totals are never alone on a page.
-            let most = (height / pitch).min(left - 1);
+            let max_rows = (height / pitch).min(remaining - 1);
             // A contest is divided only if it has a page to itself.
-            (1..=most)
+            (1..=max_rows)
                 .rfind(|rows| begins_contest(first + rows))
-                .unwrap_or(most)
+                .unwrap_or(max_rows)
         };
         let page = count(&grids) + 1;
         grids.push(Grid {
@@ -215,7 +215,12 @@ fn paginate(rules: &Rules, of_contests: &[Row<'_>], foot: u16, pitch: u16) -> Ve
 
 // A later page always takes the last candidate, so `paginate` ends.
 const _: () = assert!(
-    BODY_TOP + 4 + header_height(0) + (1 + CLOSING_ROWS) * HIGHEST_ROW + TALLEST_NOTES + CHANCE
+    BODY_TOP
+        + 4
+        + header_height(0)
+        + (1 + CLOSING_ROWS) * MAX_ROW_HEIGHT
+        + MAX_NOTES_HEIGHT
+        + CHANCE_HEIGHT
         <= BODY_BOTTOM
 );
 

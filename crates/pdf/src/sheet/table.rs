@@ -5,7 +5,7 @@ use caucus::{ColumnId, GroupId, Rules, Unit};
 use super::canvas::{BLACK, Canvas};
 use super::layout::{self, Area, ROOM_LABEL, count};
 use super::{SheetPage, words};
-use crate::fonts::Type;
+use crate::fonts::Typeface;
 
 /// The shade of every second row, which leads the eye from a name to its boxes.
 const STRIPE: f32 = 0.93;
@@ -28,9 +28,9 @@ impl SheetPage<'_> {
         }
         self.draw_header(canvas, words::CANDIDATE);
         let groups = self.rules.groups().iter().skip(grid.first.into());
-        for (place, group) in (0..grid.rows).zip(groups) {
+        for (index, group) in (0..grid.rows).zip(groups) {
             let candidate = (&group.id, group.name.as_str());
-            self.draw_candidate(canvas, grid.row(place), candidate, place % 2 == 1);
+            self.draw_candidate(canvas, grid.row(index), candidate, index % 2 == 1);
         }
         if grid.is_last() {
             self.draw_closing_rows(canvas);
@@ -49,10 +49,15 @@ impl SheetPage<'_> {
             canvas.fill(STRIPE, [row]);
         }
         let name = words::printable(canvas.fonts, name, id.as_str());
-        canvas.text(Type::Plain, 12.0, grid.name(row).inset(PADDING, 0.0), &name);
+        canvas.text(
+            Typeface::Plain,
+            12.0,
+            grid.name(row).inset(PADDING, 0.0),
+            &name,
+        );
         self.draw_cells(canvas, row, |column| self.figure(column, Some(id)));
-        for (place, column) in (0..).zip(self.rules.form().columns()) {
-            self.draw_blot(canvas, grid.cell(row, place), column.id, id);
+        for (index, column) in (0..).zip(self.rules.form().columns()) {
+            self.draw_blot(canvas, grid.cell(row, index), column.id, id);
         }
     }
 
@@ -71,10 +76,10 @@ impl SheetPage<'_> {
     }
 
     fn draw_room(&self, canvas: &mut Canvas<'_>) {
-        for (place, column) in (0..).zip(self.rules.form().room()) {
+        for (index, column) in (0..).zip(self.rules.form().room()) {
             // The gap and the shade show which label belongs to which boxes.
-            let gap = f32::from(place % 2 * 14);
-            let (_, pair) = layout::room_cell(place).split_left(gap);
+            let gap = f32::from(index % 2 * 14);
+            let (_, pair) = layout::room_cell(index).split_left(gap);
             canvas.fill(STRIPE, [pair.inset(0.0, 1.0)]);
             let (label, cell) = pair.split_left(f32::from(ROOM_LABEL) - gap);
             let names = words::column_names(canvas.fonts, column);
@@ -91,9 +96,9 @@ impl SheetPage<'_> {
     pub(super) fn draw_header(&self, canvas: &mut Canvas<'_>, label: [&str; 2]) {
         let header = self.grid.header();
         draw_label(canvas, self.grid.name(header), &label);
-        for (place, column) in (0..).zip(self.rules.form().columns()) {
+        for (index, column) in (0..).zip(self.rules.form().columns()) {
             let names = words::column_names(canvas.fonts, column);
-            draw_label(canvas, self.grid.cell(header, place), &names);
+            draw_label(canvas, self.grid.cell(header, index), &names);
         }
         canvas.underline(BLACK, header);
     }
@@ -109,7 +114,7 @@ impl SheetPage<'_> {
             "Total of all pages / de todas las páginas"
         };
         canvas.text(
-            Type::Bold,
+            Typeface::Bold,
             12.0,
             grid.name(totals).inset(PADDING, 0.0),
             total,
@@ -120,7 +125,12 @@ impl SheetPage<'_> {
 
     pub(super) fn draw_spare_row(&self, canvas: &mut Canvas<'_>, row: Area, hint: &str) {
         let name = self.grid.name(row).inset(PADDING, 0.0);
-        canvas.text(Type::Plain, 6.5, name.split_left(name.width / 2.0).0, hint);
+        canvas.text(
+            Typeface::Plain,
+            6.5,
+            name.split_left(name.width / 2.0).0,
+            hint,
+        );
         self.draw_cells(canvas, row, |_| None);
         canvas.underline(BLACK, row);
     }
@@ -139,10 +149,10 @@ impl SheetPage<'_> {
         row: Area,
         figure: impl Fn(ColumnId) -> Option<u64>,
     ) {
-        for (place, column) in (0..).zip(self.rules.form().columns()) {
+        for (index, column) in (0..).zip(self.rules.form().columns()) {
             draw_number(
                 canvas,
-                self.grid.cell(row, place),
+                self.grid.cell(row, index),
                 self.digits(column.id),
                 figure(column.id),
             );
@@ -165,12 +175,12 @@ impl SheetPage<'_> {
     /// The number of boxes for a column's figures.
     pub(super) fn digits(&self, column: ColumnId) -> u16 {
         let size = self.sheet.unit.and_then(Unit::size);
-        let of_size = size.map(|size| count(size.to_string().as_bytes()));
+        let size_digits = size.map(|size| count(size.to_string().as_bytes()));
         let is_result = self.rules.form().result().columns().any(|id| id == column);
         match self.rules.award() {
-            Some(_) if is_result => of_size.unwrap_or(3).max(2),
+            Some(_) if is_result => size_digits.unwrap_or(3).max(2),
             Some(_) => 4,
-            None => of_size.unwrap_or(5).max(4),
+            None => size_digits.unwrap_or(5).max(4),
         }
     }
 }
@@ -179,11 +189,11 @@ impl SheetPage<'_> {
 fn draw_label(canvas: &mut Canvas<'_>, area: Area, [english, spanish]: &[impl AsRef<str>; 2]) {
     let (area, english, spanish) = (area.inset(PADDING, 2.0), english.as_ref(), spanish.as_ref());
     if english == spanish {
-        canvas.text(Type::Bold, 10.0, area, english);
+        canvas.text(Typeface::Bold, 10.0, area, english);
     } else {
         let (upper, lower) = area.split_top(0.53 * area.height);
-        canvas.text(Type::Bold, 10.0, upper, english);
-        canvas.text(Type::Plain, 8.5, lower, spanish);
+        canvas.text(Typeface::Bold, 10.0, upper, english);
+        canvas.text(Typeface::Plain, 8.5, lower, spanish);
     }
 }
 

@@ -105,11 +105,13 @@ pub(super) const fn chance(chance: Chance) -> &'static str {
 /// The sentences under the table: the sums that must agree, and what a group needs for a delegate.
 pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<String> {
     let form = rules.form();
-    let musts = form
+    let required = form
         .checks()
         .iter()
         .filter(|check| check.weight == Weight::Must);
-    let mut notes: Vec<String> = musts.flat_map(|check| must(fonts, rules, check)).collect();
+    let mut notes: Vec<String> = required
+        .flat_map(|check| check_sentences(fonts, rules, check))
+        .collect();
     if rules.award().is_none() {
         if rules.parts().all(|part| method::is_exception(rules, part)) {
             notes.clear();
@@ -131,21 +133,21 @@ pub(super) fn notes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<St
     notes
 }
 
-fn must(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
+fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     let form = rules.form();
-    let is_of_groups = |id| form.columns().iter().any(|column| column.id == id);
+    let is_group_column = |id| form.columns().iter().any(|column| column.id == id);
     let is_for_each = check
         .left
         .columns()
         .chain(check.right.columns())
-        .all(is_of_groups);
+        .all(is_group_column);
     let side = |sum: &Sum| {
         let terms = sum
             .columns()
             .filter_map(|id| form.column(id))
             .map(|column| {
                 let [english, spanish] = column_names(fonts, column);
-                if is_of_groups(column.id) && !is_for_each {
+                if is_group_column(column.id) && !is_for_each {
                     (
                         format!("the total of “{english}”"),
                         format!("el total de «{spanish}»"),

@@ -2,17 +2,17 @@
 
 use super::{Block, Column, Fact};
 use crate::Paper;
-use crate::fonts::{Fonts, Type};
-use crate::page::{MARGIN, type_width, wrapped};
+use crate::fonts::{Fonts, Typeface};
+use crate::page::{MARGIN, text_width, wrapped};
 
-const TITLE: Style = Style::new(Type::Bold, 19.0);
-const HEADING: Style = Style::new(Type::Bold, 12.5);
-const TEXT: Style = Style::new(Type::Plain, 10.0);
-const HEADER: Style = Style::new(Type::Bold, 8.5);
-const CELL: Style = Style::new(Type::Plain, 8.5);
-const OUTCOME: Style = Style::new(Type::Bold, 11.5);
-const FACT: Style = Style::new(Type::Plain, 9.0);
-const NOTE: Style = Style::new(Type::Plain, 7.5);
+const TITLE: Style = Style::new(Typeface::Bold, 19.0);
+const HEADING: Style = Style::new(Typeface::Bold, 12.5);
+const TEXT: Style = Style::new(Typeface::Plain, 10.0);
+const HEADER: Style = Style::new(Typeface::Bold, 8.5);
+const CELL: Style = Style::new(Typeface::Plain, 8.5);
+const OUTCOME: Style = Style::new(Typeface::Bold, 11.5);
+const FACT: Style = Style::new(Typeface::Plain, 9.0);
+const NOTE: Style = Style::new(Typeface::Plain, 7.5);
 
 /// The side of the code beside the signatures: 25 mm.
 pub(super) const CODE: f32 = 70.0;
@@ -34,7 +34,7 @@ const UNBROKEN_ROW: f32 = 250.0;
 
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Style {
-    pub(super) kind: Type,
+    pub(super) kind: Typeface,
     pub(super) size: f32,
 }
 
@@ -77,11 +77,11 @@ impl Layout {
             page: Vec::new(),
             full_pages: Vec::new(),
         };
-        for (place, block) in blocks.iter().enumerate() {
+        for (index, block) in blocks.iter().enumerate() {
             match block {
                 Block::Title(text) => {
                     layout.continued = None;
-                    if place > 0 {
+                    if index > 0 {
                         layout.make_room(height);
                     }
                     layout.paragraph(TITLE, MARGIN, text);
@@ -90,7 +90,7 @@ impl Layout {
                     layout.continued = None;
                     layout.y -= GAP;
                     // People must see what they sign.
-                    let is_signed = matches!(blocks.get(place + 2), Some(Block::Signatures { .. }));
+                    let is_signed = matches!(blocks.get(index + 2), Some(Block::Signatures { .. }));
                     layout.make_room(AFTER_HEADING + if is_signed { HANDWRITING } else { 0.0 });
                     layout.paragraph(HEADING, MARGIN, text);
                     layout.continued = Some(format!("{text} (continued)"));
@@ -139,7 +139,7 @@ impl Layout {
 
     /// A fact stays on one page, unless it is too high for that.
     fn facts(&mut self, facts: &[Fact]) {
-        let (beside, rest) = (self.width * 0.27, self.width * 0.73);
+        let (label_width, body_width) = (self.width * 0.27, self.width * 0.73);
         let styled = |layout: &Self, width, parts: [(Style, &String); 2]| -> Vec<(Style, String)> {
             let lines = |(style, text): (Style, &String)| {
                 layout
@@ -152,37 +152,41 @@ impl Layout {
         for fact in facts {
             let left = styled(
                 self,
-                beside - GAP,
+                label_width - GAP,
                 [(FACT, &fact.label), (NOTE, &fact.note)],
             );
-            let right = styled(self, rest, [(OUTCOME, &fact.title), (FACT, &fact.text)]);
-            let [of_left, of_right] =
+            let right = styled(
+                self,
+                body_width,
+                [(OUTCOME, &fact.title), (FACT, &fact.text)],
+            );
+            let [left_height, right_height] =
                 [&left, &right].map(|lines| lines.iter().map(|it| it.0.height()).sum::<f32>());
             let blank = if fact.blank.is_empty() {
                 0.0
             } else {
                 HANDWRITING + NOTE.height()
             };
-            self.make_room(of_left.max(of_right + blank).min(UNBROKEN_ROW) + 2.0 * PADDING);
+            self.make_room(left_height.max(right_height + blank).min(UNBROKEN_ROW) + 2.0 * PADDING);
             let (top, page) = (self.y, self.full_pages.len());
             for (style, text) in left {
                 self.write(style, vec![Mark::Text(style, MARGIN, text)]);
             }
-            let below = std::mem::replace(&mut self.y, top);
+            let bottom = std::mem::replace(&mut self.y, top);
             for (style, text) in right {
                 self.make_room(style.height() + blank + PADDING);
-                self.write(style, vec![Mark::Text(style, MARGIN + beside, text)]);
+                self.write(style, vec![Mark::Text(style, MARGIN + label_width, text)]);
             }
             if !fact.blank.is_empty() {
                 self.y -= HANDWRITING - PADDING;
-                self.rule(MARGIN + beside);
+                self.rule(MARGIN + label_width);
                 self.write(
                     NOTE,
-                    vec![Mark::Text(NOTE, MARGIN + beside, fact.blank.clone())],
+                    vec![Mark::Text(NOTE, MARGIN + label_width, fact.blank.clone())],
                 );
             }
             if page == self.full_pages.len() {
-                self.y = self.y.min(below);
+                self.y = self.y.min(bottom);
             }
             self.rule(MARGIN);
         }
@@ -195,10 +199,10 @@ impl Layout {
         rows: impl Iterator<Item = (bool, &'r Vec<String>)>,
     ) {
         let header = self.row(HEADER, columns, columns.iter().map(Column::heading));
-        for (place, (is_bold, row)) in rows.enumerate() {
+        for (index, (is_bold, row)) in rows.enumerate() {
             let lines = self.row(if is_bold { HEADER } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
-            if self.make_room(height.min(UNBROKEN_ROW) + 2.0 * PADDING) || place == 0 {
+            if self.make_room(height.min(UNBROKEN_ROW) + 2.0 * PADDING) || index == 0 {
                 self.header(&header);
             }
             for line in lines {
@@ -245,14 +249,14 @@ impl Layout {
 
     /// The width of a text, exact for numbers, so that their digits stand below each other.
     fn exact_width(&self, text: &str) -> f32 {
-        let widths = text.chars().map(|sign| match sign {
+        let widths = text.chars().map(|ch| match ch {
             '0'..='9' => Some(0.556),
             '.' | ',' => Some(0.278),
             '%' => Some(0.889),
             _ => None,
         });
         let width: Option<f32> = widths.sum();
-        width.unwrap_or_else(|| type_width(&self.fonts, text))
+        width.unwrap_or_else(|| text_width(&self.fonts, text))
     }
 
     fn signatures(&mut self, code: &str, signers: &[String]) {
@@ -260,7 +264,7 @@ impl Layout {
         self.make_room(CODE + QUIET_ZONE);
         self.y -= QUIET_ZONE - GAP;
         self.page.push((self.y, Mark::Code(code.to_owned())));
-        let mut below = self.y - CODE - QUIET_ZONE;
+        let mut bottom = self.y - CODE - QUIET_ZONE;
         let left = MARGIN + CODE + 2.0 * QUIET_ZONE;
         let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
         for pair in signers.chunks(2) {
@@ -274,10 +278,10 @@ impl Layout {
                 for text in self.lines(NOTE, width, signer) {
                     self.write(NOTE, vec![Mark::Text(NOTE, x, text)]);
                 }
-                below = below.min(self.y);
+                bottom = bottom.min(self.y);
             }
         }
-        self.y = below;
+        self.y = bottom;
     }
 
     fn write(&mut self, style: Style, line: Line) {
@@ -301,7 +305,7 @@ impl Layout {
             while !line.is_empty() {
                 let mut rest = String::new();
                 while line.chars().nth(1).is_some()
-                    && type_width(&self.fonts, &line) > width
+                    && text_width(&self.fonts, &line) > width
                     && let Some(last) = line.pop()
                 {
                     rest.insert(0, last);
@@ -314,14 +318,14 @@ impl Layout {
 
     fn printable(&self, text: &str) -> String {
         let missing = self.fonts.missing(text).into_iter();
-        missing.fold(text.to_owned(), |text, sign| {
-            text.replace(sign, &format!("[U+{:04X}]", u32::from(sign)))
+        missing.fold(text.to_owned(), |text, ch| {
+            text.replace(ch, &format!("[U+{:04X}]", u32::from(ch)))
         })
     }
 }
 
 impl Style {
-    const fn new(kind: Type, size: f32) -> Self {
+    const fn new(kind: Typeface, size: f32) -> Self {
         Self { kind, size }
     }
 
@@ -357,7 +361,7 @@ mod tests {
             let Mark::Text(style, x, text) = mark else {
                 return None;
             };
-            let right = x + style.size * type_width(&fonts, &text);
+            let right = x + style.size * text_width(&fonts, &text);
             assert!(right <= Paper::A4.size().0 - MARGIN + 0.1, "{text}");
             Some(text)
         };

@@ -3,7 +3,7 @@
 mod layout;
 
 use self::layout::{Layout, Mark};
-use crate::fonts::{Fonts, Type};
+use crate::fonts::{Fonts, Typeface};
 use crate::page::{MARGIN, Page};
 use crate::qr::TooLarge;
 use crate::{Error, Paper, Sheet};
@@ -117,17 +117,17 @@ impl Sheet for NumberedPage<'_> {
     fn draw(&self, paper: Paper, fonts: &mut Fonts) -> Result<Vec<u8>, TooLarge> {
         let mut page = Page::new(paper, fonts);
         page.y += 4.0;
-        page.beside(Type::Bold, 18.0, MARGIN, self.banner);
+        page.write_inline(Typeface::Bold, 18.0, MARGIN, self.banner);
         for (y, mark) in self.marks {
             page.y = *y;
             match mark {
-                Mark::Text(style, x, text) => page.beside(style.kind, style.size, *x, text),
+                Mark::Text(style, x, text) => page.write_inline(style.kind, style.size, *x, text),
                 Mark::Rule { x, width } => page.rule(*x, *width),
                 Mark::Code(text) => page.code(text, layout::CODE)?,
             }
         }
         page.y = MARGIN - 18.0;
-        page.beside(Type::Plain, 8.0, MARGIN, &self.footer);
+        page.write_inline(Typeface::Plain, 8.0, MARGIN, &self.footer);
         Ok(page.finish())
     }
 }

@@ -21,9 +21,9 @@ pub struct Part {
 }
 
 impl Part {
-    fn count(&mut self, is: bool) {
+    fn count(&mut self, is_match: bool) {
         self.of = self.of.saturating_add(1);
-        self.are = self.are.saturating_add(u64::from(is));
+        self.are = self.are.saturating_add(u64::from(is_match));
     }
 
     /// The share in percent with two decimals, rounded half up. None if `of` is 0.
@@ -65,26 +65,26 @@ pub(super) fn reproduction(
     rules: &Rules,
     roster: &Roster,
     sheets: &Sheets,
-    tripped: &BTreeMap<&UnitId, Vec<FindingCode>>,
+    codes_by_unit: &BTreeMap<&UnitId, Vec<FindingCode>>,
 ) -> Reproduction {
     let mut reproduction = Reproduction::default();
     for (id, sheet) in &sheets.units {
         let Some(unit) = roster.unit(id) else {
             continue;
         };
-        let read = Alignments::of(rules, sheet);
-        let counted = |total| total > People::ZERO;
-        let both = counted(read.first.total()) && counted(read.last.total());
+        let alignments = Alignments::of(rules, sheet);
+        let is_nonzero = |total| total > People::ZERO;
+        let both = is_nonzero(alignments.first.total()) && is_nonzero(alignments.last.total());
         match unit.kind {
             Kind::Precinct { .. } if both => {}
             Kind::Precinct { .. } | Kind::Satellite { .. } => continue,
         }
-        let codes = tripped.get(id).map_or(&[][..], Vec::as_slice);
-        let reproduced = permitted(rules, unit, sheet, &read.reported)
+        let codes = codes_by_unit.get(id).map_or(&[][..], Vec::as_slice);
+        let reproduced = permitted(rules, unit, sheet, &alignments.reported)
             && !codes.contains(&FindingCode::SingleDelegateNotTop);
         reproduction.all.count(reproduced);
-        let groups = delegates_to_elect(rules, unit, read.attendees).get() > 1;
-        if groups && UNCLEAN.iter().all(|code| !codes.contains(code)) {
+        let has_groups = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
+        if has_groups && UNCLEAN.iter().all(|code| !codes.contains(code)) {
             reproduction.clean.count(reproduced);
         }
     }
@@ -108,8 +108,8 @@ pub(super) fn worth(
         }
         let sdes = unit_sdes(unit, sheet, totals, roster, rules);
         let exact = published.cells.iter().all(|(group, cell)| {
-            let here = sdes.get(group).map(|sde| sde.decimal(4));
-            here == Some(cell.sde.to_string())
+            let computed = sdes.get(group).map(|sde| sde.decimal(4));
+            computed == Some(cell.sde.to_string())
         });
         match unit.kind {
             Kind::Precinct { .. } => worth.precincts.count(exact),

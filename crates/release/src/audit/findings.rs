@@ -15,14 +15,14 @@ use crate::snapshot::{Equivalents, Snapshot};
 
 /// Checks against attendance. They are meaningless if the attendance was inferred from the first
 /// alignment.
-const BY_ATTENDANCE: [FindingCode; 3] = [
+const ATTENDANCE_CHECKS: [FindingCode; 3] = [
     FindingCode::FirstAboveAttendance,
     FindingCode::FinalAboveAttendance,
     FindingCode::FirstBelowAttendance,
 ];
 
 /// Checks of events on the night, which a release does not show.
-const BY_ACTS: [FindingCode; 9] = [
+const EVENT_CHECKS: [FindingCode; 9] = [
     FindingCode::RivalDiffers,
     FindingCode::AttestDiffers,
     FindingCode::KeyDoubted,
@@ -35,7 +35,7 @@ const BY_ACTS: [FindingCode; 9] = [
 ];
 
 /// Checks of delegates and of their equivalents.
-const BY_EQUIVALENTS: [FindingCode; 15] = [
+const EQUIVALENT_CHECKS: [FindingCode; 15] = [
     FindingCode::SdeMissing,
     FindingCode::OverAwarded,
     FindingCode::UnderAwarded,
@@ -63,81 +63,81 @@ pub(super) struct CheckedSnapshot<'a> {
     pub(super) sheets: &'a Sheets,
 }
 
-type Found = BTreeMap<FindingCode, Vec<PlacedFinding>>;
+type FindingsByCode = BTreeMap<FindingCode, Vec<PlacedFinding>>;
 
 impl CheckedSnapshot<'_> {
     /// The findings by code, with an entry for every code.
-    pub(super) fn all(self) -> Found {
-        let mut found: Found = FindingCode::ALL
+    pub(super) fn all(self) -> FindingsByCode {
+        let mut by_code: FindingsByCode = FindingCode::ALL
             .into_iter()
             .map(|code| (code, Vec::new()))
             .collect();
         for (id, worksheet) in &self.sheets.units {
-            for finding in self.of_sheet(id, worksheet) {
-                self.note(&mut found, id, finding);
+            for finding in self.sheet_findings(id, worksheet) {
+                self.add_finding(&mut by_code, id, finding);
             }
         }
-        self.duplicates(&mut found);
+        self.duplicates(&mut by_code);
         for (id, finding) in &self.sheets.findings {
-            self.note(&mut found, id, finding.clone());
+            self.add_finding(&mut by_code, id, finding.clone());
         }
         for (id, finding) in self.series.changed() {
-            self.note(&mut found, id, finding.clone());
+            self.add_finding(&mut by_code, id, finding.clone());
         }
-        self.pools(&mut found);
+        self.pools(&mut by_code);
         if self.snapshot.equivalents == Equivalents::Absent {
-            found.extend(BY_EQUIVALENTS.map(|code| (code, Vec::new())));
+            by_code.extend(EQUIVALENT_CHECKS.map(|code| (code, Vec::new())));
         }
-        found
+        by_code
     }
 
     /// The checks that this release cannot answer, with the reason.
-    pub(super) fn unseen(self) -> BTreeMap<FindingCode, &'static str> {
-        let mut unseen: BTreeMap<FindingCode, &'static str> = BY_ACTS
+    pub(super) fn unanswerable(self) -> BTreeMap<FindingCode, &'static str> {
+        let mut unanswerable: BTreeMap<FindingCode, &'static str> = EVENT_CHECKS
             .into_iter()
             .map(|code| (code, "a release does not show the events of the night"))
             .collect();
-        let stated = |published: &Published| published.attendees.is_some();
-        if !self.snapshot.units.values().any(stated) {
-            let why = "no attendance was published";
-            unseen.extend(BY_ATTENDANCE.map(|code| (code, why)));
+        let has_attendance = |published: &Published| published.attendees.is_some();
+        if !self.snapshot.units.values().any(has_attendance) {
+            let reason = "no attendance was published";
+            unanswerable.extend(ATTENDANCE_CHECKS.map(|code| (code, reason)));
         }
         if self.snapshot.equivalents == Equivalents::Absent {
-            let why = "no state delegate equivalents were published";
-            unseen.extend(BY_EQUIVALENTS.map(|code| (code, why)));
+            let reason = "no state delegate equivalents were published";
+            unanswerable.extend(EQUIVALENT_CHECKS.map(|code| (code, reason)));
         }
-        let why = "no separate county rows were published";
-        unseen.insert(FindingCode::CountyRowDiffers, why);
-        let why = "only one attendance of each pool can be inferred, not an earlier one";
-        unseen.insert(FindingCode::StalePoolShare, why);
+        let reason = "no separate county rows were published";
+        unanswerable.insert(FindingCode::CountyRowDiffers, reason);
+        let reason = "only one attendance of each pool can be inferred, not an earlier one";
+        unanswerable.insert(FindingCode::StalePoolShare, reason);
         if self.series.steps.len() < 2 {
-            let why = "there is no earlier release";
-            unseen.insert(FindingCode::ChangedAfterPublication, why);
+            let reason = "there is no earlier release";
+            unanswerable.insert(FindingCode::ChangedAfterPublication, reason);
         }
-        unseen
+        unanswerable
     }
 
-    fn of_sheet(self, id: &UnitId, worksheet: &Worksheet) -> Vec<Finding> {
+    fn sheet_findings(self, id: &UnitId, worksheet: &Worksheet) -> Vec<Finding> {
         let (Some(unit), Some(published)) = (self.roster.unit(id), self.snapshot.units.get(id))
         else {
             return Vec::new();
         };
-        let mut found = findings(unit, self.rules, worksheet);
+        let mut sheet_findings = findings(unit, self.rules, worksheet);
         if published.attendees.is_none() {
-            found.retain(|finding| !BY_ATTENDANCE.contains(&finding.code));
+            sheet_findings.retain(|finding| !ATTENDANCE_CHECKS.contains(&finding.code));
         }
-        let has = |code| found.iter().any(|finding| finding.code == code);
+        let has = |code| sheet_findings.iter().any(|finding| finding.code == code);
         if !has(FindingCode::EmptyRow) {
-            found.extend(published_empty(&published.cells));
+            sheet_findings.extend(published_empty(&published.cells));
         }
         if self.snapshot.equivalents == Equivalents::Absent {
-            found.extend(totals_differ(published));
+            sheet_findings.extend(totals_differ(published));
         }
-        found
+        sheet_findings
     }
 
     /// Finds sheets with the same counts.
-    fn duplicates(self, found: &mut Found) {
+    fn duplicates(self, by_code: &mut FindingsByCode) {
         // The key is a fingerprint with the column that it covers, or with none if it covers all
         // columns.
         let mut rows: BTreeMap<(String, Option<ColumnId>), Vec<UnitId>> = BTreeMap::new();
@@ -158,47 +158,44 @@ impl CheckedSnapshot<'_> {
                     None => Finding::duplicate_row(self.rules, &partners),
                     Some(column) => Finding::duplicate_half(self.rules, column, &partners),
                 };
-                self.note(found, unit, finding);
+                self.add_finding(by_code, unit, finding);
             }
         }
     }
 
     /// Checks the pools whose sites are all published.
-    fn pools(self, found: &mut Found) {
+    fn pools(self, by_code: &mut FindingsByCode) {
         let mut sites: BTreeMap<&PoolId, (bool, Vec<&PublishedRow>)> = BTreeMap::new();
         for unit in self.roster.units() {
             if let Kind::Satellite { pool } = &unit.kind {
-                let (whole, rows) = sites.entry(pool).or_insert_with(|| (true, Vec::new()));
+                let (is_complete, rows) = sites.entry(pool).or_insert_with(|| (true, Vec::new()));
                 match self.snapshot.units.get(&unit.id) {
                     Some(published) => rows.push(&published.cells),
-                    None => *whole = false,
+                    None => *is_complete = false,
                 }
             }
         }
-        for (id, (whole, rows)) in sites {
-            let pool = self.rules.pool(id).filter(|_| whole);
+        for (id, (is_complete, rows)) in sites {
+            let pool = self.rules.pool(id).filter(|_| is_complete);
             if let Some(finding) = pool.and_then(|pool| published_pool(pool, rows)) {
                 let subject = Subject::Pool(id.clone());
-                let tripped = found.entry(finding.code).or_default();
-                tripped.push(PlacedFinding { subject, finding });
+                let entries = by_code.entry(finding.code).or_default();
+                entries.push(PlacedFinding { subject, finding });
             }
         }
     }
 
     /// Records a unit's finding. If the unit already has one with this code, the new one is merged into
     /// it.
-    fn note(self, found: &mut Found, id: &UnitId, finding: Finding) {
-        let tripped = found.entry(finding.code).or_default();
+    fn add_finding(self, by_code: &mut FindingsByCode, id: &UnitId, finding: Finding) {
+        let entries = by_code.entry(finding.code).or_default();
         let subject = Subject::of(self.roster, id);
-        match tripped
-            .iter_mut()
-            .find(|tripped| tripped.subject == subject)
-        {
+        match entries.iter_mut().find(|it| it.subject == subject) {
             Some(before) => {
                 before.finding.cells.extend(finding.cells);
                 before.finding.figures = format!("{}; {}", before.finding.figures, finding.figures);
             }
-            None => tripped.push(PlacedFinding { subject, finding }),
+            None => entries.push(PlacedFinding { subject, finding }),
         }
     }
 }

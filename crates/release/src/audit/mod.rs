@@ -77,7 +77,7 @@ impl Population {
     /// The units that the published analysis counts for a code.
     pub const fn of(code: FindingCode) -> Self {
         // The analysis is of 2020, so no later code belongs in this list.
-        let is_of_precincts = matches!(
+        let is_precinct_only = matches!(
             code,
             FindingCode::DropOverTenth
                 | FindingCode::ViableLostVotes
@@ -90,7 +90,7 @@ impl Population {
                 | FindingCode::Distribution
                 | FindingCode::GameOfChance
         );
-        if is_of_precincts {
+        if is_precinct_only {
             Self::Precincts
         } else {
             Self::Units
@@ -124,15 +124,15 @@ impl Audit {
         });
         let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
         let scale = Scale::of(roster.counties());
-        let read = findings::CheckedSnapshot {
+        let checked = findings::CheckedSnapshot {
             rules,
             roster,
             series,
             snapshot,
             sheets,
         };
-        let findings = read.all();
-        let tripped = by_unit(&findings);
+        let findings = checked.all();
+        let codes_by_unit = by_unit(&findings);
         Ok(Some(Self {
             name: snapshot.name.clone(),
             units: Part {
@@ -141,12 +141,14 @@ impl Audit {
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
-                Equivalents::Published => counts::reproduction(rules, roster, sheets, &tripped),
+                Equivalents::Published => {
+                    counts::reproduction(rules, roster, sheets, &codes_by_unit)
+                }
                 Equivalents::Absent => Reproduction::default(),
             },
             worth: counts::worth(rules, roster, snapshot, sheets, &totals),
             results: totals.results(Basis::Reported, roster.counties(), rules, &scale)?,
-            unseen: read.unseen(),
+            unseen: checked.unanswerable(),
             findings,
         }))
     }
@@ -154,10 +156,10 @@ impl Audit {
     /// How many places trip a check, counted as the published analysis counts them.
     pub fn count(&self, code: FindingCode) -> u64 {
         let population = Population::of(code);
-        let tripped = self.findings.get(&code).into_iter().flatten();
+        let placed = self.findings.get(&code).into_iter().flatten();
         count(
-            tripped
-                .filter(|tripped| population.has(&tripped.subject))
+            placed
+                .filter(|placed| population.has(&placed.subject))
                 .count(),
         )
     }
@@ -180,9 +182,9 @@ impl Audit {
 
     fn with_errors(&self, counts: impl Fn(Population, &Subject) -> bool) -> Vec<&UnitId> {
         let mut units = BTreeSet::new();
-        for (code, tripped) in &self.findings {
+        for (code, placed) in &self.findings {
             if code.severity() == Severity::Error {
-                let subjects = tripped.iter().map(|tripped| &tripped.subject);
+                let subjects = placed.iter().map(|placed| &placed.subject);
                 let counted = subjects.filter(|subject| counts(Population::of(*code), subject));
                 units.extend(counted.filter_map(Subject::unit));
             }
@@ -222,8 +224,8 @@ fn by_unit(
     findings: &BTreeMap<FindingCode, Vec<PlacedFinding>>,
 ) -> BTreeMap<&UnitId, Vec<FindingCode>> {
     let mut units: BTreeMap<&UnitId, Vec<FindingCode>> = BTreeMap::new();
-    for (code, tripped) in findings {
-        for unit in tripped.iter().filter_map(|tripped| tripped.subject.unit()) {
+    for (code, placed) in findings {
+        for unit in placed.iter().filter_map(|placed| placed.subject.unit()) {
             units.entry(unit).or_default().push(*code);
         }
     }

@@ -9,14 +9,14 @@ use crate::series::paths_in;
 
 /// The tables whose names begin with `prefix`, in the order of their days.
 pub(super) fn files(folder: &Path, prefix: &str) -> Result<Vec<PathBuf>, TableError> {
-    let mut found = BTreeSet::new();
+    let mut paths = BTreeSet::new();
     for path in paths_in(folder)? {
         let name = name_of(&path);
         if name.starts_with(prefix) && is_table(&path) {
-            found.insert((day_of(&name), path));
+            paths.insert((day_of(&name), path));
         }
     }
-    Ok(found.into_iter().map(|(_, path)| path).collect())
+    Ok(paths.into_iter().map(|(_, path)| path).collect())
 }
 
 pub(super) fn name_of(file: &Path) -> String {
@@ -36,12 +36,15 @@ fn day_of(name: &str) -> String {
 pub(super) fn turnout_of<'a>(votes: &str, turnouts: &'a [PathBuf]) -> Option<&'a PathBuf> {
     let state =
         |name: &str| -> BTreeSet<String> { name.split('-').skip(1).map(str::to_owned).collect() };
-    let own = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
-    let same = turnouts.iter().find(|file| state(&name_of(file)) == own);
+    let votes_state = Some(state(votes)).filter(|_| votes.starts_with("votes-"))?;
+    let same = turnouts
+        .iter()
+        .find(|file| state(&name_of(file)) == votes_state);
     let mut alike = turnouts.iter().filter(|file| {
         let name = name_of(file);
         let other = state(&name);
-        day_of(&name) == day_of(votes) && (other.is_subset(&own) || own.is_subset(&other))
+        day_of(&name) == day_of(votes)
+            && (other.is_subset(&votes_state) || votes_state.is_subset(&other))
     });
     same.or_else(|| alike.next().filter(|_| alike.next().is_none()))
 }

@@ -8,7 +8,7 @@ use text::words;
 use super::votes::{ListedPrecinct, VotesFile, warning};
 
 /// Rows about the whole precinct that public files list among the candidates.
-const NO_CANDIDATES: [&str; 4] = [
+const NON_CANDIDATES: [&str; 4] = [
     "ballots-cast",
     "total-ballots",
     "total-ballots-cast",
@@ -16,8 +16,8 @@ const NO_CANDIDATES: [&str; 4] = [
 ];
 
 /// With fewer votes, or fewer precincts in the area, a precinct can equal all others by chance.
-const TELLING_VOTES: u64 = 100;
-const TELLING_PRECINCTS: usize = 4;
+const MIN_VOTES: u64 = 100;
+const MIN_PRECINCTS: usize = 4;
 
 /// Removes sums by their labels, then by their figures, and adds warnings that name the lines.
 pub(super) fn remove(file: &mut VotesFile<'_>) {
@@ -25,12 +25,12 @@ pub(super) fn remove(file: &mut VotesFile<'_>) {
     // A count by county may call each county's only row `Total`.
     let is_by_county = file.precincts.iter().all(|it| is_labelled(it.row));
     for precinct in &mut file.precincts {
-        let is_of_all =
+        let is_statewide =
             precinct.county.is_empty() || is_sum_label(&words(&precinct.county), |_| true);
-        let is_sum = is_labelled(precinct.row) && (is_of_all || !is_by_county);
+        let is_sum = is_labelled(precinct.row) && (is_statewide || !is_by_county);
         let sums = precinct.votes.extract_if(.., |candidate, _| {
             is_sum
-                || NO_CANDIDATES.contains(&candidate.as_str())
+                || NON_CANDIDATES.contains(&candidate.as_str())
                 || is_sum_label(&words(candidate), |_| false)
         });
         removed.extend(sums.map(|(_, (row, _))| row.line()));
@@ -96,9 +96,7 @@ fn clear_sum(area: &mut [ListedPrecinct<'_>], removed: &mut Vec<u64>, doubtful: 
         .values()
         .map(|(_, votes)| *votes)
         .fold(0, u64::saturating_add);
-    if is_named_as_area(sum)
-        || votes >= TELLING_VOTES && size >= TELLING_PRECINCTS && totals.len() > 1
-    {
+    if is_named_as_area(sum) || votes >= MIN_VOTES && size >= MIN_PRECINCTS && totals.len() > 1 {
         removed.extend(
             std::mem::take(&mut sum.votes)
                 .values()

@@ -13,12 +13,12 @@ use super::votes::{ListedPrecinct, Turnout, VotesFile, key, warning};
 /// Gives the precincts their turnout.
 pub(super) fn add(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), TableError> {
     let (table, name) = (Table::read(file, &["county"])?, name_of(file));
-    let index = Index::of(&votes.precincts);
+    let index = Index::new(&votes.precincts);
     let (mut unmatched, mut sums) = (Vec::new(), Vec::new());
     for row in table.rows() {
         match index
             .find(row, &votes.precincts)
-            .and_then(|place| votes.precincts.get_mut(place))
+            .and_then(|position| votes.precincts.get_mut(position))
         {
             Some(precinct) if precinct.turnout.is_some() => {
                 return Err(row.wrong("", Wrong::Twice(precinct.row.text("precinct").to_owned())));
@@ -81,47 +81,48 @@ impl Reference {
 
 /// The places of the precincts in their file, by county and reference. The empty county has all of them.
 struct Index {
-    places: BTreeMap<(String, Reference), Vec<usize>>,
+    positions: BTreeMap<(String, Reference), Vec<usize>>,
     has_ids: bool,
 }
 
 impl Index {
-    fn of(precincts: &[ListedPrecinct<'_>]) -> Self {
-        let mut places: BTreeMap<_, Vec<usize>> = BTreeMap::new();
-        for (place, precinct) in precincts.iter().enumerate() {
+    fn new(precincts: &[ListedPrecinct<'_>]) -> Self {
+        let mut positions: BTreeMap<_, Vec<usize>> = BTreeMap::new();
+        for (position, precinct) in precincts.iter().enumerate() {
             for county in [precinct.county.as_str(), ""] {
                 let name = Reference::Name(precinct.name.clone());
                 for reference in [Reference::id(precinct.id()), name, Reference::WholeCounty] {
-                    places
+                    positions
                         .entry((county.to_owned(), reference))
                         .or_default()
-                        .push(place);
+                        .push(position);
                 }
             }
         }
         let has_ids = precincts.iter().any(|precinct| !precinct.id().is_empty());
-        Self { places, has_ids }
+        Self { positions, has_ids }
     }
 
     fn find(&self, row: Row<'_>, precincts: &[ListedPrecinct<'_>]) -> Option<usize> {
         let (id, name) = (row.text("precinct_id"), key(row.text("precinct")));
-        let having = |reference| self.places.get(&(key(row.text("county")), reference));
-        let named = having(Reference::Name(name.clone()));
-        let places = match (id, name.as_str()) {
-            ("", "") => having(Reference::WholeCounty),
+        let lookup = |reference| self.positions.get(&(key(row.text("county")), reference));
+        let named = lookup(Reference::Name(name.clone()));
+        let positions = match (id, name.as_str()) {
+            ("", "") => lookup(Reference::WholeCounty),
             _ if id.is_empty() || !self.has_ids => named,
-            _ => having(Reference::id(id)),
+            _ => lookup(Reference::id(id)),
         }?;
-        let is_exact =
-            |place: &usize| !id.is_empty() && precincts.get(*place).is_some_and(|it| it.id() == id);
-        let mut places = places
+        let is_exact = |position: &usize| {
+            !id.is_empty() && precincts.get(*position).is_some_and(|it| it.id() == id)
+        };
+        let mut positions = positions
             .iter()
             .copied()
-            .filter(|place| places.len() == 1 || is_exact(place));
-        let place = places.next().filter(|_| places.next().is_none())?;
+            .filter(|position| positions.len() == 1 || is_exact(position));
+        let position = positions.next().filter(|_| positions.next().is_none())?;
         // The id of one precinct with the name of another one fits neither.
         named
-            .is_none_or(|named| named.contains(&place))
-            .then_some(place)
+            .is_none_or(|named| named.contains(&position))
+            .then_some(position)
     }
 }

@@ -9,10 +9,10 @@ use text::words;
 use super::files::name_of;
 
 /// The required columns.
-pub(super) const VOTES: [&str; 4] = ["county", "precinct", "candidate", "votes"];
+pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
 
 /// How many lines a warning names.
-const NAMED: usize = 5;
+const MAX_LINES: usize = 5;
 
 /// One file of votes.
 pub(super) struct VotesFile<'a> {
@@ -48,20 +48,19 @@ impl<'a> VotesFile<'a> {
         let mut precincts = BTreeMap::new();
         for row in rows_of_office(path, table, office)? {
             let (county, name) = (key(row.text("county")), key(row.text("precinct")));
-            let own = match row.text("precinct_id") {
+            let id_or_name = match row.text("precinct_id") {
                 "" => name.clone(),
                 id => id.to_owned(),
             };
-            let precinct =
-                precincts
-                    .entry((county.clone(), own))
-                    .or_insert_with(|| ListedPrecinct {
-                        row,
-                        county,
-                        name,
-                        votes: BTreeMap::new(),
-                        turnout: None,
-                    });
+            let precinct = precincts
+                .entry((county.clone(), id_or_name))
+                .or_insert_with(|| ListedPrecinct {
+                    row,
+                    county,
+                    name,
+                    votes: BTreeMap::new(),
+                    turnout: None,
+                });
             let candidate = row.text("candidate");
             if precinct
                 .votes
@@ -80,9 +79,9 @@ impl<'a> VotesFile<'a> {
 
     /// Whether two counties have a precinct with the same id.
     pub(super) fn repeats_ids(&self) -> bool {
-        let mut seen = BTreeSet::new();
+        let mut unique = BTreeSet::new();
         let mut ids = self.precincts.iter().map(ListedPrecinct::id);
-        ids.any(|id| !id.is_empty() && !seen.insert(id))
+        ids.any(|id| !id.is_empty() && !unique.insert(id))
     }
 }
 
@@ -125,15 +124,15 @@ fn rows_of_office<'a>(
 /// A warning about these lines of a file; `None` if there are none.
 pub(super) fn warning(file: &str, mut lines: Vec<u64>, what: &str) -> Option<String> {
     lines.sort_unstable();
-    let named: Vec<String> = lines.iter().take(NAMED).map(u64::to_string).collect();
+    let named: Vec<String> = lines.iter().take(MAX_LINES).map(u64::to_string).collect();
     let named = named.join(", ");
     match lines.len() {
         0 => None,
         1 => Some(format!("`{file}`, line {named}: {what}")),
-        2..=NAMED => Some(format!("`{file}`, lines {named}: {what}")),
+        2..=MAX_LINES => Some(format!("`{file}`, lines {named}: {what}")),
         all => Some(format!(
             "`{file}`, lines {named} and {} more: {what}",
-            all.saturating_sub(NAMED)
+            all.saturating_sub(MAX_LINES)
         )),
     }
 }

@@ -26,7 +26,7 @@ struct Part<'a> {
 struct Cells<'a>(BTreeMap<(&'a str, Kind<'a>, Part<'a>), TenThousandths>);
 
 impl<'a> Part<'a> {
-    fn of(round: Option<i64>, devices: Option<&'a DeviceClass>) -> Self {
+    fn new(round: Option<i64>, devices: Option<&'a DeviceClass>) -> Self {
         let devices = devices.map(|it| {
             [&it.r#type, &it.other_type, &it.manufacturer, &it.model].map(String::as_str)
         });
@@ -56,7 +56,7 @@ impl<'a> Cells<'a> {
     }
 }
 
-fn counted(kind: Kind<'_>) -> NumberKind {
+fn number_kind(kind: Kind<'_>) -> NumberKind {
     if kind.1 == other_type(&ColumnId::SDE) {
         NumberKind::Decimal
     } else {
@@ -65,11 +65,11 @@ fn counted(kind: Kind<'_>) -> NumberKind {
 }
 
 /// Checks attendance.
-pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
+pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
     let (mut cells, mut rejected) = (Cells::default(), Cells::default());
     for ballots in &election.ballot_counts {
         let kind = (ballots.r#type.as_str(), ballots.other_type.as_str());
-        let part = Part::of(ballots.round, ballots.device_class.as_ref());
+        let part = Part::new(ballots.round, ballots.device_class.as_ref());
         let key = (ballots.gp_unit_id.as_str(), kind, part);
         if let Some(count) = ballots.ballots_rejected {
             add(&mut rejected, "BallotsRejected", key, count.get(), problems);
@@ -78,8 +78,8 @@ pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut V
             add(&mut cells, "BallotCounts", key, count.get(), problems);
         }
     }
-    add_up(tree, "BallotCounts", None, &cells, problems);
-    add_up(tree, "BallotsRejected", None, &rejected, problems);
+    check_sums(tree, "BallotCounts", None, &cells, problems);
+    check_sums(tree, "BallotsRejected", None, &rejected, problems);
     for unit in tree.units() {
         let Some(participated) = unit.voters_participated else {
             continue;
@@ -95,7 +95,7 @@ pub(super) fn ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut V
 }
 
 /// Checks the votes of a contest.
-pub(super) fn votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
+pub(super) fn check_votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
     let selections: Vec<(&Selection<'_>, Cells<'_>)> = contest
         .contest_selection
         .iter()
@@ -113,16 +113,16 @@ pub(super) fn votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<P
             let what = format!("has no {} where others have", kind.1);
             problems.push(Problem::new(ProblemKind::MissingCell, place, what));
         }
-        add_up(tree, &selection.id, Some(district), cells, problems);
+        check_sums(tree, &selection.id, Some(district), cells, problems);
     }
-    complete(tree, district, &all, problems);
+    check_complete(tree, district, &all, problems);
 }
 
 fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Cells<'a> {
     let mut cells = Cells::default();
     for cell in &selection.vote_counts {
         let kind = (cell.r#type.as_str(), cell.other_type.as_str());
-        let part = Part::of(cell.round, cell.device_class.as_ref());
+        let part = Part::new(cell.round, cell.device_class.as_ref());
         let key = (cell.gp_unit_id.as_str(), kind, part);
         add(&mut cells, &selection.id, key, cell.count.get(), problems);
     }
@@ -131,21 +131,21 @@ fn cells_of<'a>(selection: &'a Selection<'_>, problems: &mut Vec<Problem>) -> Ce
 
 fn add<'a>(
     cells: &mut Cells<'a>,
-    of: &str,
+    owner: &str,
     key: (&'a str, Kind<'a>, Part<'a>),
     digits: &str,
     problems: &mut Vec<Problem>,
 ) {
     let (unit, kind, _) = key;
     let mut problem = |what: ProblemKind| {
-        let place = format!("{of} at {unit}");
+        let place = format!("{owner} at {unit}");
         problems.push(Problem::new(
             what,
             place,
             format!("{} `{digits}`", name(kind)),
         ));
     };
-    match read(digits, counted(kind)) {
+    match read(digits, number_kind(kind)) {
         Ok(count) => {
             if cells.0.insert(key, count).is_some() {
                 problem(ProblemKind::DoubleCell);
@@ -161,9 +161,9 @@ fn name((r#type, other): Kind<'_>) -> &str {
 
 /// Checks that each unit with parts has the sum of its parts. Of the contests' districts only `district` must
 /// have one.
-fn add_up(
+fn check_sums(
     tree: &Tree<'_>,
-    of: &str,
+    owner: &str,
     district: Option<&str>,
     cells: &Cells<'_>,
     problems: &mut Vec<Problem>,
@@ -186,7 +186,7 @@ fn add_up(
             if children.is_empty() {
                 continue;
             }
-            let place = format!("{of} at {}", parent.id);
+            let place = format!("{owner} at {}", parent.id);
             if !cells.has(&parent.id, *kind) {
                 let what = format!("has no {}, but its parts do", name(*kind));
                 problems.push(Problem::new(ProblemKind::MissingCell, place, what));
@@ -201,7 +201,7 @@ fn add_up(
                     continue;
                 };
                 problems.extend(
-                    differs(*kind, total, &counts)
+                    sum_mismatch(*kind, total, &counts)
                         .map(|what| Problem::new(ProblemKind::Sum, &place, what)),
                 );
             }
@@ -210,10 +210,10 @@ fn add_up(
 }
 
 /// How a total differs from the sum of its parts, if it does.
-fn differs(kind: Kind<'_>, total: TenThousandths, parts: &[TenThousandths]) -> Option<String> {
+fn sum_mismatch(kind: Kind<'_>, total: TenThousandths, parts: &[TenThousandths]) -> Option<String> {
     let sum: TenThousandths = parts.iter().sum();
     // The limit is half a ten-thousandth for each. To avoid fractions, twice the difference is compared.
-    let allowed = match counted(kind) {
+    let allowed = match number_kind(kind) {
         NumberKind::Whole => 0,
         NumberKind::Decimal => TenThousandths::try_from(parts.len()).unwrap_or(0) + 1,
     };
@@ -232,7 +232,7 @@ fn decimal(count: TenThousandths) -> String {
 }
 
 /// Checks that a completed unit of the district has every set, and that a unit that is not processed has none.
-fn complete(
+fn check_complete(
     tree: &Tree<'_>,
     district: &str,
     all: &BTreeSet<(&str, Kind<'_>)>,
@@ -241,11 +241,11 @@ fn complete(
     let kinds: BTreeSet<Kind<'_>> = all.iter().map(|(_, kind)| *kind).collect();
     let within = tree.leaves(district).unwrap_or_default();
     for unit in tree.units().filter(|unit| tree.is_leaf(unit)) {
-        let is_asked = within.contains(unit.id.as_str());
+        let is_in_district = within.contains(unit.id.as_str());
         for kind in &kinds {
             let has = all.contains(&(unit.id.as_str(), *kind));
             let (problem, what) = match total_status(unit) {
-                Some("completed") if is_asked && !has => {
+                Some("completed") if is_in_district && !has => {
                     (ProblemKind::MissingCell, "is completed and has no")
                 }
                 Some("not-processed") if has => {

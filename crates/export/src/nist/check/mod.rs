@@ -28,7 +28,7 @@ use std::fmt;
 use caucus::words;
 
 use super::file::File;
-use super::walk::{Other, Walk, refers_to, walk};
+use super::walk::{OtherMismatch, Walk, refers_to, walk};
 use crate::Format;
 use crate::day::{Day, Moment};
 use crate::fault::{Difference, ExportFault};
@@ -124,10 +124,10 @@ pub fn check(bytes: &[u8]) -> Vec<Problem> {
         Err(error) => return unreadable(error),
     };
     let mut problems = Vec::new();
-    references(&walk, &mut problems);
+    check_references(&walk, &mut problems);
     drop(walk);
     match serde_json::from_slice::<File<'_>>(bytes) {
-        Ok(file) => contents(&file, &mut problems),
+        Ok(file) => check_contents(&file, &mut problems),
         // Repeated names also cause this error, but they are already in the list.
         Err(error) if problems.is_empty() => return unreadable(error),
         Err(_) => {}
@@ -136,14 +136,14 @@ pub fn check(bytes: &[u8]) -> Vec<Problem> {
     problems
 }
 
-fn contents(file: &File<'_>, problems: &mut Vec<Problem>) {
-    head(file, problems);
-    let tree = Tree::of(file);
+fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
+    check_header(file, problems);
+    let tree = Tree::new(file);
     tree.check(file, problems);
     for election in &file.election {
-        counts::ballots(&tree, election, problems);
+        counts::check_ballots(&tree, election, problems);
         for contest in &election.contest {
-            counts::votes(&tree, contest, problems);
+            counts::check_votes(&tree, contest, problems);
         }
     }
 }
@@ -161,7 +161,7 @@ fn is_ncname(id: &str) -> bool {
             .all(|byte| byte.is_ascii_alphanumeric() || b"._-".contains(&byte))
 }
 
-fn references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
+fn check_references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
     let mut classes: BTreeMap<&str, &str> = BTreeMap::new();
     for (id, class) in &walk.ids {
         if !is_ncname(id) {
@@ -190,19 +190,19 @@ fn references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
     }
     for (place, other) in &walk.others {
         problems.push(match other {
-            Other::Missing => Problem::new(
+            OtherMismatch::Missing => Problem::new(
                 ProblemKind::OtherMissing,
                 place,
                 "is missing, but its field says `other`",
             ),
-            Other::Unasked => Problem::new(
+            OtherMismatch::Unexpected => Problem::new(
                 ProblemKind::OtherUnasked,
                 place,
                 "is present, but its field does not say `other`",
             ),
         });
     }
-    for name in &walk.doubles {
+    for name in &walk.repeated_names {
         problems.push(Problem::new(
             ProblemKind::DoubleName,
             name,
@@ -211,7 +211,7 @@ fn references(walk: &Walk<'_>, problems: &mut Vec<Problem>) {
     }
 }
 
-fn head(file: &File<'_>, problems: &mut Vec<Problem>) {
+fn check_header(file: &File<'_>, problems: &mut Vec<Problem>) {
     if Moment::parse_zoned(&file.generated_date).is_none() {
         let what = format!(
             "`{}` is not `YYYY-MM-DDThh:mm:ss` with `Z` or an offset such as `-06:00`",

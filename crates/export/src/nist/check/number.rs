@@ -15,23 +15,28 @@ pub(super) enum NumberKind {
 }
 
 /// Reads the digits of a count. Returns the kind of problem if they are not valid.
-pub(super) fn read(digits: &str, counted: NumberKind) -> Result<TenThousandths, ProblemKind> {
+pub(super) fn read(digits: &str, kind: NumberKind) -> Result<TenThousandths, ProblemKind> {
     let plain = digits.strip_prefix('-').unwrap_or(digits);
-    let (whole, part) = plain.split_once('.').unwrap_or((plain, ""));
-    let sound = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
-    if whole.is_empty() || whole.len() > 20 || part.len() > 20 || !sound(whole) || !sound(part) {
+    let (whole, decimals) = plain.split_once('.').unwrap_or((plain, ""));
+    let is_digits = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
+    if whole.is_empty()
+        || whole.len() > 20
+        || decimals.len() > 20
+        || !is_digits(whole)
+        || !is_digits(decimals)
+    {
         return Err(ProblemKind::BadNumber);
     }
     if plain != digits {
         return Err(ProblemKind::Negative);
     }
-    let rest = part.trim_end_matches('0');
-    match counted {
-        NumberKind::Whole if !rest.is_empty() => return Err(ProblemKind::Fraction),
-        NumberKind::Decimal if rest.len() > 4 => return Err(ProblemKind::BadNumber),
+    let significant = decimals.trim_end_matches('0');
+    match kind {
+        NumberKind::Whole if !significant.is_empty() => return Err(ProblemKind::Fraction),
+        NumberKind::Decimal if significant.len() > 4 => return Err(ProblemKind::BadNumber),
         NumberKind::Whole | NumberKind::Decimal => {}
     }
-    format!("{whole}{rest:0<4}")
+    format!("{whole}{significant:0<4}")
         .parse()
         .map_err(|_| ProblemKind::BadNumber)
 }

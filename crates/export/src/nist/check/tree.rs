@@ -14,7 +14,7 @@ pub(super) struct Tree<'a> {
 
 impl<'a> Tree<'a> {
     /// Devices are left out, because they count votes for units but are not units.
-    pub(super) fn of(file: &'a File<'a>) -> Self {
+    pub(super) fn new(file: &'a File<'a>) -> Self {
         let contests = file.election.iter().flat_map(|it| &it.contest);
         let mut districts: BTreeSet<&str> = contests
             .map(|contest| contest.election_district_id.as_str())
@@ -62,17 +62,17 @@ impl<'a> Tree<'a> {
     /// The units without parts that belong to a unit. Returns an error if a unit occurs twice.
     pub(super) fn leaves(&self, id: &str) -> Result<BTreeSet<&'a str>, String> {
         let mut leaves = BTreeSet::new();
-        let mut met = BTreeSet::new();
-        let mut open = vec![id];
-        while let Some(id) = open.pop() {
+        let mut visited = BTreeSet::new();
+        let mut pending = vec![id];
+        while let Some(id) = pending.pop() {
             let Some(unit) = self.unit(id) else { continue };
-            if !met.insert(unit.id.as_str()) {
+            if !visited.insert(unit.id.as_str()) {
                 return Err(format!("`{id}` is part of it twice, or of itself"));
             }
             if self.is_leaf(unit) {
                 leaves.insert(unit.id.as_str());
             }
-            open.extend(self.parts(unit));
+            pending.extend(self.parts(unit));
         }
         Ok(leaves)
     }
@@ -80,16 +80,16 @@ impl<'a> Tree<'a> {
     pub(super) fn check(&self, file: &File<'_>, problems: &mut Vec<Problem>) {
         for unit in self.units() {
             match self.leaves(&unit.id) {
-                Ok(leaves) => self.counted(unit, &leaves, problems),
+                Ok(leaves) => self.check_unit(unit, &leaves, problems),
                 Err(what) => problems.push(Problem::new(ProblemKind::BadTree, &unit.id, what)),
             }
         }
         for election in &file.election {
             let scope = self.leaves(&election.election_scope_id).unwrap_or_default();
-            let adrift = self
+            let outside_scope = self
                 .units()
                 .filter(|unit| self.is_leaf(unit) && !scope.contains(unit.id.as_str()));
-            problems.extend(adrift.map(|unit| {
+            problems.extend(outside_scope.map(|unit| {
                 Problem::new(
                     ProblemKind::BadTree,
                     &unit.id,
@@ -101,12 +101,12 @@ impl<'a> Tree<'a> {
                 let leaves = self
                     .leaves(&contest.election_district_id)
                     .unwrap_or_default();
-                let said = (contest.sub_units_reported, contest.total_sub_units);
-                self.said(&contest.id, said, &leaves, problems);
+                let stated = (contest.sub_units_reported, contest.total_sub_units);
+                self.check_totals(&contest.id, stated, &leaves, problems);
                 contested.extend(leaves);
             }
             if !election.contest.is_empty() {
-                status(
+                check_status(
                     file,
                     self.completed(&contested) == contested.len(),
                     problems,
@@ -122,30 +122,31 @@ impl<'a> Tree<'a> {
             .count()
     }
 
-    fn counted(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
-        let said = (unit.sub_units_reported, unit.total_sub_units);
+    fn check_unit(&self, unit: &GpUnit, leaves: &BTreeSet<&str>, problems: &mut Vec<Problem>) {
+        let stated = (unit.sub_units_reported, unit.total_sub_units);
         if !self.is_leaf(unit) {
-            self.said(&unit.id, said, leaves, problems);
-        } else if said.0.is_some() {
+            self.check_totals(&unit.id, stated, leaves, problems);
+        } else if stated.0.is_some() {
             let what = "SubUnitsReported is present without TotalSubUnits";
             problems.push(Problem::new(ProblemKind::SubUnits, &unit.id, what));
         }
     }
 
-    fn said(
+    fn check_totals(
         &self,
         place: &str,
         (reported, total): (Option<u64>, Option<u64>),
         leaves: &BTreeSet<&str>,
         problems: &mut Vec<Problem>,
     ) {
-        for (field, said, counted) in [
+        for (field, stated, actual) in [
             ("SubUnitsReported", reported, self.completed(leaves)),
             ("TotalSubUnits", total, leaves.len()),
         ] {
-            if said.and_then(|said| usize::try_from(said).ok()) != Some(counted) {
-                let said = said.map_or_else(|| "nothing".to_owned(), |said| said.to_string());
-                let what = format!("{field} is `{said}`, but there are {counted}");
+            if stated.and_then(|stated| usize::try_from(stated).ok()) != Some(actual) {
+                let stated =
+                    stated.map_or_else(|| "nothing".to_owned(), |stated| stated.to_string());
+                let what = format!("{field} is `{stated}`, but there are {actual}");
                 problems.push(Problem::new(ProblemKind::SubUnits, place, what));
             }
         }
@@ -164,7 +165,7 @@ fn is_completed(unit: &GpUnit) -> bool {
     total_status(unit) == Some("completed")
 }
 
-fn status(file: &File<'_>, complete: bool, problems: &mut Vec<Problem>) {
+fn check_status(file: &File<'_>, complete: bool, problems: &mut Vec<Problem>) {
     let contradicts = match file.status.as_str() {
         "unofficial-partial" | "pre-election" => complete,
         "unofficial-complete" => !complete,
