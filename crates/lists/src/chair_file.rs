@@ -11,7 +11,7 @@ use crate::Warn;
 use crate::error::{ListError, Result};
 use crate::import::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
 use crate::table::{
-    GuessedColumns, choices, known_columns, named_lines, read_list, unusable_lines_error,
+    GuessedColumns, choices, known_columns, named_lines, problems_error, read_list,
 };
 
 /// A list of chairs whose columns are guessed.
@@ -72,7 +72,7 @@ impl<'f> ChairFile<'f> {
     ) -> Result<Vec<ListedChair>> {
         let reading =
             import::read_chairs(&self.table, &self.columns, roster, clock).map_err(|problems| {
-                unusable_lines_error(self.file, &problems, "nothing was loaded")
+                problems_error(self.file, &problems, "nothing was loaded")
                     .now("correct the list and run the command again")
             })?;
         warn_of_lines(&reading, warn);

@@ -9,7 +9,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, List, Problem,
     SheetProblems, Sheets,
 };
-use crate::table::{checked_list, has_several_sheets, unusable_lines_error};
+use crate::table::{checked_list, has_several_sheets, problems_error};
 use crate::{Warn, names};
 
 /// The contests and their sheets.
@@ -125,6 +125,6 @@ pub fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets, warn: Warn) {
 }
 
 fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
-    unusable_lines_error(file, problems, "nothing was written")
+    problems_error(file, problems, "nothing was written")
         .now("correct the file and run the command again")
 }

@@ -12,7 +12,7 @@ use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
 };
 use crate::repeats::Attempt;
-use crate::table::{GuessedColumns, choices, known_columns, read_list, unusable_lines_error};
+use crate::table::{GuessedColumns, choices, known_columns, problems_error, read_list};
 use crate::{Warn, names};
 
 /// How many precincts or lines a message names.
@@ -183,7 +183,7 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
 }
 
 fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
-    unusable_lines_error(file, problems, "nothing was written").now(
+    problems_error(file, problems, "nothing was written").now(
         "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
     )
 }

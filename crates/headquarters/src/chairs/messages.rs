@@ -239,11 +239,7 @@ impl<T: Tables> Author<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
-    pub(crate) fn add_chair_question(
-        &mut self,
-        unit: String,
-        question: String,
-    ) -> Result<Item, Stop> {
+    pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Stop> {
         self.require(RuleChange::Chairs)?;
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;

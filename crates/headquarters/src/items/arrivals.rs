@@ -36,7 +36,7 @@ impl<T: Tables> Author<'_, '_, T> {
                     return Err(Refusal::malformed("the code belongs to another precinct").into());
                 }
                 self.rows
-                    .upsert_chair_call(unit.to_string(), call.phone, call.caller)?
+                    .put_chair_call(unit.to_string(), call.phone, call.caller)?
             }
             (unit, None | Some(_)) => {
                 let content =
@@ -105,7 +105,7 @@ impl<T: Tables> Rows<'_, T> {
         }
         let unit = request.unit;
         let item = match request.wish {
-            Wish::Call { phone, caller } => self.upsert_chair_call(unit, phone, caller)?.id,
+            Wish::Call { phone, caller } => self.put_chair_call(unit, phone, caller)?.id,
             Wish::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
                 let keeps_readings = self.follows(RuleChange::SeparateEntries)?;
@@ -120,7 +120,7 @@ impl<T: Tables> Rows<'_, T> {
                 id
             }
             Wish::Photo { images } => self.new_photo(None, images, Some(unit))?.id,
-            Wish::Answer { question } => self.add_chair_question(unit, question)?.id,
+            Wish::Answer { question } => self.add_question(unit, question)?.id,
             Wish::Progress { practised, read } => {
                 return self.record_progress(&unit, practised, read);
             }
@@ -130,7 +130,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
-    fn upsert_chair_call(
+    fn put_chair_call(
         &mut self,
         unit: String,
         phone: String,

@@ -41,12 +41,12 @@ impl<T: Tables> Author<'_, '_, T> {
                 && (!item.for_supervisor || me.role == Role::Supervisor)
                 && match item.matter {
                     ItemContent::Call { .. } if has_separate_entries => {
-                        item.can_be_taken_by(me.number, &present)
+                        item.is_open_to(me.number, &present)
                     }
                     ItemContent::Photo { .. } | ItemContent::Review { .. }
                         if has_settled_readings =>
                     {
-                        item.can_be_taken_by(me.number, &present) && !item.waits_for_chair(&items)
+                        item.is_open_to(me.number, &present) && !item.waits_for_chair(&items)
                     }
                     ItemContent::Call { .. }
                     | ItemContent::Listen { .. }

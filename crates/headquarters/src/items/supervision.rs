@@ -29,7 +29,7 @@ impl<T: Tables> Author<'_, '_, T> {
         let mut item = self.waiting_item(id)?;
         let person = self.rows.person(to)?.filter(|person| !person.dismissed);
         let person = person.ok_or(Refusal::UnknownCard)?;
-        let can_take = item.can_be_taken_by(to, &self.rows.present()?);
+        let can_take = item.is_open_to(to, &self.rows.present()?);
         if !person.role.works_on(item.queue()) || !can_take {
             return Err(Refusal::NotForThem.into());
         }

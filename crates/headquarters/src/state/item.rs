@@ -440,7 +440,7 @@ impl Item {
 
     /// Whether this person can take the item: the person has not entered its figures yet, or is one of two who must
     /// settle a difference. The person who looked at it last does not get it again.
-    pub(crate) fn can_be_taken_by(
+    pub(crate) fn is_open_to(
         &self,
         person: PersonNumber,
         present: &BTreeSet<PersonNumber>,

@@ -57,7 +57,7 @@ impl Choice {
         let kind = ColumnKind::County;
         let header = Some(Columns::label(table, sheet_column(table)?));
         let is_county = |column: &Profile<'_>| {
-            column.fit(kind).is_some() && !column.has_heading_word("city town ciudad")
+            column.fit(kind).is_some() && !column.mentions("city town ciudad")
         };
         let has_county = chosen.iter().any(|choice| choice.kind == kind)
             || Profile::all(table).iter().any(is_county);

@@ -47,7 +47,7 @@ impl Columns {
             .map(describe)
             .collect();
         let doubt = match others.len() {
-            0 if voters.has_only_heading_words("total") && numbers().count() > 1 => {
+            0 if voters.mentions_only("total") && numbers().count() > 1 => {
                 "it may have the votes cast".to_owned()
             }
             0 => return None,
@@ -127,7 +127,7 @@ impl<'a> Guess<'a> {
             && self.column_for(Chair).is_none()
             && let Some(name) = self
                 .column_for(Name)
-                .filter(|it| it.has_only_heading_words("name nombre"))
+                .filter(|it| it.mentions_only("name nombre"))
         {
             self.columns.reassign(Chair, vec![name.index]);
         }
@@ -140,9 +140,7 @@ impl<'a> Guess<'a> {
         };
         if self.column_for(Name).is_some_and(is_ward) && !self.unchosen.contains(&Chair) {
             self.assign_first(Name, |it| {
-                it.has_heading_word("name nombre")
-                    && it.has_only_heading_words("name nombre")
-                    && it.has_names()
+                it.mentions("name nombre") && it.mentions_only("name nombre") && it.has_names()
             });
         }
     }
@@ -159,14 +157,13 @@ impl<'a> Guess<'a> {
         let last = self.columns.place(Name).max(self.columns.place(Id));
         let is_before = |column: &Profile<'_>| Some(column.index) < last;
         // A town after the precinct is part of its address.
-        let is_postal = |county: &Profile<'_>| {
-            county.has_heading_word("city town ciudad") && !is_before(county)
-        };
+        let is_postal =
+            |county: &Profile<'_>| county.mentions("city town ciudad") && !is_before(county);
         if self.column_for(County).is_none_or(is_postal) {
             self.assign_first(County, |column| {
-                let is_vague = column.has_only_heading_words("name nombre district co cty");
+                let is_vague = column.mentions_only("name nombre district co cty");
                 column.fit(County).is_some()
-                    && column.has_heading_word("county locality jurisdiction")
+                    && column.mentions("county locality jurisdiction")
                     && column.has_names()
                     || column.has_counties()
                     || is_vague && is_before(column) && column.has_names() && column.has_blocks()
@@ -244,7 +241,7 @@ impl<'a> Guess<'a> {
         };
         let areas = self
             .unused()
-            .filter(|it| it.is_area() && (it.index < key_index || it.has_heading_word("ward")));
+            .filter(|it| it.is_area() && (it.index < key_index || it.mentions("ward")));
         // `Ward` passes for the name if the precinct has only a number.
         let ward = self
             .column_for(Name)
@@ -268,7 +265,7 @@ impl<'a> Guess<'a> {
     fn without_id(&self) -> Option<Columns> {
         let (id, county) = (self.column_for(Id)?, self.column_for(County)?);
         let counties = self.with_columns(Id, vec![county.index])?;
-        let is_of_county = !id.has_heading_word("precinct pct")
+        let is_of_county = !id.mentions("precinct pct")
             && counties.repeats(self.table) == self.columns.repeats(self.table);
         self.with_columns(Id, Vec::new())
             .filter(|_| is_of_county && self.column_for(Name).is_some())
@@ -279,14 +276,14 @@ impl<'a> Guess<'a> {
         let counties = self
             .unused()
             .filter(|it| self.column_for(County).is_none() && it.has_blocks())
-            .filter(|it| !it.has_heading_word("candidate choice office contest race"));
+            .filter(|it| !it.mentions("candidate choice office contest race"));
         let counties = counties.map(|column| (County, vec![column.index]));
         let no_id = self.column_for(Name).map(|_| (Id, Vec::new()));
         let keys = self.unused().filter(|it| {
-            it.fit(Id).is_some() || it.has_heading_word("precinct pct") && it.fit(Name).is_some()
+            it.fit(Id).is_some() || it.mentions("precinct pct") && it.fit(Name).is_some()
         });
         let keys = keys
-            .filter(|column| !column.has_heading_word("split"))
+            .filter(|column| !column.mentions("split"))
             .map(|column| {
                 let kind = if column.fit(Id).is_none() && column.has_names() {
                     Name

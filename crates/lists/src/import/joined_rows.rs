@@ -42,16 +42,16 @@ impl PartColumns {
         let (mut results, mut splits, mut has_candidates) = (Vec::new(), Vec::new(), false);
         for (index, name) in table.header().iter().enumerate() {
             let header = header_words(name);
-            let has_heading_word = |keywords| text::has_any(&header, keywords);
+            let mentions = |keywords| text::has_any(&header, keywords);
             let is_candidate =
-                has_heading_word(CANDIDATE) && table.rows().any(|row| has_word(row.cell(index)));
+                mentions(CANDIDATE) && table.rows().any(|row| has_word(row.cell(index)));
             has_candidates |= is_candidate;
             // A district after the office is the office's. Before it, it may number its precincts anew.
-            if has_heading_word("split") {
+            if mentions("split") {
                 splits.push(index);
             } else if is_candidate
-                || has_heading_word(RESULT)
-                || !results.is_empty() && has_heading_word("district")
+                || mentions(RESULT)
+                || !results.is_empty() && mentions("district")
             {
                 results.push(index);
             }

@@ -48,18 +48,16 @@ impl<'a> Profile<'a> {
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn fit(&self, kind: ColumnKind) -> Option<usize> {
         let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
-        let can_name = (is_exact || !self.has_heading_word(DETAIL_WORDS))
+        let can_name = (is_exact || !self.mentions(DETAIL_WORDS))
             && (self.rows == 0 || !self.values.is_empty());
         let is_possible = match kind {
             ColumnKind::Name | ColumnKind::Id => can_name,
             // A party may hold one caucus in each county.
-            ColumnKind::County if is_exact && self.has_heading_word("county parish condado") => {
-                can_name
-            }
+            ColumnKind::County if is_exact && self.mentions("county parish condado") => can_name,
             ColumnKind::County => {
                 can_name
                     && !self.is_nearly_unique()
-                    && (is_exact || !self.has_heading_word("precinct location"))
+                    && (is_exact || !self.mentions("precinct location"))
             }
             // `Active` may hold `yes`, and `State` may hold `IA`.
             ColumnKind::Voters | ColumnKind::Convention | ColumnKind::StateDelegates => {
@@ -85,12 +83,12 @@ impl<'a> Profile<'a> {
     }
 
     /// Whether its name has one of these words.
-    pub(super) fn has_heading_word(&self, words: &str) -> bool {
+    pub(super) fn mentions(&self, words: &str) -> bool {
         text::has_any(&self.header, words)
     }
 
     /// Whether its name has no other words than these.
-    pub(super) fn has_only_heading_words(&self, words: &str) -> bool {
+    pub(super) fn mentions_only(&self, words: &str) -> bool {
         self.header
             .iter()
             .all(|heading_word| words.split(' ').any(|word| heading_word == word))
@@ -118,12 +116,12 @@ impl<'a> Profile<'a> {
     }
 
     pub(super) fn is_building(&self) -> bool {
-        self.has_heading_word("place location site")
-            && self.has_only_heading_words("poll polling voting caucus place location site name")
+        self.mentions("place location site")
+            && self.mentions_only("poll polling voting caucus place location site name")
     }
 
     pub(super) fn is_area(&self) -> bool {
-        self.has_heading_word(AREA_WORDS) && !self.has_heading_word("code id")
+        self.mentions(AREA_WORDS) && !self.mentions("code id")
     }
 
     /// Whether its values come in blocks of several rows, as the counties of a sorted list do.
@@ -155,7 +153,7 @@ impl<'a> Profile<'a> {
 
     /// Dates, postal codes and the ids of voters have fewer digits, or no separators.
     pub(super) fn has_phones(&self) -> bool {
-        !self.has_heading_word("fax")
+        !self.mentions("fax")
             && self.most_values(|value| {
                 value.chars().filter(char::is_ascii_digit).count() >= 10
                     && value.contains(['-', '(', '+'])

@@ -53,10 +53,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
     let mut unused: Vec<&Profile<'_>> = profiles.iter().collect();
     unused.retain(|it| {
         let is_unused = !columns.uses(it.index) || columns.places(District).contains(&it.index);
-        is_unused
-            && it.distinct > 1
-            && !parts.contains(it.index)
-            && !it.has_heading_word(EXCLUDED_WORDS)
+        is_unused && it.distinct > 1 && !parts.contains(it.index) && !it.mentions(EXCLUDED_WORDS)
     });
     unused.retain(|it| !it.has_phones());
     // An area has fewer values than an address or a figure.
@@ -88,9 +85,7 @@ fn better_names(
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
     let name = columns.place(Name).and_then(|index| all.get(index));
-    if columns.key() != Name
-        || name.is_none_or(|name| name.has_heading_word("precinct pct ward recinto"))
-    {
+    if columns.key() != Name || name.is_none_or(|name| name.mentions("precinct pct ward recinto")) {
         return Vec::new();
     }
     let mut choices = Vec::new();
@@ -128,5 +123,5 @@ fn other_choices(unused: &[&Profile<'_>], columns: &Columns) -> Vec<(ColumnKind,
 }
 
 fn is_area(column: &Profile<'_>) -> bool {
-    column.is_area() || column.has_heading_word("muni twp")
+    column.is_area() || column.mentions("muni twp")
 }

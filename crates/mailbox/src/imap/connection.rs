@@ -107,12 +107,12 @@ impl Connection {
     }
 
     /// Sends a command. Returns an error unless the server confirms that it was carried out.
-    pub(super) async fn send_command(&mut self, command: &str) -> Result<Responses, MailboxError> {
-        self.send_command_within(RESPONSE_TIMEOUT, command).await
+    pub(super) async fn run(&mut self, command: &str) -> Result<Responses, MailboxError> {
+        self.run_within(RESPONSE_TIMEOUT, command).await
     }
 
     /// The same for commands that take longer.
-    pub(super) async fn send_command_within(
+    pub(super) async fn run_within(
         &mut self,
         time_limit: Duration,
         command: &str,

@@ -196,12 +196,12 @@ impl Mailbox {
         let mut connection = Connection::open(transport, &address.user, sign_in).await?;
         let folder = quoted(&address.folder);
         let select = format!("SELECT {folder}");
-        let mut selected = connection.send_command(&select).await?;
+        let mut selected = connection.run(&select).await?;
         let marked_by = if keeps_keyword(&selected, &marks.keyword) {
             MarkedBy::Keyword
         } else {
             if restore_earlier_messages(&mut connection, &marks.earlier_folders, &folder).await? {
-                selected = connection.send_command(&select).await?;
+                selected = connection.run(&select).await?;
             }
             MarkedBy::Folder
         };
@@ -222,15 +222,15 @@ impl Mailbox {
     /// The numbers of messages that were not taken yet, the oldest first.
     pub async fn untaken(&mut self) -> Result<Vec<u32>, MailboxError> {
         // This makes the server report new messages.
-        self.connection.send_command("NOOP").await?;
-        let mut found = self.connection.send_command("UID SEARCH ALL").await?.found;
+        self.connection.run("NOOP").await?;
+        let mut found = self.connection.run("UID SEARCH ALL").await?.found;
         found.sort_unstable();
         found.retain(|number| !self.taken.contains(number));
         if self.marked_by == MarkedBy::Keyword {
             for numbers in found.chunks(FLAGS_BATCH_SIZE) {
                 let numbers: Vec<String> = numbers.iter().map(u32::to_string).collect();
                 let command = format!("UID FETCH {} (FLAGS)", numbers.join(","));
-                let responses = self.connection.send_command(&command).await?;
+                let responses = self.connection.run(&command).await?;
                 let event = responses.messages.iter();
                 let marked = event.filter(|event| self.marks.are_in(&event.flags));
                 self.taken.extend(marked.filter_map(|event| event.number));
@@ -245,7 +245,7 @@ impl Mailbox {
         let command = format!("UID FETCH {number} (BODY.PEEK[])");
         let responses = self
             .connection
-            .send_command_within(MESSAGE_TIMEOUT, &command)
+            .run_within(MESSAGE_TIMEOUT, &command)
             .await?;
         match responses.messages.into_iter().find_map(|event| event.body) {
             Some(body) if body.is_empty() => Err(MailboxError::Refused {
@@ -262,20 +262,17 @@ impl Mailbox {
             MarkedBy::Keyword => {
                 let keyword = &self.marks.keyword;
                 let store = format!("UID STORE {number} +FLAGS.SILENT ({keyword})");
-                self.connection.send_command(&store).await?;
+                self.connection.run(&store).await?;
             }
             MarkedBy::Folder => {
                 let folder = quoted(&self.marks.folder);
                 let move_command = format!("UID MOVE {number} {folder}");
-                match self.connection.send_command(&move_command).await {
+                match self.connection.run(&move_command).await {
                     Err(MailboxError::Refused { .. }) => {
                         // The folder is missing the first time. If something else is wrong, the second
                         // refusal explains it.
-                        let _ = self
-                            .connection
-                            .send_command(&format!("CREATE {folder}"))
-                            .await;
-                        self.connection.send_command(&move_command).await?;
+                        let _ = self.connection.run(&format!("CREATE {folder}")).await;
+                        self.connection.run(&move_command).await?;
                     }
                     answer => drop(answer?),
                 }
@@ -319,22 +316,14 @@ async fn restore_earlier_messages(
     folder: &str,
 ) -> Result<bool, MailboxError> {
     for name in earlier {
-        match connection
-            .send_command(&format!("SELECT {}", quoted(name)))
-            .await
-        {
+        match connection.run(&format!("SELECT {}", quoted(name))).await {
             Err(MailboxError::Refused { .. }) => continue,
             selected => drop(selected?),
         }
-        if !connection
-            .send_command("UID SEARCH ALL")
-            .await?
-            .found
-            .is_empty()
-        {
+        if !connection.run("UID SEARCH ALL").await?.found.is_empty() {
             let move_command = format!("UID MOVE 1:* {folder}");
             connection
-                .send_command_within(MESSAGE_TIMEOUT, &move_command)
+                .run_within(MESSAGE_TIMEOUT, &move_command)
                 .await?;
         }
     }

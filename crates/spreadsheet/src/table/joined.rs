@@ -25,7 +25,7 @@ struct Part {
     name: String,
     number: u64,
     body: Body,
-    pending_warnings: Vec<PendingWarning>,
+    pending: Vec<PendingWarning>,
     /// The names of its columns, normalised and ascending.
     columns: Vec<String>,
 }
@@ -65,12 +65,7 @@ pub(super) fn join(
         ));
     }
     for part in &parts {
-        messages.extend(warnings(
-            &part.name,
-            &part.pending_warnings,
-            &part.body,
-            matcher,
-        ));
+        messages.extend(warnings(&part.name, &part.pending, &part.body, matcher));
     }
     Ok((stack(parts, lines)?, messages))
 }
@@ -84,7 +79,7 @@ impl Part {
             name: sheet.name,
             number: sheet.number,
             body,
-            pending_warnings: sheet.pending_warnings,
+            pending: sheet.pending,
             columns,
         }
     }

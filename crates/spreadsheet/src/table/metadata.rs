@@ -76,7 +76,7 @@ impl SheetMetadata {
     }
 
     /// The doubts about a sheet that has these rows with values.
-    pub(super) fn pending_warnings(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
+    pub(super) fn pending(self, rows: &BTreeMap<usize, Record>) -> Vec<PendingWarning> {
         let uncalculated = self.uncalculated(rows);
         let hidden_rows = within_ranges(self.hidden_rows, rows.keys().copied());
         let hidden_rows = hidden_rows.into_iter().map(|row| (row + 1).to_string());

@@ -158,11 +158,6 @@ fn one_sheet(
         let (name, others) = (&sheet.name, names(&others));
         messages.push(format!("read the sheet `{name}`, and not {others}"));
     }
-    messages.extend(warnings(
-        &sheet.name,
-        &sheet.pending_warnings,
-        &body,
-        matcher,
-    ));
+    messages.extend(warnings(&sheet.name, &sheet.pending, &body, matcher));
     Ok((sheet.name, body, messages))
 }

@@ -33,7 +33,7 @@ pub(super) struct WorkbookSheet {
     pub(super) number: u64,
     /// Its rows with a value, all of one length.
     pub(super) records: Vec<Record>,
-    pub(super) pending_warnings: Vec<PendingWarning>,
+    pub(super) pending: Vec<PendingWarning>,
 }
 
 type OpenWorkbook<'a> = Sheets<Cursor<&'a [u8]>>;
@@ -48,12 +48,12 @@ impl Workbook {
 /// The warnings about a sheet that is read.
 pub(super) fn warnings(
     name: &str,
-    pending_warnings: &[PendingWarning],
+    pending: &[PendingWarning],
     body: &Body,
     matcher: HeaderMatcher<'_>,
 ) -> Vec<String> {
     let warning = |pending: &PendingWarning| pending.warning(name, &body.header, matcher);
-    pending_warnings.iter().filter_map(warning).collect()
+    pending.iter().filter_map(warning).collect()
 }
 
 /// The first of these sheets, for a message.
@@ -84,7 +84,7 @@ fn read(bytes: &[u8]) -> Result<Workbook, WorkbookError> {
             workbook.sheets.push(WorkbookSheet {
                 name,
                 number,
-                pending_warnings: metadata.pending_warnings(&records),
+                pending: metadata.pending(&records),
                 records: records.into_values().collect(),
             });
         }
