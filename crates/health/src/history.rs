@@ -39,10 +39,7 @@ impl History {
             self.zone = TimeZone::get(&activity.time_zone).ok();
         }
         if snapshot.view.responding().next().is_some() {
-            self.is_rehearsal = snapshot
-                .view
-                .responding()
-                .any(|node| node.status().rehearsal);
+            self.is_rehearsal = snapshot.view.statuses().any(|it| it.rehearsal);
         }
         let stopped = self.record_answers(snapshot);
         let start = snapshot.now - snapshot.now % 60;

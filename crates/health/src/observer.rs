@@ -93,10 +93,7 @@ impl Observer {
         if let Some(external) = probed {
             self.external = Some((Instant::now(), external));
         }
-        if view
-            .responding()
-            .any(|it| it.status().tree_size > 0 && !it.status().rehearsal)
-        {
+        if view.statuses().any(|it| it.tree_size > 0 && !it.rehearsal) {
             self.browser.trust_only_as_phones();
         }
         let snapshot = Snapshot {

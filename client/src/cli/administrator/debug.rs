@@ -63,8 +63,8 @@ impl DebugBundle {
         let checkup = Checkup::run(&connections, &view, &[]).await;
         // If no node answers, there may be an embargo.
         let is_embargoed = view
-            .responding()
-            .all(|node| node.status().embargo.is_some() || node.status().tree_size == 0);
+            .statuses()
+            .all(|it| it.embargo.is_some() || it.tree_size == 0);
         let mut texts = vec![
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
             (

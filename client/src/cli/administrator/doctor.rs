@@ -26,7 +26,7 @@ use proto::v1::EarlyReport;
 use serde_json::{Value, json};
 
 use super::scripts;
-use super::status::{exit_for_health, not_checked_line, restartable_line};
+use super::status::{health_exit, not_checked_line, restartable_line};
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{
     Outcome, Output, Wording, effect, files, installed, warnings, without_nulls,
@@ -78,7 +78,7 @@ impl Doctor {
             return readiness::show(output, &list, &view);
         }
         output.result("tally.doctor/v1", &checkup.json(), || checkup.text())?;
-        Ok(exit_for_health(checkup.is_healthy(), &view))
+        Ok(health_exit(checkup.is_healthy(), &view))
     }
 
     /// The list that `--readiness` prints.
@@ -239,13 +239,11 @@ fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
 /// How to fix a problem, with the paths of this machine.
 fn remedy(check: &Check) -> Option<String> {
     let program = std::env::current_exe().unwrap_or_default();
-    check
-        .remedy()
-        .map(|text| with_document_paths(text, &program))
+    check.remedy().map(|text| with_doc_paths(text, &program))
 }
 
 /// Replaces the paths of documents by those where the package has installed them, if this program is from the package.
-pub(crate) fn with_document_paths(text: &str, program: &Path) -> String {
+pub(crate) fn with_doc_paths(text: &str, program: &Path) -> String {
     let Some(share) = installed::share(program) else {
         return text.to_owned();
     };
@@ -271,11 +269,11 @@ mod tests {
         let text = "ops/runbooks/TallyDiskFilling.md says what may go";
         let prefix = tempfile::tempdir().unwrap();
         let program = prefix.path().join("bin/tally");
-        assert_eq!(with_document_paths(text, &program), text);
+        assert_eq!(with_doc_paths(text, &program), text);
         std::fs::create_dir_all(prefix.path().join("share/tally/runbooks")).unwrap();
         let prefix = prefix.path().display();
         assert_eq!(
-            with_document_paths(text, &program),
+            with_doc_paths(text, &program),
             format!("{prefix}/share/tally/runbooks/TallyDiskFilling.md says what may go")
         );
     }

@@ -86,10 +86,10 @@ impl LogMemory {
 
     /// Checks until the runtime ends, for the health page of this observer.
     pub(crate) fn report_to(self, observer: &Observer) {
-        let comparisons = observer.comparisons();
-        tokio::spawn(self.watch(move |comparison| {
-            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison))
-        }));
+        let all = observer.comparisons();
+        tokio::spawn(
+            self.watch(move |comparison| all.send_modify(|all| all.log = Some(comparison))),
+        );
     }
 
     /// Checks until it is dropped, and tells each result. A new loss is also printed.
@@ -113,7 +113,7 @@ impl LogMemory {
         let proven_size = self.compare().await;
         let saved = read.and_then(|()| self.save());
         let histories = self.record.histories.iter();
-        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parsed_checkpoint()?.size)));
+        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parsed()?.size)));
         match (lost.min(), saved, proven_size) {
             (Some((since, size)), ..) => Comparison::Differs(format!(
                 "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
@@ -146,8 +146,8 @@ impl LogMemory {
         }
         let directories = logs.iter().map(|log| log.directory.clone());
         record.directories.extend(directories);
-        let majority_has = async |remembered: &Checkpoint| {
-            let answers = logs.iter().map(|log| log.has(remembered));
+        let majority_has = async |tree: &Checkpoint| {
+            let answers = logs.iter().map(|log| log.has(tree));
             let answers = join_all(answers).await;
             let is_common = |it: &bool| {
                 answers
@@ -165,21 +165,19 @@ impl LogMemory {
         let (mut histories, mut size, mut is_decided) = (Vec::new(), current.size, true);
         let now = SystemClock::start().unix().get();
         for mut history in std::mem::take(&mut record.histories) {
-            let Some(remembered) = history.parsed_checkpoint() else {
+            let Some(tree) = history.parsed() else {
                 continue;
             };
-            if remembered.origin != current.origin
-                && election.recovery_of(&remembered.origin).is_some()
-            {
+            if tree.origin != current.origin && election.recovery_of(&tree.origin).is_some() {
                 continue;
             }
-            let verdict = majority_has(&remembered).await;
+            let verdict = majority_has(&tree).await;
             match verdict {
-                Some(true) => (history.lost_since, size) = (None, size.max(remembered.size)),
+                Some(true) => (history.lost_since, size) = (None, size.max(tree.size)),
                 Some(false) => history.lost_since = history.lost_since.or(Some(now)),
                 None => is_decided &= history.lost_since.is_some(),
             }
-            if verdict != Some(true) || remembered.size > current.size {
+            if verdict != Some(true) || tree.size > current.size {
                 histories.push(history);
             }
         }
@@ -243,7 +241,7 @@ impl LogMemory {
 }
 
 impl History {
-    fn parsed_checkpoint(&self) -> Option<Checkpoint> {
+    fn parsed(&self) -> Option<Checkpoint> {
         let signed = SignedCheckpoint::parse(self.checkpoint.as_bytes()).ok()?;
         Some(signed.checkpoint().clone())
     }
@@ -280,12 +278,10 @@ impl NodeLog {
     }
 
     /// `None` if the node may only lag, or sends no proof.
-    async fn has(&self, remembered: &Checkpoint) -> Option<bool> {
-        if self.size < remembered.size && !self.is_ready {
+    async fn has(&self, tree: &Checkpoint) -> Option<bool> {
+        if self.size < tree.size && !self.is_ready {
             return None;
         }
-        self.begins_with(remembered.size, &remembered.root)
-            .await
-            .ok()
+        self.begins_with(tree.size, &tree.root).await.ok()
     }
 }

@@ -41,7 +41,7 @@ pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) 
         .map(|page| (format!("https://{page}"), page.as_str().parse()));
     let differences = differences(sites.collect(), authority).await;
     // One node cannot turn a failure into a warning by naming another version.
-    let mut versions = view.responding().map(|node| node.status().version.as_str());
+    let mut versions = view.statuses().map(|it| it.version.as_str());
     let is_in_use = versions.any(|version| version == client_core::VERSION);
     Some(to_check(&differences, is_in_use))
 }

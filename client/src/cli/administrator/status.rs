@@ -43,7 +43,7 @@ impl ShowStatus {
         let connections = self.network.connect()?;
         let cluster = Cluster::new(View::tested(&connections).await);
         output.result("tally.status/v1", &cluster.json(), || cluster.text())?;
-        Ok(exit_for_health(cluster.problems.is_empty(), &cluster.view))
+        Ok(health_exit(cluster.problems.is_empty(), &cluster.view))
     }
 }
 
@@ -135,7 +135,7 @@ impl Cluster {
 }
 
 /// The exit of commands that check the cluster.
-pub(crate) fn exit_for_health(healthy: bool, view: &View) -> Exit {
+pub(crate) fn health_exit(healthy: bool, view: &View) -> Exit {
     match (healthy, view.responding().next()) {
         (true, _) => Exit::Done,
         (false, None) => Exit::NoAnswer,

@@ -7,7 +7,7 @@ use admin::members::View;
 use clap::Args;
 use serde_json::{Value, json};
 
-use super::doctor::with_document_paths;
+use super::doctor::with_doc_paths;
 use super::status::Cluster;
 use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::Network;
@@ -71,7 +71,7 @@ impl Top {
                 fields.insert("health".to_owned(), json!(*health));
             }
             output.result("tally.status/v1", &status, || {
-                with_document_paths(&health.to_string(), &program)
+                with_doc_paths(&health.to_string(), &program)
             })?;
         }
         Ok(Exit::Done)

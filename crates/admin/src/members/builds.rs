@@ -50,9 +50,7 @@ impl Controls<'_> {
     pub async fn upgrade(&self, build: BuildName) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
         let mut builds = running_builds(&view)?;
-        let allowed = view
-            .responding()
-            .flat_map(|node| &node.status().allowed_builds);
+        let allowed = view.statuses().flat_map(|it| &it.allowed_builds);
         builds.extend(allowed.filter_map(|name| BuildName::parse(name)));
         builds.insert(build);
         self.allow(&view, AllowedBuilds::Only(builds)).await
@@ -107,11 +105,8 @@ impl Controls<'_> {
 
 /// Every voter that any node names and that does not answer. No single node can leave one out.
 fn silent_voters(view: &View) -> Vec<String> {
-    let responds = |ordinal| {
-        view.responding()
-            .any(|node| node.status().ordinal == ordinal)
-    };
-    let members = view.responding().flat_map(|node| &node.status().members);
+    let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
+    let members = view.statuses().flat_map(|it| &it.members);
     let silent = members.filter(|member| member.voter && !responds(member.ordinal));
     let silent: BTreeMap<u64, &String> = silent
         .map(|member| (member.ordinal, &member.name))
@@ -121,8 +116,8 @@ fn silent_voters(view: &View) -> Vec<String> {
 
 /// The builds that the nodes run.
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {
-    let builds = view.responding().map(|node| {
-        let version = &node.status().version;
+    let builds = view.statuses().map(|status| {
+        let version = &status.version;
         BuildName::parse(version).ok_or_else(|| Error::UnnamedBuild(version.clone()))
     });
     builds.collect()

@@ -103,9 +103,8 @@ fn receipts(outage: &Outage) -> Check {
 }
 
 fn drained(view: &View) -> Option<Check> {
-    let drained = view.responding().filter(|it| it.status().draining);
-    let sentences =
-        drained.map(|it| format!("{} is drained, and takes no reports", it.status().node));
+    let drained = view.statuses().filter(|it| it.draining);
+    let sentences = drained.map(|it| format!("{} is drained, and takes no reports", it.node));
     let problems = (Verdict::Warning, sentences.collect::<Vec<_>>());
     let remedy = "after the maintenance, run `tally cluster resume ID --key ADMIN.key`";
     (!problems.1.is_empty()).then(|| check("drained", "", problems, remedy))
@@ -113,10 +112,8 @@ fn drained(view: &View) -> Option<Check> {
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
 fn embargo(view: &View) -> Option<Check> {
-    let newest = view
-        .responding()
-        .max_by_key(|node| node.status().tree_size)?;
-    let embargo = newest.status().embargo.as_ref()?;
+    let newest = view.statuses().max_by_key(|it| it.tree_size)?;
+    let embargo = newest.embargo.as_ref()?;
     let message = format!(
         "the figures are under embargo; their release is planned for {}",
         embargo.expected
@@ -289,8 +286,8 @@ fn agreement(view: &View) -> Check {
 
 fn reported_faults(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
-    let faults = view.responding().flat_map(|node| {
-        let faults = health::own_causes(node.status(), leaderless);
+    let faults = view.statuses().flat_map(|status| {
+        let faults = health::own_causes(status, leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
     });
     check(
@@ -302,8 +299,8 @@ fn reported_faults(view: &View) -> Check {
 }
 
 fn clocks(view: &View, now: UnixSeconds) -> Check {
-    let problems = view.responding().filter_map(|node| {
-        let time = node.status().time?;
+    let problems = view.statuses().filter_map(|status| {
+        let time = status.time?;
         let side = if time > now.get() {
             "ahead of"
         } else {
@@ -311,7 +308,7 @@ fn clocks(view: &View, now: UnixSeconds) -> Check {
         };
         let skew = time.abs_diff(now.get());
         (skew > MAX_SKEW_SECONDS)
-            .then(|| format!("{} is {skew} s {side} this machine", node.status().node))
+            .then(|| format!("{} is {skew} s {side} this machine", status.node))
     });
     check(
         "clocks",
@@ -322,15 +319,10 @@ fn clocks(view: &View, now: UnixSeconds) -> Check {
 }
 
 fn disk_space(view: &View) -> Check {
-    let problems = view.responding().filter_map(|node| {
-        let free = node.status().free_bytes?;
-        (free < MIN_FREE_BYTES).then(|| {
-            format!(
-                "{} has {} MiB left on its disk",
-                node.status().node,
-                free >> 20
-            )
-        })
+    let problems = view.statuses().filter_map(|status| {
+        let free = status.free_bytes?;
+        (free < MIN_FREE_BYTES)
+            .then(|| format!("{} has {} MiB left on its disk", status.node, free >> 20))
     });
     check(
         "room",
@@ -344,9 +336,9 @@ fn disk_space(view: &View) -> Check {
 fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
     let closes = closes.map_or(0, UnixSeconds::get);
     let soon = now.get().saturating_add(MIN_CERTIFICATE_DAYS * DAY);
-    let problems = view.responding().filter_map(|it| {
-        let expiry = it.status().certificate_expires?;
-        let (node, day) = (&it.status().node, format_day(expiry));
+    let problems = view.statuses().filter_map(|status| {
+        let expiry = status.certificate_expires?;
+        let (node, day) = (&status.node, format_day(expiry));
         if expiry < now.get() {
             return Some(format!("a certificate of {node} expired on {day}"));
         }
@@ -359,9 +351,7 @@ fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> C
         (expiry < soon).then(|| format!("a certificate of {node} ends on {day}"))
     });
     let problems = problems.collect();
-    let first = view
-        .responding()
-        .filter_map(|it| it.status().certificate_expires);
+    let first = view.statuses().filter_map(|it| it.certificate_expires);
     let passed_text = match first.min() {
         Some(expiry) => format!("the first certificate ends on {}", format_day(expiry)),
         None => "the nodes do not report when their certificates end".to_owned(),
@@ -380,10 +370,7 @@ fn format_day(seconds: u64) -> String {
 }
 
 fn versions(view: &View) -> Check {
-    let versions: BTreeSet<&str> = view
-        .responding()
-        .map(|node| node.status().version.as_str())
-        .collect();
+    let versions: BTreeSet<&str> = view.statuses().map(|it| it.version.as_str()).collect();
     let all = versions.iter().copied().collect::<Vec<_>>().join(", ");
     let problems = (versions.len() > 1).then(|| format!("the nodes run different versions: {all}"));
     check(

@@ -11,7 +11,7 @@ use proto::v1::node_status::Member;
 
 use super::faults::{self, Fault};
 use super::outage::Outage;
-use super::view::{self, RespondingNode, View};
+use super::view::{self, View};
 pub use super::wait::named_leader;
 use super::{links, sentences};
 
@@ -51,8 +51,7 @@ pub fn has_leader(status: &NodeStatus) -> bool {
 
 /// Why nothing can be recorded. `None` if it can, and also if no node answers.
 pub fn leaderless(view: &View) -> Option<String> {
-    if view.responding().next().is_none() || view.responding().any(|node| has_leader(node.status()))
-    {
+    if view.responding().next().is_none() || view.statuses().any(has_leader) {
         return None;
     }
     if awaits_init(view) {
@@ -70,13 +69,9 @@ pub fn leaderless(view: &View) -> Option<String> {
 pub fn blackout(view: &View) -> Option<String> {
     let is_failure = |it: &Fault<'_>| it.severity == Severity::Failed && it.cause != Cause::Drained;
     let fails = |status: &NodeStatus| faults::list(status).iter().any(is_failure);
-    let knows_leader = view.responding().any(|node| has_leader(node.status()));
-    let is_majority = |node: RespondingNode<'_>| {
-        view.responding().count() > view::voters(node.status()).len() / 2
-    };
-    let all_fail = view
-        .responding()
-        .all(|node| fails(node.status()) && is_majority(node));
+    let knows_leader = view.statuses().any(has_leader);
+    let is_majority = |it: &NodeStatus| view.statuses().count() > view::voters(it).len() / 2;
+    let all_fail = view.statuses().all(|it| fails(it) && is_majority(it));
     (knows_leader && all_fail).then(|| "no node can record: chairs get no receipts".to_owned())
 }
 
@@ -90,11 +85,8 @@ pub fn silent_leader(view: &View) -> Option<&str> {
     }
     let knows_leader =
         |it: &NodeStatus| it.has_leader == Some(true) && it.path_works != Some(false);
-    let followers = view
-        .responding()
-        .filter(|it| knows_leader(it.status()) && it.status().ready);
-    let mut leaders =
-        followers.filter_map(|node| view::member(node.status(), node.status().leader));
+    let followers = view.statuses().filter(|it| knows_leader(it) && it.ready);
+    let mut leaders = followers.filter_map(|it| view::member(it, it.leader));
     let is_silent = |leader: &&Member| {
         let mut silent = view.nodes.iter().filter(|(_, answer)| answer.is_err());
         silent.any(|(address, _)| address.as_str() == leader.api_address)
@@ -188,8 +180,8 @@ pub fn of_node(status: &NodeStatus, leaderless: bool) -> Vec<&str> {
 pub fn disagreements(view: &View) -> Vec<String> {
     let mut sentences = Vec::new();
     // A node without a majority names itself or the last leader, so it does not count.
-    let with_leader = view.responding().filter(|node| has_leader(node.status()));
-    let leaders: BTreeSet<u64> = with_leader.map(|node| node.status().leader).collect();
+    let with_leader = view.statuses().filter(|it| has_leader(it));
+    let leaders: BTreeSet<u64> = with_leader.map(|it| it.leader).collect();
     if leaders.len() > 1 {
         sentences.push(format!(
             "the nodes name {} different leaders",
@@ -197,10 +189,7 @@ pub fn disagreements(view: &View) -> Vec<String> {
         ));
     }
     sentences.extend(contradictions(view));
-    let elections: BTreeSet<&str> = view
-        .responding()
-        .map(|it| it.status().election.as_str())
-        .collect();
+    let elections: BTreeSet<&str> = view.statuses().map(|it| it.election.as_str()).collect();
     if elections.len() > 1 {
         sentences.push("the addresses lead to different elections".to_owned());
     }

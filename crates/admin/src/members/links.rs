@@ -100,7 +100,7 @@ fn has_running_peer(view: &View, status: &NodeStatus) -> bool {
 }
 
 fn members(view: &View) -> impl Iterator<Item = &Member> {
-    view.responding().flat_map(|node| &node.status().members)
+    view.statuses().flat_map(|it| &it.members)
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Judges the two addresses on the cards.
 
-use super::{ChairImpact, Findings};
+use super::{Findings, Impact};
 use crate::health::{Badge, Row, State};
 use crate::snapshot::{AddressProbe, ExternalChecks, MachineProbe, Snapshot};
 use crate::wording::duration_text;
@@ -22,7 +22,7 @@ pub(super) fn judge(external: &ExternalChecks, findings: &mut Findings) -> Vec<R
     let rows = rows.collect();
     let configured = || external.addresses.iter().flatten();
     if configured().count() > 0 && !configured().any(AddressProbe::opens) {
-        findings.worsen(ChairImpact::NoPage);
+        findings.worsen(Impact::NoPage);
     }
     if let [Some(first), Some(second)] = &external.addresses {
         let is_shared =
@@ -63,7 +63,7 @@ pub(super) fn certificates(snapshot: &Snapshot, findings: &mut Findings) {
 fn row(name: String, ordinal: &str, address: &AddressProbe, findings: &mut Findings) -> Row {
     let subject = format!("the cards' {ordinal} address, {},", address.site);
     if let Err(cause) = &address.machines {
-        findings.worsen(ChairImpact::SomeCannotOpen);
+        findings.worsen(Impact::SomeCannotOpen);
         findings.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
         return State::Failed
             .badge("Fix the DNS")
@@ -75,7 +75,7 @@ fn row(name: String, ordinal: &str, address: &AddressProbe, findings: &mut Findi
             good += 1;
             continue;
         };
-        findings.worsen(ChairImpact::SomeCannotOpen);
+        findings.worsen(Impact::SomeCannotOpen);
         findings.add(
             RUNBOOK,
             &format!(

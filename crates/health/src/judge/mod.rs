@@ -19,12 +19,12 @@ use crate::wording;
 #[derive(Debug, Default)]
 struct Findings {
     problems: Vec<Problem>,
-    impact: ChairImpact,
+    impact: Impact,
 }
 
 /// What chairs meet, from the best to the worst.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-enum ChairImpact {
+enum Impact {
     #[default]
     Receipts,
     Stalled,
@@ -53,44 +53,42 @@ impl Findings {
         });
     }
 
-    fn worsen(&mut self, impact: ChairImpact) {
+    fn worsen(&mut self, impact: Impact) {
         self.impact = self.impact.max(impact);
     }
 
     fn headline(&self, snapshot: &Snapshot) -> (State, &'static str) {
         let (warning, failed) = (State::Warning, State::Failed);
         match self.impact {
-            ChairImpact::Receipts if self.problems.is_empty() => {
-                (State::Good, "Chairs get receipts")
-            }
-            ChairImpact::Receipts => (
+            Impact::Receipts if self.problems.is_empty() => (State::Good, "Chairs get receipts"),
+            Impact::Receipts => (
                 warning,
                 "Chairs get receipts, but something needs attention",
             ),
-            ChairImpact::Stalled => (warning, "Chairs can get receipts, but reports have stopped"),
-            ChairImpact::SomeCannotOpen => (
+            Impact::Stalled => (warning, "Chairs can get receipts, but reports have stopped"),
+            Impact::SomeCannotOpen => (
                 warning,
                 "Chairs get receipts, but some need their card's other address",
             ),
-            ChairImpact::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
-            ChairImpact::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
-            ChairImpact::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
-            ChairImpact::Refused => (failed, "Most reports are refused and get no receipt"),
-            ChairImpact::NoPage => (
+            Impact::NoMargin => (warning, "Chairs get receipts, but no further node may fail"),
+            Impact::SomeUnanswered => (failed, "Some chairs wait for their receipts"),
+            Impact::TestsFail => (failed, "Chairs may get no receipts: the test reports fail"),
+            Impact::Refused => (failed, "Most reports are refused and get no receipt"),
+            Impact::NoPage => (
                 failed,
                 "Chairs get no receipts unless they have opened the page before",
             ),
-            ChairImpact::NoReceipts if awaits_init(&snapshot.view) => (
+            Impact::NoReceipts if awaits_init(&snapshot.view) => (
                 failed,
                 "Chairs get no receipts: the cluster has not been started",
             ),
-            ChairImpact::NoReceipts => (failed, "Chairs get no receipts"),
-            ChairImpact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
-            ChairImpact::ChangedScripts => (
+            Impact::NoReceipts => (failed, "Chairs get no receipts"),
+            Impact::NoAnswer => (failed, "Chairs probably get no receipts: no node answers"),
+            Impact::ChangedScripts => (
                 failed,
                 "Phones get a changed page, which could steal their keys",
             ),
-            ChairImpact::LogLost => (failed, "The log has lost entries that had receipts"),
+            Impact::LogLost => (failed, "The log has lost entries that had receipts"),
         }
     }
 }

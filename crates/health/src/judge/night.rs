@@ -3,7 +3,7 @@
 use caucus::with_commas;
 use proto::v1::node_activity::{Desks, Queue};
 
-use super::{ChairImpact, Findings};
+use super::{Findings, Impact};
 use crate::health::{Badge, Row, State};
 use crate::snapshot::Snapshot;
 use crate::wording::{counted, duration_text};
@@ -28,9 +28,9 @@ pub(super) fn refusals(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
     if answers.unanswered >= MIN_REFUSALS
         && answers.unanswered > all
-        && findings.impact < ChairImpact::NoReceipts
+        && findings.impact < Impact::NoReceipts
     {
-        findings.worsen(ChairImpact::SomeUnanswered);
+        findings.worsen(Impact::SomeUnanswered);
         let message = format!(
             "in the last minute the nodes could not take a report {}",
             counted(answers.unanswered, "time")
@@ -45,7 +45,7 @@ pub(super) fn refusals(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
         Some((code, _)) if refused >= MIN_REFUSALS && refused > answers.receipts => {
-            findings.worsen(ChairImpact::Refused);
+            findings.worsen(Impact::Refused);
             findings.add(
                 "TallyReportsRefused",
                 &format!("{message} were refusals, most with the code \"{code}\""),
@@ -71,7 +71,7 @@ pub(super) fn stall(snapshot: &Snapshot, findings: &mut Findings) {
             "reports are overdue: {missing} are missing, and none has come for at least {}",
             duration_text(activity.stalled_seconds)
         );
-        findings.worsen(ChairImpact::Stalled);
+        findings.worsen(Impact::Stalled);
         findings.add("TallyReportsStopped", &message);
     }
 }

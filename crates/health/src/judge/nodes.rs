@@ -11,7 +11,7 @@ use note::UnixSeconds;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 
-use super::{ChairImpact, Findings};
+use super::{Findings, Impact};
 use crate::health::{Badge, NodeCard, Row, State};
 use crate::history::History;
 use crate::snapshot::{NodeSnapshot, Snapshot};
@@ -49,7 +49,7 @@ pub(super) fn judge(
     let (view, outage) = (&snapshot.view, Outage::detect(&snapshot.view));
     let culprit = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
-        findings.worsen(ChairImpact::NoReceipts);
+        findings.worsen(Impact::NoReceipts);
         findings.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
     }
     for contradiction in health::contradictions(view) {
@@ -118,9 +118,9 @@ pub(super) fn path(view: &View) -> Row {
     const NAME: &str = "Path of a report";
     let nodes_with = |result: bool| {
         // A test may be some seconds old, so it is no proof for a node that has failed since.
-        let nodes = view.responding().filter(|it| it.status().ready || !result);
-        let nodes = nodes.filter(|it| it.status().path_works == Some(result));
-        let names: Vec<&str> = nodes.map(|it| it.status().node.as_str()).collect();
+        let nodes = view.statuses().filter(|it| it.ready || !result);
+        let nodes = nodes.filter(|it| it.path_works == Some(result));
+        let names: Vec<&str> = nodes.map(|it| it.node.as_str()).collect();
         names.join(", ")
     };
     let (failed, untested, passed) = (
@@ -198,17 +198,13 @@ fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) 
     if has_just_stopped(node, history) {
         return false;
     }
-    snapshot
-        .view
-        .responding()
-        .filter(|it| it.status().ready)
-        .any(|peer| {
-            let (status, member) = (peer.status(), view::member_named(peer.status(), &node.name));
-            let answers_leader = |it| status.role == "leader" && view::answers(status, it);
-            member.is_some_and(|it| {
-                !it.unreached && (it.ordinal == status.leader || answers_leader(it))
-            })
-        })
+    let mut ready = snapshot.view.statuses().filter(|it| it.ready);
+    ready.any(|status| {
+        let member = view::member_named(status, &node.name);
+        let answers_leader = |it| status.role == "leader" && view::answers(status, it);
+        member
+            .is_some_and(|it| !it.unreached && (it.ordinal == status.leader || answers_leader(it)))
+    })
 }
 
 fn closed_port_card(node: &NodeSnapshot, findings: &mut Findings) -> NodeCard {
@@ -310,8 +306,8 @@ fn add_early_warnings(snapshot: &Snapshot, findings: &mut Findings) {
     let is_listed = |cause| {
         snapshot
             .view
-            .responding()
-            .any(|it| faults::find(it.status(), &[cause]).is_some())
+            .statuses()
+            .any(|it| faults::find(it, &[cause]).is_some())
     };
     for check in checkup::run(&snapshot.view, UnixSeconds::new(snapshot.now)) {
         let runbook = match (check.check, check.verdict) {
@@ -338,13 +334,13 @@ fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
     if responding == 0 {
-        findings.worsen(ChairImpact::NoAnswer);
+        findings.worsen(Impact::NoAnswer);
         findings.add(
             "TallyNoLeader",
             "if the nodes run, the machine that checks them has lost its network",
         );
     } else if !statuses().any(|it| it.ready) {
-        findings.worsen(ChairImpact::NoReceipts);
+        findings.worsen(Impact::NoReceipts);
         let (runbook, message) = match health::leaderless(view) {
             Some(_) if responding < needed => (
                 "TallyNoLeader",
@@ -358,7 +354,7 @@ fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
         };
         findings.add(runbook, &message);
     } else if signing < needed || statuses().any(is_waiting) {
-        findings.worsen(ChairImpact::NoReceipts);
+        findings.worsen(Impact::NoReceipts);
         findings.add(
             "TallyReceiptsPending",
             "reports are recorded, but too few nodes sign their receipts",
@@ -368,7 +364,7 @@ fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
         let healthy =
             Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + peer_only;
         if healthy <= needed && healthy < all {
-            findings.worsen(ChairImpact::NoMargin);
+            findings.worsen(Impact::NoMargin);
             if findings.problems.is_empty() {
                 findings.add("TallyQuorumAtRisk", "a node lags behind the leader");
             }

@@ -1,6 +1,6 @@
 //! Judges the programs around the nodes: the canary, the readers' cache, the backups and the witnesses.
 
-use super::{ChairImpact, Findings};
+use super::{Findings, Impact};
 use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
 use crate::snapshot::{Backup, Comparison, Comparisons, ExternalChecks, Snapshot};
@@ -15,16 +15,11 @@ const WITNESS_SECONDS: u64 = 120;
 
 /// The rows for the log and for the scripts.
 pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2] {
-    let log = (
-        "The log's entries",
-        "TallyLogLost",
-        ChairImpact::LogLost,
-        "Lost",
-    );
+    let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
     let scripts = (
         "Pages' scripts",
         "TallyScriptsChanged",
-        ChairImpact::ChangedScripts,
+        Impact::ChangedScripts,
         "Changed",
     );
     let both = [(&all.log, log), (&all.scripts, scripts)];
@@ -64,7 +59,7 @@ pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     };
     if failed > 0 {
         if failed >= MAX_FAILED_TESTS {
-            findings.worsen(ChairImpact::TestsFail);
+            findings.worsen(Impact::TestsFail);
         }
         let failures = counted(failed, "test report");
         findings.add(
@@ -92,7 +87,7 @@ pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
         return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
-    let has_failed = findings.impact >= ChairImpact::NoReceipts;
+    let has_failed = findings.impact >= Impact::NoReceipts;
     if has_failed {
         return Badge::NOT_CHECKED.row(NAME, format!("last {message}"));
     }

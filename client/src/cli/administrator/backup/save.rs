@@ -85,10 +85,7 @@ async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
     let connections = remote.network.connect()?;
     let largest = async |size: fn(&NodeStatus) -> u64| {
         let view = View::fetch(&connections).await;
-        view.responding()
-            .map(|node| size(node.status()))
-            .max()
-            .unwrap_or(0)
+        view.statuses().map(size).max().unwrap_or(0)
     };
     let recorded = largest(|node| node.tree_size).await;
     let is_covered = async || {

@@ -6,7 +6,7 @@ use clap::Args;
 use proto::v1;
 use serde::Serialize;
 
-use crate::cli::administrator::status::exit_for_health;
+use crate::cli::administrator::status::health_exit;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output};
 
@@ -60,7 +60,7 @@ impl Cosigning {
         let summary = CosigningSummary::new(&view);
         output.result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
         let cosign = |node: &SigningNode| node.cosigns == Some(true);
-        Ok(exit_for_health(
+        Ok(health_exit(
             summary.verdict.is_none() && summary.nodes.iter().all(cosign),
             &view,
         ))

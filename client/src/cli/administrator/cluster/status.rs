@@ -8,7 +8,7 @@ use clap::Args;
 use proto::v1::{self, NodeStatus};
 use serde::Serialize;
 
-use crate::cli::administrator::status::exit_for_health;
+use crate::cli::administrator::status::health_exit;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Outcome, Output, table};
 
@@ -76,7 +76,7 @@ impl ClusterStatus {
         let view = View::tested(&connections).await;
         let summary = ClusterSummary::new(&view);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
-        Ok(exit_for_health(summary.well, &view))
+        Ok(health_exit(summary.well, &view))
     }
 }
 

@@ -13,8 +13,8 @@ use note::{SignerKey, b64};
 use proto::v1::NodeStatus;
 
 use super::alerts::AlertFlags;
-use super::{backups, checklist, health, with_document_paths};
-use crate::cli::administrator::status::exit_for_health;
+use super::{backups, checklist, health, with_doc_paths};
+use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::not_done;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
@@ -188,7 +188,7 @@ pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
         .iter_mut()
         .filter_map(|check| check.remedy.as_mut())
     {
-        *remedy = with_document_paths(remedy, &program);
+        *remedy = with_doc_paths(remedy, &program);
     }
     list
 }
@@ -201,6 +201,6 @@ pub(super) fn show(output: Output, list: &Readiness, view: &View) -> Outcome {
     Ok(match list.verdict {
         Verdict::Ready => Exit::Done,
         Verdict::NotProven => Exit::CannotVerify,
-        Verdict::NotReady => exit_for_health(false, view),
+        Verdict::NotReady => health_exit(false, view),
     })
 }

@@ -256,8 +256,8 @@ impl Material {
             id: id.as_str(),
             ordinal: line.ordinal,
         });
-        let description = certificate::describe(self.text("peer.crt"));
-        if !description.is_ok_and(|description| description.names.contains(&format!("URI {uri}"))) {
+        let cert = certificate::describe(self.text("peer.crt"));
+        if !cert.is_ok_and(|cert| cert.names.contains(&format!("URI {uri}"))) {
             problems.add(&format!("`peer.crt` is not for {uri}"), &remedy);
         }
     }
@@ -267,8 +267,7 @@ impl Material {
         kind: &str,
         check: impl Fn(&Chain) -> Result<(), Unfit>,
     ) -> Result<(), Unfit> {
-        let [certificate, key] =
-            ["crt", "key"].map(|extension| self.text(&format!("{kind}.{extension}")));
+        let [certificate, key] = ["crt", "key"].map(|ext| self.text(&format!("{kind}.{ext}")));
         check(&Chain::with_key(certificate.as_bytes(), key.as_bytes())?)
     }
 

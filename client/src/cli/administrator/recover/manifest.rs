@@ -105,7 +105,7 @@ impl Manifest {
         files::write_new(&self.out.join("policy.final.txt"), final_policy.as_bytes())?;
         let node_configs = match &self.development {
             Some(development) => {
-                self.write_development_files(output, development, &opened, &recovering, &new_nodes)?
+                self.write_dev_files(output, development, &opened, &recovering, &new_nodes)?
             }
             None => Vec::new(),
         };
@@ -137,7 +137,7 @@ impl Manifest {
     }
 
     /// Signs the version, and writes the bundle and the new nodes' folders.
-    fn write_development_files(
+    fn write_dev_files(
         &self,
         output: Output,
         development: &Path,

@@ -41,9 +41,9 @@ impl Run<'_> {
             Stage::HolderKeys.announce(self.output);
         }
         for holder in self.without_keys() {
-            let (holder_folder, label) = (self.folder_of(holder), self.label(holder));
-            holder_folder.write_toml(LABEL, &label)?;
-            holder_folder.write(
+            let (dir, label) = (self.folder_of(holder), self.label(holder));
+            dir.write_toml(LABEL, &label)?;
+            dir.write(
                 "README.txt",
                 format!(
                     include_str!("holder.txt"),
@@ -53,7 +53,7 @@ impl Run<'_> {
                 ),
             )?;
             if self.is_here(holder, "to choose a passphrase")? {
-                for (role, key) in label.make_keys(self.options, self.output, &holder_folder)? {
+                for (role, key) in label.make_keys(self.options, self.output, &dir)? {
                     self.folder
                         .write(&public_file(holder, role), format!("{key}\n"))?;
                 }
@@ -281,12 +281,12 @@ impl Label {
         &self,
         options: &Setup,
         output: Output,
-        holder_folder: &Folder,
+        dir: &Folder,
     ) -> Outcome<Vec<(Role, VerifierKey)>> {
         let Holder { name, id, roles } = &self.holder;
         let missing: Vec<&Role> = roles
             .iter()
-            .filter(|role| !holder_folder.has(&key_file(**role)))
+            .filter(|role| !dir.has(&key_file(**role)))
             .collect();
         if !missing.is_empty() {
             output.say(&format!(
@@ -299,13 +299,13 @@ impl Label {
             });
             // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
             for (file, text) in sealed.collect::<Outcome<Vec<_>>>()? {
-                secrets::write_new(&holder_folder.path(&file), &text)?;
+                secrets::write_new(&dir.path(&file), &text)?;
             }
         }
         let public = |role: &Role| {
             Ok((
                 *role,
-                secrets::read(&holder_folder.path(&key_file(*role)))?
+                secrets::read(&dir.path(&key_file(*role)))?
                     .verifier()
                     .clone(),
             ))

@@ -161,7 +161,7 @@ impl Run<'_> {
         authority: &Authority,
         passphrase: &Passphrase,
     ) -> Outcome<String> {
-        let (Machine { ordinal, id, .. }, machine_folder) = (machine, self.folder_for(machine));
+        let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
         let node = NodeName {
             election: &self.election_id()?,
             id,
@@ -170,24 +170,14 @@ impl Run<'_> {
         // Every node has both names, so that it answers pages from either, and can take over either.
         let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
         let now = SystemClock::start().unix();
-        write_pair(
-            &machine_folder,
-            "api",
-            &authority.api(&node, &hosts, now)?,
-            passphrase,
-        )?;
-        write_pair(
-            &machine_folder,
-            "peer",
-            &authority.peer(&node, now)?,
-            passphrase,
-        )?;
-        machine_folder.write("ca.crt", &authority.pair().certificate)?;
+        write_pair(&dir, "api", &authority.api(&node, &hosts, now)?, passphrase)?;
+        write_pair(&dir, "peer", &authority.peer(&node, now)?, passphrase)?;
+        dir.write("ca.crt", &authority.pair().certificate)?;
         let origin = Origin::parse(log.public.name().as_str()).or_fail(Exit::Usage, UNNAMED)?;
         let name = origin.cosigner(id).or_fail(Exit::Usage, UNNAMED)?;
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        machine_folder.write("log.key", &log.sealed)?;
-        machine_folder.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
+        dir.write("log.key", &log.sealed)?;
+        dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
         let keyword = if machine.is_spare { "spare" } else { "node" };
         Ok(format!(
             "{keyword} {ordinal} {id} {} {}\n",
@@ -233,8 +223,8 @@ impl Run<'_> {
         machine: &Machine<'_>,
         fingerprint: Fingerprint,
     ) -> Outcome<()> {
-        let machine_folder = self.folder_for(machine);
-        self.folder.copy("bundle", &machine_folder)?;
+        let dir = self.folder_for(machine);
+        self.folder.copy("bundle", &dir)?;
         let label = Label {
             id: machine.id.clone(),
             host: machine.host.to_owned(),
@@ -243,7 +233,7 @@ impl Run<'_> {
             fingerprint: fingerprint.to_string(),
             pages: self.answers.page_addresses().cloned().collect(),
         };
-        machine_folder.write_toml(LABEL, &label)
+        dir.write_toml(LABEL, &label)
     }
 
     /// The commands that bring a machine's folder there and install it.
@@ -271,7 +261,7 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 }
 
 /// Does a machine's part: installs the node and starts its service.
-pub(super) fn install(options: &Setup, output: Output, machine_folder: &Folder) -> Outcome<Next> {
+pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<Next> {
     let Label {
         id,
         host,
@@ -279,18 +269,18 @@ pub(super) fn install(options: &Setup, output: Output, machine_folder: &Folder) 
         time_zone,
         fingerprint,
         pages,
-    } = machine_folder.read_toml(LABEL)?;
+    } = dir.read_toml(LABEL)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
     let installed = Folder::at(Etc::below(Path::new("/"))?.path(&id));
-    if installed.read("cosigner.key") != Ok(machine_folder.read("cosigner.key")?) {
+    if installed.read("cosigner.key") != Ok(dir.read("cosigner.key")?) {
         Step::new("node install")
             .operand(&id)
             .option("--host", &host)
             .option("--time-zone", time_zone)
             .options("--page", pages)
-            .option("--from", machine_folder.root())
-            .option("--bundle", machine_folder.path("bundle"))
+            .option("--from", dir.root())
+            .option("--bundle", dir.path("bundle"))
             .option("--fingerprint", &fingerprint)
             .options(
                 "--passphrase-file",

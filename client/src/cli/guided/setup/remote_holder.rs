@@ -10,20 +10,16 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Outcome, Output};
 
 /// Makes her keys, or signs if the folder has a manifest.
-pub(super) fn run_holder_step(
-    options: &Setup,
-    output: Output,
-    holder_folder: &Folder,
-) -> Outcome<Next> {
-    let label: Label = holder_folder.read_toml(LABEL)?;
+pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<Next> {
+    let label: Label = dir.read_toml(LABEL)?;
     let Holder { name, id, .. } = &label.holder;
-    let (stage, file, text, state) = if holder_folder.has(manifest::CEREMONY) {
+    let (stage, file, text, state) = if dir.has(manifest::CEREMONY) {
         let key = PresentKey {
-            file: holder_folder.path(&key_file(Role::Authority)),
+            file: dir.path(&key_file(Role::Authority)),
             passphrase_files: options.expect_passphrase(output, id)?.files,
         };
-        manifest::sign(options, output, holder_folder, &label.holder, key)?;
-        let signatures = manifest::signatures(holder_folder, &label.holder)?;
+        manifest::sign(options, output, dir, &label.holder, key)?;
+        let signatures = manifest::signatures(dir, &label.holder)?;
         (
             Stage::Signatures,
             format!("signatures-{id}.txt"),
@@ -31,7 +27,7 @@ pub(super) fn run_holder_step(
             vec![format!("{name} has signed.")],
         )
     } else {
-        let keys = label.make_keys(options, output, holder_folder)?;
+        let keys = label.make_keys(options, output, dir)?;
         let lines: Vec<String> = keys
             .iter()
             .map(|(role, key)| format!("key {role} {key}\n"))
@@ -46,7 +42,7 @@ pub(super) fn run_holder_step(
             ids.collect(),
         )
     };
-    holder_folder.write(&file, text)?;
+    dir.write(&file, text)?;
     Ok(Next {
         state,
         stage,
@@ -55,7 +51,7 @@ pub(super) fn run_holder_step(
         instructions: vec![
             format!(
                 "Send back {}, which has no secret. Keep the rest. That person runs:",
-                holder_folder.quoted(&file)
+                dir.quoted(&file)
             ),
             format!("  tally election setup FOLDER --hand-in {file}"),
         ],

@@ -58,7 +58,7 @@ impl Run<'_> {
     /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
     pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<Next>> {
         Stage::Start.announce(self.output);
-        if view.responding().any(|node| node.status().tree_size == 0) {
+        if view.statuses().any(|it| it.tree_size == 0) {
             let Some(step) = self.with_signers(
                 cluster.step("cluster init"),
                 Role::Admin,

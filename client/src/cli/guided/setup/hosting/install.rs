@@ -15,7 +15,7 @@ const TERMS: &str = "https://letsencrypt.org/repository/";
 
 /// The part of a machine in the monitoring.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum WatcherRole {
+enum Duty {
     /// Backups and alerts.
     Backups,
     /// Backups, alerts and the canary.
@@ -68,7 +68,7 @@ impl Installer<'_> {
             if let Some(server) = survey
                 .servers
                 .get(index)
-                .filter(|it| self.watcher_role(it).is_some())
+                .filter(|it| self.duty_of(it).is_some())
             {
                 let files = self.common_files(server, survey)?;
                 self.prepare(survey, index, &files)?;
@@ -111,11 +111,8 @@ impl Installer<'_> {
                 (true, "firewall"),
                 (server.id.is_some(), "node"),
                 (!certificate_names(server, survey).is_empty(), "certificate"),
-                (self.watcher_role(server).is_some(), "backups, alerts"),
-                (
-                    self.watcher_role(server) == Some(WatcherRole::Canary),
-                    "canary",
-                ),
+                (self.duty_of(server).is_some(), "backups, alerts"),
+                (self.duty_of(server) == Some(Duty::Canary), "canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
@@ -143,15 +140,15 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn watcher_role(&self, server: &Server) -> Option<WatcherRole> {
+    fn duty_of(&self, server: &Server) -> Option<Duty> {
         let mut watchers = self.hosting.watchers.iter();
         let index = watchers.position(|it| *it == server.name.text)?;
-        let role = if index == 0 {
-            WatcherRole::Canary
+        let duty = if index == 0 {
+            Duty::Canary
         } else {
-            WatcherRole::Backups
+            Duty::Backups
         };
-        self.has_started().then_some(role)
+        self.has_started().then_some(duty)
     }
 
     fn file(&self, name: &str, path: &str) -> Outcome<SentFile> {
@@ -159,14 +156,14 @@ impl Installer<'_> {
     }
 
     fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
-        let (folder, role) = (&self.run.folder, self.watcher_role(server));
+        let (folder, duty) = (&self.run.folder, self.duty_of(server));
         let mut names: Vec<String> = folder
             .list("bundle")
             .iter()
             .map(|it| format!("bundle/{it}"))
             .collect();
-        names.extend((role == Some(WatcherRole::Canary)).then(|| "canary.key".to_owned()));
-        names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend((duty == Some(Duty::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((duty.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = (
             "settings".to_owned(),
             self.settings(server, survey).into_bytes(),
@@ -185,9 +182,9 @@ impl Installer<'_> {
             .iter()
             .map(|it| it.name.text.as_str())
             .collect();
-        let role = self.watcher_role(server).map_or("", |role| match role {
-            WatcherRole::Backups => "backups",
-            WatcherRole::Canary => "canary",
+        let duty = self.duty_of(server).map_or("", |duty| match duty {
+            Duty::Backups => "backups",
+            Duty::Canary => "canary",
         });
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
@@ -205,7 +202,7 @@ impl Installer<'_> {
                 "CERTIFICATE_NAMES",
                 certificate_names(server, survey).join(" "),
             ),
-            ("WATCH", role.to_owned()),
+            ("WATCH", duty.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
         variables
@@ -245,7 +242,7 @@ fn certificate_names<'s>(server: &'s Server, survey: &'s Survey) -> Vec<&'s str>
     let own_pages = survey
         .pages
         .iter()
-        .filter(|it| it.is_same_machine(&server.name));
+        .filter(|it| it.same_machine(&server.name));
     let names = own_pages.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

@@ -45,7 +45,7 @@ impl Name {
     }
 
     /// Whether both lead to the same, single machine.
-    pub(super) fn is_same_machine(&self, other: &Self) -> bool {
+    pub(super) fn same_machine(&self, other: &Self) -> bool {
         self.address().is_some() && self.address() == other.address()
     }
 
@@ -82,20 +82,18 @@ impl Name {
 /// The faults of the names on the cards, each with its cure.
 pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_free = |it: &&PageServer<'_>| {
-        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.is_same_machine(it.name))
+        it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.same_machine(it.name))
     };
     let mut free = servers.iter().filter(is_free);
     let mut faults = Vec::new();
     for (index, page) in pages.iter().enumerate() {
-        let server = servers.iter().find(|it| page.is_same_machine(it.name));
+        let server = servers.iter().find(|it| page.same_machine(it.name));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
             None if page.ipv4.is_empty() => "leads nowhere".to_owned(),
             None if page.ipv4.len() > 1 => "leads to several machines".to_owned(),
             None => "leads to a machine that runs no node".to_owned(),
             Some((host, None)) => format!("leads to {}, which does not answer", host.text),
-            Some((host, Some(_)))
-                if pages.iter().take(index).any(|it| it.is_same_machine(page)) =>
-            {
+            Some((host, Some(_))) if pages.iter().take(index).any(|it| it.same_machine(page)) => {
                 format!(
                     "leads to {} like the cards' first name, so one failure would block both",
                     host.text

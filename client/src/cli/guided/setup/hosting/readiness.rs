@@ -10,7 +10,7 @@ use super::Installer;
 use super::settings::NTFY;
 use super::ssh::Ssh;
 use super::survey::Survey;
-use crate::cli::administrator::doctor::{checklist, with_document_paths};
+use crate::cli::administrator::doctor::{checklist, with_doc_paths};
 use crate::cli::guided::setup::questions::{answer, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
@@ -264,7 +264,7 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
     let (proven, all) = (list.count(State::Proven), list.checks.len());
     let mut lines = vec![format!("{verdict}: {proven} of {all} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
-    let manual = with_document_paths("docs/monitoring.md", &program);
+    let manual = with_doc_paths("docs/monitoring.md", &program);
     for check in list.checks.iter().filter(|it| it.state != State::Proven) {
         let remedy = match (check.topic, check.state) {
             (Topic::Build, State::Missing) => {

@@ -92,7 +92,7 @@ impl Surveyor<'_> {
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<Name> = Vec::new();
         for server in &mut servers {
-            let duplicate = names.iter().find(|it| it.is_same_machine(&server.name));
+            let duplicate = names.iter().find(|it| it.same_machine(&server.name));
             let duplicate = duplicate.map(|it| {
                 format!(
                     "{} leads to the same machine as {}; correct its A record",
