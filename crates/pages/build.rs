@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fs, io};
 
-const REMEDY: &str = "install Node.js 18 or later with npm (Debian: `apt install npm`), check that npm reaches its \
+const ADVICE: &str = "install Node.js 18 or later with npm (Debian: `apt install npm`), check that npm reaches its \
                       registry, and run `cargo install` again with --force";
 
 fn main() -> io::Result<()> {
@@ -22,7 +22,7 @@ fn main() -> io::Result<()> {
             Err(error) => {
                 let is_fatal = is_from_git && cfg!(feature = "required");
                 let level = if is_fatal { "error" } else { "warning" };
-                for line in format!("cannot build the pages: {error}\n{REMEDY}").lines() {
+                for line in format!("cannot build the pages: {error}\n{ADVICE}").lines() {
                     println!("cargo::{level}={line}");
                 }
                 // This file never exists, so the next build tries again.
@@ -79,9 +79,9 @@ fn npm(folder: &Path, arguments: &str) -> io::Result<()> {
     if output.status.success() {
         return Ok(());
     }
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     Err(io::Error::other(format!(
         "`npm {arguments}` failed:\n{}",
-        said.trim()
+        stderr.trim()
     )))
 }

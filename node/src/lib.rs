@@ -274,7 +274,7 @@ impl Core {
 
     /// Returns once consensus, the state machine and the database have each answered.
     pub(crate) async fn ping(self: &Arc<Self>) -> Result<(), StartError> {
-        let result = self.replica.answer().await;
+        let result = self.replica.ping().await;
         result.map_err(|error| self.stop_reason(&error))?;
         let read = self.read(|_, view| view.tree_size()).await;
         read.map(drop)

@@ -17,16 +17,16 @@ use crate::seams::State;
 use crate::types::Vote;
 
 /// A term that ends sooner than this many times `election_max` after the last vote in it has failed.
-const LASTING: u32 = 6;
+const MIN_TERM_TIMEOUTS: u32 = 6;
 
 /// The pause for failed rounds doubles up to this many times `election_min`.
-const MOST_BACKOFF: u32 = 8;
+const MAX_BACKOFF: u32 = 8;
 
 /// The reasons why this node may not stand.
 #[derive(Debug)]
 pub(crate) struct Candidacy {
     config: ReplicaConfig,
-    reasons: watch::Sender<Reasons>,
+    blockers: watch::Sender<Blockers>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -34,7 +34,7 @@ pub(crate) struct Candidacy {
     clippy::struct_excessive_bools,
     reason = "each reason comes and goes by itself"
 )]
-struct Reasons {
+struct Blockers {
     is_torn: bool,
     is_drained: bool,
     /// A drained node stands nevertheless while reports wait or no node leads. It may be the only one with the whole log.
@@ -52,48 +52,48 @@ impl Candidacy {
     pub(crate) fn new(config: &ReplicaConfig, is_torn: bool) -> Self {
         Self {
             config: config.clone(),
-            reasons: watch::Sender::new(Reasons {
+            blockers: watch::Sender::new(Blockers {
                 is_torn,
-                ..Reasons::default()
+                ..Blockers::default()
             }),
         }
     }
 
     pub(crate) fn set_drained(&self, is_drained: bool) {
-        self.reasons.send_modify(|it| it.is_drained = is_drained);
+        self.blockers.send_modify(|it| it.is_drained = is_drained);
     }
 
     pub(crate) fn set_needed(&self, is_needed: bool) {
         let change =
-            |it: &mut Reasons| std::mem::replace(&mut it.is_needed, is_needed) != is_needed;
-        self.reasons.send_if_modified(change);
+            |it: &mut Blockers| std::mem::replace(&mut it.is_needed, is_needed) != is_needed;
+        self.blockers.send_if_modified(change);
     }
 
     #[cfg(test)]
     pub(crate) fn bar(&self) {
-        self.reasons.send_modify(|it| it.is_torn = true);
+        self.blockers.send_modify(|it| it.is_torn = true);
     }
 
     /// Records that a torn log is complete again.
-    pub(crate) fn repaired(&self) {
-        self.reasons.send_modify(|it| it.is_torn = false);
+    pub(crate) fn mark_repaired(&self) {
+        self.blockers.send_modify(|it| it.is_torn = false);
     }
 
     /// Runs `saving`, which puts `vote` on disk, and starts the pause after it.
     pub(crate) async fn while_saving<T>(&self, vote: &Vote, saving: impl Future<Output = T>) -> T {
-        let (began, term) = (Instant::now(), vote.leader_id.term);
-        self.reasons.send_modify(|it| it.is_saving = true);
+        let (start, term) = (Instant::now(), vote.leader_id.term);
+        self.blockers.send_modify(|it| it.is_saving = true);
         let saved = saving.await;
-        self.reasons.send_modify(|it| {
-            let lasting = self.config.election_max.saturating_mul(LASTING);
+        self.blockers.send_modify(|it| {
+            let min_term = self.config.election_max.saturating_mul(MIN_TERM_TIMEOUTS);
             it.failed_rounds = match it.saved {
                 Some((last, _)) if last == term => it.failed_rounds,
-                Some((_, at)) if began < at + it.pause + lasting => {
+                Some((_, at)) if start < at + it.pause + min_term => {
                     it.failed_rounds.saturating_add(1)
                 }
                 Some(_) | None => 0,
             };
-            it.pause = pause(&self.config, began.elapsed(), it.failed_rounds);
+            it.pause = pause(&self.config, start.elapsed(), it.failed_rounds);
             (it.is_saving, it.saved) = (false, Some((term, Instant::now())));
         });
         saved
@@ -101,17 +101,19 @@ impl Candidacy {
 
     /// Switches openraft's elections on and off, until the task is aborted.
     pub(crate) async fn run<S: State>(self: Arc<Self>, raft: Raft<S>) {
-        let mut reasons = self.reasons.subscribe();
+        let mut blockers = self.blockers.subscribe();
         loop {
-            let now = *reasons.borrow_and_update();
-            let resumes = now.saved.map(|(_, at)| at + now.pause);
-            let resumes = resumes.filter(|resumes| *resumes > Instant::now());
-            let is_barred = now.is_torn || (now.is_drained && !now.is_needed) || now.is_saving;
-            raft.runtime_config().elect(!is_barred && resumes.is_none());
+            let current = *blockers.borrow_and_update();
+            let resume_at = current.saved.map(|(_, at)| at + current.pause);
+            let resume_at = resume_at.filter(|resume_at| *resume_at > Instant::now());
+            let is_barred =
+                current.is_torn || (current.is_drained && !current.is_needed) || current.is_saving;
+            raft.runtime_config()
+                .elect(!is_barred && resume_at.is_none());
             // This cannot fail, because `self` owns the sender.
-            let changed = async { drop(reasons.changed().await) };
-            match resumes {
-                Some(resumes) => timeout_at(resumes, changed).await.unwrap_or_default(),
+            let changed = async { drop(blockers.changed().await) };
+            match resume_at {
+                Some(resume_at) => timeout_at(resume_at, changed).await.unwrap_or_default(),
                 None => changed.await,
             }
         }
@@ -125,7 +127,7 @@ fn pause(config: &ReplicaConfig, flush: Duration, failed_rounds: u32) -> Duratio
     let silence = config.quorum_loss_probe.unwrap_or_default() + config.election_max;
     let for_disks = flush.saturating_mul(2) + flush.saturating_mul(4).min(silence);
     let rounds = 2_u32.saturating_pow(failed_rounds).saturating_sub(1);
-    let for_rounds = config.election_min.saturating_mul(rounds.min(MOST_BACKOFF));
+    let for_rounds = config.election_min.saturating_mul(rounds.min(MAX_BACKOFF));
     (for_disks + for_rounds).min(config.vote_deadline)
 }
 

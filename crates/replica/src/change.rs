@@ -42,9 +42,9 @@ impl<S: State> Replica<S> {
         ordinal: u64,
         node: PeerNode,
     ) -> Result<(), Error> {
-        let status = self.leading()?;
+        let status = self.leader_status()?;
         let nodes = &status.members.nodes;
-        let clashes =
+        let conflicts =
             |known: &PeerNode| known.name == node.name || known.peer_address == node.peer_address;
         let problem = match nodes.get(&ordinal) {
             Some(known) if *known == node => return Ok(()),
@@ -52,7 +52,7 @@ impl<S: State> Replica<S> {
                 "node {ordinal} is a member already, at {} with another data directory; an ordinal is never used again",
                 known.peer_address
             )),
-            None if nodes.values().any(clashes) || nodes.len() >= MAX_NODES => Some(format!(
+            None if nodes.values().any(conflicts) || nodes.len() >= MAX_NODES => Some(format!(
                 "node {ordinal} shares its name or its peer address with a member, or there are {MAX_NODES} members already"
             )),
             None => node.problem().map(ToOwned::to_owned),
@@ -73,7 +73,7 @@ impl<S: State> Replica<S> {
         voters: BTreeSet<u64>,
         former: Former,
     ) -> Result<(), Error> {
-        let status = self.leading()?;
+        let status = self.leader_status()?;
         if !status.joint && status.members.voters == voters {
             return Ok(());
         }
@@ -84,7 +84,7 @@ impl<S: State> Replica<S> {
 
     /// Removes a node without a vote.
     pub async fn remove_learner(&self, expected: u64, ordinal: u64) -> Result<(), Error> {
-        let status = self.leading()?;
+        let status = self.leader_status()?;
         if !status.members.nodes.contains_key(&ordinal) {
             return Ok(());
         }
@@ -94,9 +94,9 @@ impl<S: State> Replica<S> {
 
     /// Sets whether this node stands for election when it has no leader. Turn this off before you
     /// stop the node. It is then not handed the lead either, and stands only if reports wait.
-    pub fn stand_for_election(&self, stands: bool) {
-        self.inner.candidacy.set_drained(!stands);
-        self.inner.links.set_drained(!stands);
+    pub fn stand_for_election(&self, is_candidate: bool) {
+        self.inner.candidacy.set_drained(!is_candidate);
+        self.inner.links.set_drained(!is_candidate);
     }
 
     async fn change(
@@ -117,17 +117,17 @@ impl<S: State> Replica<S> {
         let guard = Precondition::LastMembershipLogId {
             last_membership_log_id: Some(position),
         };
-        let changing = Box::pin(async {
-            self.term_begun().await;
-            let offer = || raft.change_membership_if(change.clone(), retain, [guard.clone()]);
-            self.write(offer).await
+        let request = Box::pin(async {
+            self.wait_for_first_commit().await;
+            let propose = || raft.change_membership_if(change.clone(), retain, [guard.clone()]);
+            self.write(propose).await
         });
-        let Ok(changed) = timeout(self.inner.config.membership_deadline, changing).await else {
+        let Ok(result) = timeout(self.inner.config.membership_deadline, request).await else {
             return Err(Error::Unavailable {
                 what: "the membership did not change within its deadline; read it again",
             });
         };
-        match changed {
+        match result {
             Ok(_) => Ok(()),
             Err(RaftError::Fatal(fatal)) => Err(Error::fatal(fatal)),
             Err(RaftError::APIError(
@@ -144,31 +144,31 @@ impl<S: State> Replica<S> {
             ))) => Err(Error::Unavailable {
                 what: "this node has only just become the leader",
             }),
-            Err(RaftError::APIError(error)) => Err(self.not_written(error)),
+            Err(RaftError::APIError(error)) => Err(self.write_error(error)),
         }
     }
 
     /// Waits until this leader has committed an entry of its own term, or no longer leads. Before
     /// that, it may not change the members.
-    async fn term_begun(&self) {
+    async fn wait_for_first_commit(&self) {
         let mut metrics = self.inner.raft.metrics();
-        let begun = metrics.wait_until(|metrics| {
+        let committed_once = metrics.wait_until(|metrics| {
             let committed = metrics.local_committed.map(|it| it.leader_id);
             metrics.state != ServerState::Leader || committed == Some(metrics.vote.leader_id)
         });
         // If consensus has ended, the change says so.
-        drop(begun.await);
+        drop(committed_once.await);
     }
 
     /// The status, if this node leads.
-    fn leading(&self) -> Result<ReplicaStatus, Error> {
+    fn leader_status(&self) -> Result<ReplicaStatus, Error> {
         let status = self.status();
         if status.role == Role::Leader {
             return Ok(status);
         }
-        let others = |leader: &u64| *leader != status.ordinal;
+        let is_other = |leader: &u64| *leader != status.ordinal;
         Err(Error::NotLeader {
-            hint: status.leader.filter(others),
+            hint: status.leader.filter(is_other),
         })
     }
 }

@@ -44,7 +44,7 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
     state: &Arc<S>,
     transport: &T,
 ) -> Result<Option<u64>, Error> {
-    let Some(reach) = missing(log, &**state)? else {
+    let Some(needed) = missing_entry(log, &**state)? else {
         return Ok(None);
     };
     let others = other_members(log, config.ordinal)?;
@@ -52,18 +52,18 @@ pub async fn fetch_missing_state<L: Log, S: State, T: Transport>(
         what: format!(
             "it ends before the log begins, which is after index {}, and the log names no members \
              to fetch a snapshot from",
-            reach.index
+            needed.index
         ),
     })?;
     for (ordinal, node) in others {
         let peer = transport.peer(ordinal, &node, Lane::Bulk);
-        match fetch(config, log, state, &peer, reach).await {
+        match fetch(config, log, state, &peer, needed).await {
             Ok(last) => {
                 tracing::info!(from = ordinal, index = last.index, "a snapshot was fetched");
                 return Ok(Some(ordinal));
             }
-            Err(FetchFailure::Peer(why)) => not_from(ordinal, &node, &why),
-            Err(FetchFailure::Here(error)) => return Err(error),
+            Err(FetchFailure::Peer(why)) => log_refusal(ordinal, &node, &why),
+            Err(FetchFailure::Local(error)) => return Err(error),
         }
     }
     Err(Error::Unavailable {
@@ -94,13 +94,13 @@ pub fn last_stored<L: Log, S: State>(log: &L, state: &S) -> Result<u64, Error> {
     Ok(last.unwrap_or(0))
 }
 
-fn not_from(peer: u64, node: &PeerNode, why: &str) {
+fn log_refusal(peer: u64, node: &PeerNode, why: &str) {
     let address = &node.peer_address;
     tracing::warn!(peer, address, why, "no snapshot from this member");
 }
 
 /// The last entry that the log has dropped, if the state lacks it.
-pub(crate) fn missing<L: Log, S: State>(log: &L, state: &S) -> Result<Option<LogId>, Error> {
+pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Option<LogId>, Error> {
     let bounds = log.bounds().map_err(Error::fatal)?;
     let purged = bounds.purged.map(wire::log_id_from_bytes).transpose();
     let purged = purged.map_err(Error::fatal)?;
@@ -114,12 +114,12 @@ enum FetchFailure {
     /// The member sent none, or an unusable one.
     Peer(String),
     /// This node itself failed.
-    Here(Error),
+    Local(Error),
 }
 
 impl From<PeerFailure> for FetchFailure {
-    fn from(lost: PeerFailure) -> Self {
-        Self::Peer(lost.to_string())
+    fn from(failure: PeerFailure) -> Self {
+        Self::Peer(failure.to_string())
     }
 }
 
@@ -134,12 +134,14 @@ async fn fetch<L: Log, S: State>(
     log: &L,
     state: &Arc<S>,
     peer: &impl Peer,
-    reach: LogId,
+    needed: LogId,
 ) -> Result<LogId, FetchFailure> {
-    let request = raft::FetchSnapshotRequest { reach: reach.index };
+    let request = raft::FetchSnapshotRequest {
+        reach: needed.index,
+    };
     let receiving = async {
         let frames = peer.fetch_snapshot(request).await?;
-        let check = |header| snapshot::check_fetched(header, reach);
+        let check = |header| snapshot::check_fetched(header, needed);
         let received = snapshot::receive(Arc::clone(state), config.blocking, frames, check);
         Ok::<_, FetchFailure>(received.await?)
     };
@@ -149,12 +151,12 @@ async fn fetch<L: Log, S: State>(
     let (last, image) = (received.header, received.image);
     drop_contradicted(config, log, last)
         .await
-        .map_err(|error| FetchFailure::Here(Error::fatal(error)))?;
+        .map_err(|error| FetchFailure::Local(Error::fatal(error)))?;
     let state = Arc::clone(state);
     let installing = config.blocking.run(move || state.install(image));
     installing
         .await
-        .map_err(|error| FetchFailure::Here(Error::fatal(error)))?;
+        .map_err(|error| FetchFailure::Local(Error::fatal(error)))?;
     Ok(last)
 }
 
@@ -166,42 +168,44 @@ async fn drop_contradicted<L: Log>(
     log: &L,
     last: LogId,
 ) -> std::io::Result<()> {
-    let place = last.index..last.index.saturating_add(1);
-    let found = log.read(place, usize::MAX).await?;
-    let Some(record) = found.into_iter().next() else {
+    let range = last.index..last.index.saturating_add(1);
+    let records = log.read(range, usize::MAX).await?;
+    let Some(record) = records.into_iter().next() else {
         return Ok(());
     };
     let entry = wire::entry_from_bytes(record.bytes).map_err(std::io::Error::other)?;
     if entry.log_id == last {
         return Ok(());
     }
-    let stays = last.index.checked_sub(1);
-    log.truncate_after(stays).await?;
-    config.observer.happened(&Event::Truncated { index: stays });
+    let last_kept = last.index.checked_sub(1);
+    log.truncate_after(last_kept).await?;
+    config
+        .observer
+        .happened(&Event::Truncated { index: last_kept });
     Ok(())
 }
 
 /// Saves the members in the log whenever they change, for a start without a state.
-pub(crate) async fn remember_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
+pub(crate) async fn save_members<S: State, L: Log>(raft: Raft<S>, log: Arc<L>) {
     let mut metrics = raft.metrics();
-    let mut seen = None;
-    let mut kept = log.fact(Fact::Members).ok().flatten();
+    let mut last_log_id = None;
+    let mut saved = log.fact(Fact::Members).ok().flatten();
     loop {
         let changed = {
             let metrics = metrics.borrow_watched();
             let current = &metrics.membership_config;
-            let new = *current.log_id() != seen;
-            seen = *current.log_id();
+            let new = *current.log_id() != last_log_id;
+            last_log_id = *current.log_id();
             new.then(|| wire::members_to_bytes(current.membership()))
         };
         if let Some(members) = changed
-            && kept.as_ref() != Some(&members)
+            && saved.as_ref() != Some(&members)
         {
             // A failed write ends the node, which logs the error.
             if log.save(Fact::Members, members.clone()).await.is_err() {
                 return;
             }
-            kept = Some(members);
+            saved = Some(members);
         }
         if metrics.changed().await.is_err() {
             return;

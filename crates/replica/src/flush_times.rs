@@ -7,7 +7,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// How long a finished flush says something about the disk.
-const LATELY: Duration = Duration::from_secs(10);
+const MAX_AGE: Duration = Duration::from_secs(10);
 
 /// The flushes of the log. They end in the order in which they began.
 #[derive(Debug, Default)]
@@ -20,7 +20,7 @@ struct Flushes {
     /// How long the last two flushes took.
     finished: [Duration; 2],
     /// When the last flush ended.
-    ended: Option<Instant>,
+    last_end: Option<Instant>,
 }
 
 impl FlushTimes {
@@ -31,10 +31,10 @@ impl FlushTimes {
     /// Ends the oldest flush.
     pub(crate) fn end(&self) {
         let mut flushes = self.lock();
-        let took = flushes.pending.pop_front().map(|began| began.elapsed());
+        let duration = flushes.pending.pop_front().map(|start| start.elapsed());
         let [_, last] = flushes.finished;
-        flushes.finished = [last, took.unwrap_or_default()];
-        flushes.ended = Some(Instant::now());
+        flushes.finished = [last, duration.unwrap_or_default()];
+        flushes.last_end = Some(Instant::now());
     }
 
     /// How long the oldest unfinished flush has waited, or the [usual](Self::usual) time if that is
@@ -48,8 +48,10 @@ impl FlushTimes {
     pub(crate) fn usual(&self) -> Duration {
         let flushes = self.lock();
         let [earlier, last] = flushes.finished;
-        let ended = flushes.ended.filter(|ended| ended.elapsed() < LATELY);
-        ended.map_or(Duration::ZERO, |_| earlier.min(last))
+        let last_end = flushes
+            .last_end
+            .filter(|last_end| last_end.elapsed() < MAX_AGE);
+        last_end.map_or(Duration::ZERO, |_| earlier.min(last))
     }
 
     fn lock(&self) -> MutexGuard<'_, Flushes> {
@@ -73,7 +75,7 @@ mod tests {
             flushes.end();
             assert_eq!(flushes.delay(), expected);
         }
-        sleep(LATELY).await;
+        sleep(MAX_AGE).await;
         assert_eq!(flushes.delay(), Duration::ZERO);
     }
 }

@@ -27,22 +27,22 @@ impl<S: State> Replica<S> {
     /// Transfers leadership to this voter, and waits until another node leads. Only the leader can
     /// do this. It refuses a voter that cannot lead, or whose disk is slow.
     pub async fn transfer_leadership_to(&self, target: u64) -> Result<(), Error> {
-        self.inner.links.until_fit(target).await;
+        self.inner.links.wait_until_fit(target).await;
         let (status, links) = (self.status(), self.links());
         if status.role != Role::Leader {
-            let others = |leader: &u64| *leader != status.ordinal;
+            let is_other = |leader: &u64| *leader != status.ordinal;
             return Err(Error::NotLeader {
-                hint: status.leader.filter(others),
+                hint: status.leader.filter(is_other),
             });
         }
-        let slow = || {
+        let slow_message = || {
             let milliseconds = links.flush(target).as_millis();
             format!(
                 "its disk takes {milliseconds} ms for a flush, so an election would stop receipts for seconds"
             )
         };
         let problem = obstacle(&links, status.ordinal, target).map(str::to_owned);
-        match problem.or_else(|| (!self.is_quick(&links, target)).then(slow)) {
+        match problem.or_else(|| (!self.is_quick(&links, target)).then(slow_message)) {
             None => self.hand_over(target, status.term).await,
             Some(problem) => {
                 let member = status.members.nodes.get(&target);
@@ -55,8 +55,8 @@ impl<S: State> Replica<S> {
 
     async fn hand_over(&self, target: u64, term: u64) -> Result<(), Error> {
         let (config, trigger) = (&self.inner.config, self.inner.raft.trigger());
-        let handing = self.inner.seeds.scope(trigger.transfer_leader(target));
-        handing.await.map_err(Error::fatal)?;
+        let call = self.inner.seeds.scope(trigger.transfer_leader(target));
+        call.await.map_err(Error::fatal)?;
         let elected = async {
             let mut status = self.watch();
             loop {
@@ -95,16 +95,17 @@ impl<S: State> Replica<S> {
     /// disk, then the one with the longest log, then the one that answered last.
     fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
         let (links, own) = (self.links(), status.ordinal);
-        let patience = self.inner.config.probe_period.as_millis();
+        let max_wait = self.inner.config.probe_period.as_millis();
         let voters = status.members.voters.iter().copied();
-        let able = voters.filter(|voter| *voter != own && obstacle(&links, own, *voter).is_none());
-        let ranked = able.filter_map(|voter| {
+        let candidates =
+            voters.filter(|voter| *voter != own && obstacle(&links, own, *voter).is_none());
+        let ranked = candidates.filter_map(|voter| {
             let matched = status.matched.get(&voter).copied().flatten()?;
-            let silent = status.answered_ms_ago.get(&voter).copied().flatten()?;
+            let silence_ms = status.answered_ms_ago.get(&voter).copied().flatten()?;
             let is_trusted = self.inner.waits.last_deposed() != Some(voter);
             let is_quick = self.is_quick(&links, voter);
-            let rank = (is_trusted, is_quick, matched, Reverse(silent));
-            (u128::from(silent) <= patience).then_some((rank, voter))
+            let rank = (is_trusted, is_quick, matched, Reverse(silence_ms));
+            (u128::from(silence_ms) <= max_wait).then_some((rank, voter))
         });
         ranked.max().map(|(_, voter)| voter)
     }

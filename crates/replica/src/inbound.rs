@@ -124,7 +124,7 @@ impl<S: State> Inbound<S> {
     /// Handles a probe, and answers with this node's report.
     pub fn probe(&self, from: u64, report: raft::LinkReport) -> raft::LinkReport {
         if from != self.ordinal {
-            self.links.called_by(from, wire::report_in(report));
+            self.links.record_probe(from, wire::report_in(report));
         }
         links::message(&self.links, &self.raft)
     }
@@ -214,8 +214,8 @@ impl<S: State> Inbound<S> {
             return Ok(request);
         };
         let entries = request.entries.iter().map(|entry| entry.log_id);
-        let named = request.prev_log_id.into_iter().chain(entries);
-        let older = named.filter(|it| it.index <= committed.index && *it != committed);
+        let log_ids = request.prev_log_id.into_iter().chain(entries);
+        let older = log_ids.filter(|it| it.index <= committed.index && *it != committed);
         let older: Vec<LogId> = older.collect();
         if older.is_empty() {
             return Ok(request);
@@ -225,8 +225,8 @@ impl<S: State> Inbound<S> {
             older.iter().all(is_own)
         });
         let agrees = agrees.await.map_err(|_| RefusedMessage::Stopped)?;
-        let other = RefusedMessage::Invalid("entries that contradict committed ones");
-        agrees.then_some(request).ok_or(other)
+        let conflict = RefusedMessage::Invalid("entries that contradict committed ones");
+        agrees.then_some(request).ok_or(conflict)
     }
 
     /// openraft's answers to `requests`.
@@ -235,9 +235,9 @@ impl<S: State> Inbound<S> {
         requests: impl Stream<Item = AppendEntries> + Send + 'static,
     ) -> impl Stream<Item = Result<raft::AppendResponse, RefusedMessage>> + Send + 'static {
         let raft = self.raft.clone();
-        let opening = async move { raft.stream_append(requests).boxed() };
-        let opening = self.seeds.scope(opening);
-        stream::once(opening).flatten().map(|answer| {
+        let open_stream = async move { raft.stream_append(requests).boxed() };
+        let open_stream = self.seeds.scope(open_stream);
+        stream::once(open_stream).flatten().map(|answer| {
             answer
                 .map(|answer| wire::appended_out(&answer))
                 .map_err(|_| RefusedMessage::Stopped)
@@ -292,7 +292,7 @@ fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries
         ));
     }
     for entry in &request.entries {
-        check_place(previous, entry.log_id)?;
+        check_sequence(previous, entry.log_id)?;
         if entry.log_id.leader_id > leader {
             return Err(RefusedMessage::Invalid("an entry of a later leader"));
         }
@@ -302,7 +302,7 @@ fn check_append(from: u64, request: raft::AppendRequest) -> Result<AppendEntries
     Ok(request)
 }
 
-fn check_place(previous: Option<LogId>, log_id: LogId) -> Result<(), RefusedMessage> {
+fn check_sequence(previous: Option<LogId>, log_id: LogId) -> Result<(), RefusedMessage> {
     let index = match previous {
         None => Some(0),
         Some(previous) => previous.index.checked_add(1),
@@ -324,7 +324,7 @@ fn check_payload(payload: &Payload) -> Result<(), RefusedMessage> {
             Err(RefusedMessage::Invalid("a command that is too large"))
         }
         Payload::Blank | Payload::Normal(_) => Ok(()),
-        Payload::Membership(membership) => match membership::problem_of_received(membership) {
+        Payload::Membership(membership) => match membership::find_problem(membership) {
             None => Ok(()),
             Some(problem) => Err(RefusedMessage::Invalid(problem)),
         },

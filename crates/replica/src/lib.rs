@@ -95,7 +95,7 @@ use crate::links::Links;
 use crate::log::LogStore;
 use crate::machine::{Machine, Raft};
 use crate::network::Network;
-use crate::progress::Waits;
+use crate::progress::LeaderWaits;
 use crate::recent_digests::RecentDigests;
 use crate::seams::{Log, State, Transport};
 use crate::seeds::Seeds;
@@ -120,7 +120,7 @@ struct Inner<S: State> {
     seeds: Arc<Seeds>,
     links: Arc<Links>,
     candidacy: Arc<Candidacy>,
-    waits: Waits,
+    waits: LeaderWaits,
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
@@ -130,7 +130,7 @@ struct Inner<S: State> {
     /// the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
     /// Set by [`Replica::shutdown`], so that the end of consensus does not count as a failure.
-    leaving: AtomicBool,
+    is_shutting_down: AtomicBool,
 }
 
 impl<S: State> Clone for Replica<S> {
@@ -167,8 +167,8 @@ impl<S: State> Replica<S> {
         let machine = Machine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let digests = machine.digests();
         let mut store = LogStore::new(&log, &watermark, &torn_log, &config);
-        let found = store.get_log_state().await.map_err(Error::fatal)?;
-        torn_log.flushed(found.last_log_id);
+        let log_state = store.get_log_state().await.map_err(Error::fatal)?;
+        torn_log.flushed(log_state.last_log_id);
         let candidacy = Arc::clone(&store.candidacy);
         let flushes = Arc::clone(&store.flushes);
         let links = Arc::new(Links::new(&config, flushes, Arc::clone(&torn_log)));
@@ -180,7 +180,7 @@ impl<S: State> Replica<S> {
         let (status, reporter) = status::report(&raft, Arc::clone(&config.observer));
         let mut tasks = vec![
             reporter,
-            tokio::spawn(fetch::remember_members(raft.clone(), Arc::clone(&log))),
+            tokio::spawn(fetch::save_members(raft.clone(), Arc::clone(&log))),
             tokio::spawn(Arc::clone(&candidacy).run(raft.clone())),
             tokio::spawn(links::run(
                 Arc::clone(&links),
@@ -205,12 +205,12 @@ impl<S: State> Replica<S> {
                 seeds,
                 links,
                 candidacy,
-                waits: Waits::default(),
+                waits: LeaderWaits::default(),
                 config,
                 status,
                 barriers: CoalescedReadIndex::default(),
                 tasks: Mutex::new(tasks),
-                leaving: AtomicBool::new(false),
+                is_shutting_down: AtomicBool::new(false),
             }),
         })
     }
@@ -219,8 +219,8 @@ impl<S: State> Replica<S> {
     /// disks are empty.
     pub async fn initialize(&self, nodes: BTreeMap<u64, PeerNode>) -> Result<(), Error> {
         membership::check_first(self.inner.config.ordinal, &nodes)?;
-        let founding = self.inner.raft.initialize(nodes);
-        match self.inner.seeds.scope(founding).await {
+        let call = self.inner.raft.initialize(nodes);
+        match self.inner.seeds.scope(call).await {
             Ok(()) => Ok(()),
             Err(RaftError::APIError(error)) => Err(Error::Invalid {
                 what: error.to_string(),
@@ -231,14 +231,14 @@ impl<S: State> Replica<S> {
 
     /// Whether this node belongs to a cluster already.
     pub async fn is_initialized(&self) -> Result<bool, Error> {
-        let asked = self.inner.raft.is_initialized();
-        self.inner.seeds.scope(asked).await.map_err(Error::fatal)
+        let call = self.inner.raft.is_initialized();
+        self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
     fn not_leader(&self, forward: &ForwardToLeader<TypeConfig>) -> Error {
-        let others = |leader: &u64| *leader != self.inner.config.ordinal;
+        let is_other = |leader: &u64| *leader != self.inner.config.ordinal;
         Error::NotLeader {
-            hint: forward.leader_id.filter(others),
+            hint: forward.leader_id.filter(is_other),
         }
     }
 
@@ -248,16 +248,16 @@ impl<S: State> Replica<S> {
     pub async fn read_barrier(&self) -> Result<(), Error> {
         // Joins the round of another caller or starts one. In a box, as `write` is: callers nest
         // this future deeply, and compilers lay out only so many futures within each other.
-        let asking = Box::pin(self.inner.barriers.join(async || self.linearizable().await));
-        let asked = timeout(self.inner.config.proposal_deadline, asking).await;
-        asked.unwrap_or(Err(Error::Unavailable {
+        let read = Box::pin(self.inner.barriers.join(async || self.linearizable().await));
+        let call = timeout(self.inner.config.proposal_deadline, read).await;
+        call.unwrap_or(Err(Error::Unavailable {
             what: "the state did not catch up within the deadline",
         }))
     }
 
     async fn linearizable(&self) -> Result<(), Error> {
-        let asking = self.inner.raft.ensure_linearizable(ReadPolicy::ReadIndex);
-        match self.inner.seeds.scope(asking).await {
+        let read = self.inner.raft.ensure_linearizable(ReadPolicy::ReadIndex);
+        match self.inner.seeds.scope(read).await {
             Ok(_) => Ok(()),
             Err(RaftError::APIError(LinearizableReadError::ForwardToLeader(forward))) => {
                 Err(self.not_leader(&forward))
@@ -272,10 +272,10 @@ impl<S: State> Replica<S> {
     }
 
     /// Returns once consensus and the state machine have each answered: both still work.
-    pub async fn answer(&self) -> Result<(), Error> {
+    pub async fn ping(&self) -> Result<(), Error> {
         self.is_initialized().await?;
-        let asked = self.inner.raft.with_state_machine(|_| Box::pin(async {}));
-        self.inner.seeds.scope(asked).await.map_err(Error::fatal)
+        let call = self.inner.raft.with_state_machine(|_| Box::pin(async {}));
+        self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
     /// The replica's current status.
@@ -307,12 +307,12 @@ impl<S: State> Replica<S> {
         self.inner.status.clone()
     }
 
-    /// Returns once `is_so` is true of the status, or consensus has ended.
-    pub async fn reached(&self, is_so: impl Fn(&ReplicaStatus) -> bool + Send) {
+    /// Returns once `condition` is true of the status, or consensus has ended.
+    pub async fn wait_for_status(&self, condition: impl Fn(&ReplicaStatus) -> bool + Send) {
         let mut metrics = self.inner.raft.metrics();
-        let reached = metrics.wait_until(move |metrics| is_so(&ReplicaStatus::from(metrics)));
+        let wait = metrics.wait_until(move |metrics| condition(&ReplicaStatus::from(metrics)));
         // An error means that consensus has ended, which the caller sees in the status.
-        drop(reached.await);
+        drop(wait.await);
     }
 
     /// The state, for reading.
@@ -337,7 +337,7 @@ impl<S: State> Replica<S> {
     }
 
     /// Passes an event from outside consensus to the observer, for the trace.
-    pub fn tell(&self, event: &Event) {
+    pub fn emit(&self, event: &Event) {
         self.inner.config.observer.happened(event);
     }
 
@@ -356,16 +356,16 @@ impl<S: State> Replica<S> {
     /// Requests a snapshot now, regardless of the settings. Returns before the snapshot is made.
     pub async fn snapshot(&self) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
-        let making = trigger.snapshot();
-        self.inner.seeds.scope(making).await.map_err(Error::fatal)
+        let call = trigger.snapshot();
+        self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
     /// Requests the removal of log entries up to and including `upto`, as far as the last snapshot
     /// covers them. A leader keeps entries that another node still lacks; a follower does not.
     pub async fn cut_log(&self, upto: u64) -> Result<(), Error> {
         let trigger = self.inner.raft.trigger();
-        let cutting = trigger.purge_log(upto);
-        self.inner.seeds.scope(cutting).await.map_err(Error::fatal)
+        let call = trigger.purge_log(upto);
+        self.inner.seeds.scope(call).await.map_err(Error::fatal)
     }
 
     /// How long a flush of the log has lately taken; zero if there was none.
@@ -388,7 +388,7 @@ impl<S: State> Replica<S> {
                 return Error::Fatal { what };
             }
             if watch.changed().await.is_err() && watch.borrow().failure.is_none() {
-                if self.inner.leaving.load(Ordering::Acquire) {
+                if self.inner.is_shutting_down.load(Ordering::Acquire) {
                     return std::future::pending().await;
                 }
                 // It ended without reporting a failure, as happens after a panic.
@@ -407,7 +407,7 @@ impl<S: State> Replica<S> {
     /// Stops this replica. A command that was proposed and not yet answered may or may not be
     /// recorded.
     pub async fn shutdown(&self) {
-        self.inner.leaving.store(true, Ordering::Release);
+        self.inner.is_shutting_down.store(true, Ordering::Release);
         if self.inner.raft.try_shutdown().await.is_err() {
             tracing::error!("consensus ended in a panic");
         }
@@ -435,7 +435,7 @@ pub fn applied_index<S: State>(state: &S) -> Result<Option<u64>, Error> {
 
 /// Refuses a state that ends before its log begins.
 fn check_complete<L: Log, S: State>(log: &L, state: &S) -> Result<(), Error> {
-    match fetch::missing(log, state)? {
+    match fetch::missing_entry(log, state)? {
         None => Ok(()),
         Some(missing) => Err(Error::Fatal {
             what: format!(
@@ -461,7 +461,7 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         );
         return log.repaired().await.map_err(Error::fatal);
     }
-    torn_log::note_newest_vote(config, log, state, transport).await
+    torn_log::save_newest_vote(config, log, state, transport).await
 }
 
 /// Puts the applied state on disk and returns how far it and the log go. The durable watermark and

@@ -28,7 +28,7 @@ use crate::types::Membership;
 
 /// A link is broken after this many probes in a row have failed. Probes are counted instead of seconds,
 /// so that a node that was suspended does not blame the others when it continues.
-const FAILURES: u32 = 3;
+const MAX_FAILURES: u32 = 3;
 
 /// This node's record of its links, and the reports of the others.
 #[derive(Debug)]
@@ -40,7 +40,7 @@ pub(crate) struct Links {
     record: Mutex<Record>,
     map: watch::Sender<Arc<LinkMap>>,
     /// Wakes the probes before their time.
-    news: watch::Sender<()>,
+    wakeup: watch::Sender<()>,
 }
 
 #[derive(Debug, Default)]
@@ -49,7 +49,7 @@ struct Record {
     /// How many probes in a row have failed, for each member whose last probe did.
     failures: BTreeMap<u64, u32>,
     /// The last report of each node, and when it came.
-    heard: BTreeMap<u64, (Report, Instant)>,
+    peer_reports: BTreeMap<u64, (Report, Instant)>,
     /// What this node has last said about its work, and when.
     work: Option<(WorkReport, Instant)>,
     is_drained: bool,
@@ -68,7 +68,7 @@ impl Links {
             torn_log,
             record: Mutex::default(),
             map: watch::Sender::default(),
-            news: watch::Sender::default(),
+            wakeup: watch::Sender::default(),
         }
     }
 
@@ -83,13 +83,13 @@ impl Links {
     }
 
     /// Records a probe from `node`.
-    pub(crate) fn called_by(&self, node: u64, report: Report) {
+    pub(crate) fn record_probe(&self, node: u64, report: Report) {
         self.update(|record| {
-            record.heard.insert(node, (report, Instant::now()));
+            record.peer_reports.insert(node, (report, Instant::now()));
         });
         // The node may have been restarted or repaired.
         if self.is_unreached(node) {
-            self.news.send_replace(());
+            self.wakeup.send_replace(());
         }
     }
 
@@ -104,19 +104,19 @@ impl Links {
     }
 
     /// Waits at most one period for `node` to say that it is fit. An order to resume may have just reached it.
-    pub(crate) async fn until_fit(&self, node: u64) {
+    pub(crate) async fn wait_until_fit(&self, node: u64) {
         let mut map = self.map.subscribe();
         drop(timeout(self.period, map.wait_for(|map| map.is_fit(node))).await);
     }
 
-    fn answered_by(&self, node: u64, report: Report) {
+    fn record_answer(&self, node: u64, report: Report) {
         self.update(|record| {
             record.failures.remove(&node);
-            record.heard.insert(node, (report, Instant::now()));
+            record.peer_reports.insert(node, (report, Instant::now()));
         });
     }
 
-    fn failed(&self, node: u64) {
+    fn record_failure(&self, node: u64) {
         self.update(|record| {
             let failures = record.failures.entry(node).or_default();
             *failures = failures.saturating_add(1);
@@ -141,29 +141,38 @@ impl Links {
     fn update(&self, change: impl FnOnce(&mut Record)) {
         let mut record = self.record.lock().unwrap_or_else(PoisonError::into_inner);
         change(&mut record);
-        let lately = self.period.saturating_mul(FAILURES);
-        record.heard.retain(|_, (_, at)| at.elapsed() < lately);
-        let heard = record.heard.iter();
-        let mut reports: BTreeMap<_, _> =
-            heard.map(|(node, (it, _))| (*node, it.clone())).collect();
+        let max_age = self.period.saturating_mul(MAX_FAILURES);
+        record
+            .peer_reports
+            .retain(|_, (_, at)| at.elapsed() < max_age);
+        let peer_reports = record.peer_reports.iter();
+        let mut reports: BTreeMap<_, _> = peer_reports
+            .map(|(node, (it, _))| (*node, it.clone()))
+            .collect();
         reports.insert(self.ordinal, self.own_report(&record));
         let voters = record.membership.get_joint_config().clone();
         let map = Arc::new(LinkMap::new(voters, reports));
         let before = self.map.send_replace(Arc::clone(&map));
-        let broken = |map: &LinkMap| {
+        let summary = |map: &LinkMap| {
             let own = map.report(self.ordinal).cloned().unwrap_or_default();
             (own.unreached, own.unreached_by, own.unable, own.work)
         };
-        if broken(&before) != broken(&map) {
-            self.news.send_replace(());
+        if summary(&before) != summary(&map) {
+            self.wakeup.send_replace(());
         }
     }
 
     fn own_report(&self, record: &Record) -> Report {
-        let unreached = record.failures.iter().filter(|(_, it)| **it >= FAILURES);
-        let heard = record.heard.iter();
-        let unreached_by = heard.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
-        let unable = record.heard.iter().filter(|(_, (it, _))| !it.is_able());
+        let unreached = record
+            .failures
+            .iter()
+            .filter(|(_, it)| **it >= MAX_FAILURES);
+        let peer_reports = record.peer_reports.iter();
+        let unreached_by = peer_reports.filter(|(_, (it, _))| it.unreached.contains(&self.ordinal));
+        let unable = record
+            .peer_reports
+            .iter()
+            .filter(|(_, (it, _))| !it.is_able());
         let mut work = match record.work {
             Some((_, at)) if at.elapsed() > self.period.saturating_mul(2) => WorkReport {
                 is_unfit: true,

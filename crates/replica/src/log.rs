@@ -149,16 +149,16 @@ impl<L: Log> RaftLogReader<TypeConfig> for LogStore<L> {
         // After a restart, applying may be far behind, so it gets the entries piece by piece.
         let log = self.clone();
         let end = half_open(&range).end;
-        let pieces = stream::try_unfold(half_open(&range).start, move |next| {
+        let chunks = stream::try_unfold(half_open(&range).start, move |next| {
             let log = log.clone();
             async move {
-                let piece = log.entries(next..end, log.append_bytes).await?;
-                let last = piece.last().map(|entry| entry.log_id.index);
-                Ok::<_, io::Error>(last.map(|last| (piece, last.saturating_add(1))))
+                let chunk = log.entries(next..end, log.append_bytes).await?;
+                let last = chunk.last().map(|entry| entry.log_id.index);
+                Ok::<_, io::Error>(last.map(|last| (chunk, last.saturating_add(1))))
             }
         });
-        pieces
-            .map_ok(|piece| stream::iter(piece.into_iter().map(Ok)))
+        chunks
+            .map_ok(|chunk| stream::iter(chunk.into_iter().map(Ok)))
             .try_flatten()
     }
 

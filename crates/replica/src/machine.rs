@@ -93,14 +93,14 @@ impl<S: State> Machine<S> {
             tokio::time::sleep(self.tell_after).await;
         }
         self.watermark.applied(&step.sizes);
-        let mut answered = false;
+        let mut has_answered = false;
         for (responder, reply) in responders.into_iter().zip(step.replies) {
             if let Some(responder) = responder {
                 responder.send(reply);
-                answered = true;
+                has_answered = true;
             }
         }
-        if let (true, Some((index, _))) = (answered, last) {
+        if let (true, Some((index, _))) = (has_answered, last) {
             self.observer.happened(&Event::Answered { index });
         }
         self.observer.applied(count, started.elapsed());
@@ -125,20 +125,20 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
             Payload::Normal(bytes) => {
                 // A command that this version cannot read stops the node. If the node skipped it,
                 // its state would differ from that of newer nodes.
-                let logged = codec::read(bytes.0).map_err(io::Error::other)?;
+                let entry = codec::read(bytes.0).map_err(io::Error::other)?;
                 let (outcome, changes) =
-                    ledger::apply(&overlay, &logged.command).map_err(io::Error::other)?;
+                    ledger::apply(&overlay, &entry.command).map_err(io::Error::other)?;
                 overlay.absorb(changes);
-                if let Some(level) = logged.rule_level {
-                    overlay.absorb(raised(&overlay, level)?);
+                if let Some(level) = entry.rule_level {
+                    overlay.absorb(raise_rule_level(&overlay, level)?);
                 }
-                match logged.work {
+                match entry.work {
                     None => Reply::Outcome(outcome),
                     Some(work) => {
                         let (answer, changes) =
                             headquarters::apply(&overlay, &work).map_err(io::Error::other)?;
                         overlay.absorb(changes);
-                        Reply::Worked(answer)
+                        Reply::Work(answer)
                     }
                 }
             }
@@ -157,7 +157,7 @@ fn apply<S: State>(state: &S, entries: Vec<Entry>) -> io::Result<Step> {
 }
 
 /// The changes that make later entries follow the rules of `level`.
-fn raised(tables: &impl Tables, level: RuleLevel) -> io::Result<ledger::Changes> {
+fn raise_rule_level(tables: &impl Tables, level: RuleLevel) -> io::Result<ledger::Changes> {
     if level > RuleLevel::NEWEST {
         // With older rules, this node's state would differ from that of the others.
         return Err(io::Error::other(format!(

@@ -58,7 +58,7 @@ pub(crate) fn check_first(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Resu
 }
 
 /// What makes a membership from a peer invalid, if anything.
-pub(crate) fn problem_of_received(membership: &Membership) -> Option<&'static str> {
+pub(crate) fn find_problem(membership: &Membership) -> Option<&'static str> {
     let count = membership.nodes().count();
     if count == 0 || count > MAX_NODES {
         return Some("a membership with no node or too many nodes");

@@ -48,7 +48,7 @@ use crate::wire::{self, Unreadable};
 
 /// Deadlines and identity shared by all links.
 #[derive(Clone, Copy, Debug)]
-struct Terms {
+struct LinkSettings {
     from: u64,
     append_progress: Duration,
     heartbeat_deadline: Duration,
@@ -60,7 +60,7 @@ struct Terms {
 #[derive(Debug)]
 pub(crate) struct Network<T, S> {
     transport: Arc<T>,
-    terms: Terms,
+    settings: LinkSettings,
     acknowledged: Arc<Acknowledged>,
     links: Arc<Links>,
     state: PhantomData<fn() -> S>,
@@ -70,7 +70,7 @@ impl<T, S> Network<T, S> {
     pub(crate) fn new(transport: Arc<T>, links: &Arc<Links>, config: &ReplicaConfig) -> Self {
         Self {
             transport,
-            terms: Terms {
+            settings: LinkSettings {
                 from: config.ordinal,
                 append_progress: config.append_progress,
                 heartbeat_deadline: config.election_max,
@@ -91,13 +91,13 @@ impl<T: Transport, S: State> Network<T, S> {
             stream: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
-                patience: self.terms.append_progress,
+                max_wait: self.settings.append_progress,
                 acknowledged: Arc::clone(&self.acknowledged),
                 links: Arc::clone(&self.links),
             },
             heartbeats: (lane == Lane::Control).then(Heartbeats::default),
             backoff: (lane == Lane::Bulk).then(SnapshotBackoff::default),
-            terms: self.terms,
+            settings: self.settings,
             state: PhantomData,
         }
     }
@@ -130,13 +130,13 @@ pub(crate) struct PeerLink<P, S> {
     heartbeats: Option<Heartbeats>,
     /// The pauses before a snapshot is sent again. Only on the link for snapshots.
     backoff: Option<SnapshotBackoff>,
-    terms: Terms,
+    settings: LinkSettings,
     state: PhantomData<fn() -> S>,
 }
 
 impl<P, S> PeerLink<P, S> {
     /// Waits for an answer, at most for `limit`.
-    async fn ask<R>(
+    async fn with_timeout<R>(
         &self,
         limit: Duration,
         action: RPCTypes,
@@ -144,22 +144,22 @@ impl<P, S> PeerLink<P, S> {
     ) -> Result<R, RpcError> {
         match timeout(limit, answer).await {
             Ok(answer) => answer.map_err(rpc_error),
-            Err(_) => Err(self.too_late(limit, action)),
+            Err(_) => Err(self.timeout_error(limit, action)),
         }
     }
 
-    fn too_late(&self, limit: Duration, action: RPCTypes) -> RpcError {
+    fn timeout_error(&self, limit: Duration, action: RPCTypes) -> RpcError {
         RpcError::Timeout(Timeout {
             action,
-            id: self.terms.from,
+            id: self.settings.from,
             target: self.follower.ordinal,
             timeout: limit,
         })
     }
 }
 
-fn rpc_error(lost: PeerFailure) -> RpcError {
-    match lost {
+fn rpc_error(error: PeerFailure) -> RpcError {
+    match error {
         PeerFailure::Unreachable(what) => unreachable(what),
         PeerFailure::Broken(what) => RpcError::Network(NetworkError::from_string(what)),
     }
@@ -180,14 +180,14 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         request: VoteRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
-        let (asked, limit) = (Instant::now(), self.terms.vote_deadline);
+        let (start, limit) = (Instant::now(), self.settings.vote_deadline);
         let answer = self.control.vote(wire::vote_request_out(&request));
-        let answer = self.ask(limit, RPCTypes::Vote, answer).await?;
+        let answer = self.with_timeout(limit, RPCTypes::Vote, answer).await?;
         // A process that was suspended takes an answer before it looks at the time. By then the
         // voter may have lost this vote, and a node with a torn log relies on such late votes not
         // counting.
-        if asked.elapsed() > limit {
-            return Err(self.too_late(limit, RPCTypes::Vote));
+        if start.elapsed() > limit {
+            return Err(self.timeout_error(limit, RPCTypes::Vote));
         }
         wire::vote_response_in(answer).map_err(|error| unreadable(&error))
     }
@@ -198,7 +198,9 @@ impl<P: Peer, S: State> NetVote<TypeConfig> for PeerLink<P, S> {
         option: RPCOption,
     ) -> Result<VoteResponse<TypeConfig>, RpcError> {
         let answer = self.control.pre_vote(wire::vote_request_out(&request));
-        let answer = self.ask(option.hard_ttl(), RPCTypes::Vote, answer).await?;
+        let answer = self
+            .with_timeout(option.hard_ttl(), RPCTypes::Vote, answer)
+            .await?;
         wire::vote_response_in(answer).map_err(|error| unreadable(&error))
     }
 }
@@ -209,9 +211,11 @@ impl<P: Peer, S: State> NetTransferLeader<TypeConfig> for PeerLink<P, S> {
         request: TransferLeaderRequest<TypeConfig>,
         _option: RPCOption,
     ) -> Result<TransferLeaderResponse<TypeConfig>, RpcError> {
-        let limit = self.terms.vote_deadline;
+        let limit = self.settings.vote_deadline;
         let answer = self.control.transfer_leader(wire::transfer_out(&request));
-        let answer = self.ask(limit, RPCTypes::TransferLeader, answer).await?;
+        let answer = self
+            .with_timeout(limit, RPCTypes::TransferLeader, answer)
+            .await?;
         wire::transferred_in(answer).map_err(|error| unreadable(&error))
     }
 }
@@ -239,10 +243,10 @@ impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
             };
             // openraft sends the next heartbeat only after this one has ended.
             let send = move |heartbeat| async move {
-                let limit = link.terms.heartbeat_deadline;
+                let limit = link.settings.heartbeat_deadline;
                 let sending = heartbeats.send(&link.follower, &link.stream, heartbeat);
                 let answer = timeout(limit, sending).await;
-                answer.unwrap_or_else(|_| Err(link.too_late(limit, RPCTypes::AppendEntries)))
+                answer.unwrap_or_else(|_| Err(link.timeout_error(limit, RPCTypes::AppendEntries)))
             };
             Ok(input.then(send).boxed())
         };
@@ -266,10 +270,10 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let frames = snapshot::frames(
             header,
             snapshot.snapshot,
-            self.terms.blocking,
+            self.settings.blocking,
             Arc::clone(&failure),
         );
-        let begun = Instant::now();
+        let start = Instant::now();
         let sending = timeout(option.hard_ttl(), self.stream.snapshot(frames));
         let answer = match future::select(pin!(sending), pin!(cancel)).await {
             Either::Left((answer, _)) => answer,
@@ -298,7 +302,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
             .and_then(|answer| {
                 wire::vote_in(answer.vote).map_err(|error| PeerFailure::Broken(error.to_string()))
             })
-            .map_err(|lost| self.not_sent(&lost, begun.elapsed()))?;
+            .map_err(|error| self.snapshot_error(&error, start.elapsed()))?;
         if let (Some(last), true) = (last, answer == vote) {
             let follower = &self.follower;
             follower
@@ -312,10 +316,10 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
 impl<P, S> PeerLink<P, S> {
     /// The error for a snapshot that was not accepted or could not be sent. openraft pauses only
     /// for a node that it considers unreachable, so every failure is reported as that.
-    fn not_sent(&self, why: &PeerFailure, took: Duration) -> RpcError {
+    fn snapshot_error(&self, why: &PeerFailure, took: Duration) -> RpcError {
         match (why, &self.backoff) {
             (PeerFailure::Broken(why), Some(backoff)) => {
-                let pause = backoff.not_taken(took);
+                let pause = backoff.after_refusal(took);
                 tracing::warn!(
                     peer = self.follower.ordinal,
                     why,
@@ -323,7 +327,7 @@ impl<P, S> PeerLink<P, S> {
                     "a node did not accept its snapshot"
                 );
             }
-            (PeerFailure::Unreachable(_), Some(backoff)) => backoff.not_reached(),
+            (PeerFailure::Unreachable(_), Some(backoff)) => backoff.after_unreachable(),
             (_, None) => {}
         }
         unreachable(why)

@@ -22,11 +22,11 @@ use crate::Replica;
 use crate::link_report::{STALLED, WorkReport};
 use crate::seams::State;
 
-/// How often a node looks at its work in one period of the probes.
-const LOOKS: u32 = 4;
+/// How often a node checks its work in one period of the probes.
+const CHECKS_PER_PERIOD: u32 = 4;
 
 /// A leader gets this many periods for a checkpoint, and the time of as many flushes.
-const PATIENCE: u32 = 4;
+const WAIT_PERIODS: u32 = 4;
 
 /// The part of a node that turns log entries into receipts.
 pub trait Receipts: Sync {
@@ -48,14 +48,14 @@ pub fn test_entry() -> Command {
 
 /// This node's waits for the leader.
 #[derive(Debug, Default)]
-pub(crate) struct Waits {
+pub(crate) struct LeaderWaits {
     has_unanswered_report: AtomicBool,
     needs_test: AtomicBool,
     has_passed_test: AtomicBool,
     complaint: Mutex<Complaint>,
 }
 
-impl Waits {
+impl LeaderWaits {
     /// The node that a majority has deposed last.
     pub(crate) fn last_deposed(&self) -> Option<u64> {
         self.complaint().last_deposed
@@ -107,24 +107,24 @@ impl<S: State> Replica<S> {
         drop(elected.await);
     }
 
-    /// Counts looks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
+    /// Counts checks instead of seconds, so that a node that was suspended does not blame the leader when it continues.
     async fn watch_work(&self, receipts: &impl Receipts) {
         let (waits, links) = (&self.inner.waits, &self.inner.links);
         let period = self.inner.config.probe_period;
-        let (mut last_checkpoint, mut last_applied, mut stalled_looks) = (None, None, 0_u32);
-        let mut leaderless_looks = 0_u32;
+        let (mut last_checkpoint, mut last_applied, mut stalled_checks) = (None, None, 0_u32);
+        let mut leaderless_checks = 0_u32;
         loop {
             let (map, checkpoint) = (links.map(), receipts.checkpoint_size());
             let (own, leader, term, committed, applied) =
                 self.read_status(|it| (it.ordinal, it.leader, it.term, it.committed, it.applied));
             let is_stalled = committed > applied && applied == last_applied;
-            stalled_looks = stalled_looks.saturating_add(1) * u32::from(is_stalled);
+            stalled_checks = stalled_checks.saturating_add(1) * u32::from(is_stalled);
             let is_leaderless = leader.is_none_or(|leader| !map.is_whole(own, leader));
-            leaderless_looks = leaderless_looks.saturating_add(1) * u32::from(is_leaderless);
-            let leaves_wait = Some(self.applied_watch().borrow().tree_size) > checkpoint;
+            leaderless_checks = leaderless_checks.saturating_add(1) * u32::from(is_leaderless);
+            let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
-                || (waits.has_passed_test.load(Relaxed) && !leaves_wait);
+                || (waits.has_passed_test.load(Relaxed) && !has_waiting_leaves);
             (last_checkpoint, last_applied) = (checkpoint, applied);
             let is_waiting = waits
                 .has_unanswered_report
@@ -132,29 +132,36 @@ impl<S: State> Replica<S> {
             let mut complaint = *waits.complaint();
             if has_progress {
                 complaint.end();
-            } else if leaves_wait || is_waiting || map.has_waiting_node() {
+            } else if has_waiting_leaves || is_waiting || map.has_waiting_node() {
                 complaint.waiting_since.get_or_insert_with(Instant::now);
             }
             // A node that is cut off or cannot apply does not know whether the leader works.
             if is_stalled || map.is_cut_off(own) {
                 complaint.restart();
             }
-            let patience = (period + links.flushes.delay().min(STALLED)) * PATIENCE;
+            let max_wait = (period + links.flushes.delay().min(STALLED)) * WAIT_PERIODS;
             let leader = leader.filter(|leader| *leader != own);
-            complaint.count(period / LOOKS, patience, (leader, term), map.deposed);
+            complaint.count(
+                period / CHECKS_PER_PERIOD,
+                max_wait,
+                (leader, term),
+                map.deposed,
+            );
             *waits.complaint() = complaint;
-            let needs_test = complaint.waiting_since.is_some() && !leaves_wait;
+            let needs_test = complaint.waiting_since.is_some() && !has_waiting_leaves;
             waits.needs_test.store(needs_test, Relaxed);
-            let is_needed = self.waited() >= period * 2 || leaderless_looks > LOOKS * 2;
+            let is_needed =
+                self.waited() >= period * 2 || leaderless_checks > CHECKS_PER_PERIOD * 2;
             self.inner.candidacy.set_needed(is_needed);
             // A node that has stopped cosigning may lack checkpoints for good.
             let (can_lead, is_late) = (receipts.can_lead(), self.waited() >= period / 2);
             links.set_work(WorkReport {
-                is_waiting: (is_waiting && !has_progress) || (leaves_wait && is_late && can_lead),
+                is_waiting: (is_waiting && !has_progress)
+                    || (has_waiting_leaves && is_late && can_lead),
                 accused: complaint.accused,
-                is_unfit: stalled_looks > LOOKS || !can_lead,
+                is_unfit: stalled_checks > CHECKS_PER_PERIOD || !can_lead,
             });
-            sleep(period / LOOKS).await;
+            sleep(period / CHECKS_PER_PERIOD).await;
         }
     }
 
@@ -162,7 +169,7 @@ impl<S: State> Replica<S> {
     async fn run_tests(&self, receipts: &impl Receipts) {
         let (waits, period) = (&self.inner.waits, self.inner.config.probe_period);
         loop {
-            sleep(period / LOOKS).await;
+            sleep(period / CHECKS_PER_PERIOD).await;
             if !waits.needs_test.load(Relaxed) {
                 continue;
             }

@@ -16,7 +16,7 @@ use crate::types::{CommandBytes, Reply, TypeConfig};
 use crate::{Error, Replica, codec};
 
 /// The result of a write to the Raft log.
-type Written =
+type WriteResult =
     Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig, ClientWriteError<TypeConfig>>>;
 
 /// Extends the deadline of a command with this many bytes by three seconds for each whole MiB. The manifest of a large
@@ -31,7 +31,7 @@ impl<S: State> Replica<S> {
     /// outcome is final and the same on every node. Dropping the future does not withdraw the
     /// command.
     pub async fn propose(&self, command: Command) -> Result<Outcome, Error> {
-        self.judged(codec::encode(command)).await
+        self.propose_command(codec::encode(command)).await
     }
 
     /// Like [`propose`](Self::propose), and raises the rule level for later entries to `level` if
@@ -41,43 +41,47 @@ impl<S: State> Replica<S> {
         command: Command,
         level: RuleLevel,
     ) -> Result<Outcome, Error> {
-        self.judged(codec::encode_raising(command, level)).await
+        self.propose_command(codec::encode_raising(command, level))
+            .await
     }
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
     pub async fn propose_work(&self, at: UnixMillis, work: Bytes) -> Result<Answer, Error> {
-        match self.order(codec::encode_work(at, work)).await? {
-            Reply::Worked(answer) => Ok(answer),
+        match self.propose_bytes(codec::encode_work(at, work)).await? {
+            Reply::Work(answer) => Ok(answer),
             Reply::Nothing | Reply::Outcome(_) => Err(Error::fatal(
                 "a headquarters command got the reply of another kind of entry",
             )),
         }
     }
 
-    async fn judged(&self, bytes: Result<Bytes, codec::CodecError>) -> Result<Outcome, Error> {
-        match self.order(bytes).await? {
+    async fn propose_command(
+        &self,
+        bytes: Result<Bytes, codec::CodecError>,
+    ) -> Result<Outcome, Error> {
+        match self.propose_bytes(bytes).await? {
             Reply::Outcome(outcome) => Ok(outcome),
-            Reply::Nothing | Reply::Worked(_) => Err(Error::fatal(
+            Reply::Nothing | Reply::Work(_) => Err(Error::fatal(
                 "a ledger command got the reply of another kind of entry",
             )),
         }
     }
 
-    async fn order(&self, bytes: Result<Bytes, codec::CodecError>) -> Result<Reply, Error> {
+    async fn propose_bytes(&self, bytes: Result<Bytes, codec::CodecError>) -> Result<Reply, Error> {
         let bytes = bytes.map_err(|error| Error::Invalid {
             what: error.to_string(),
         })?;
         let deadline = deadline_for(bytes.len(), self.inner.config.proposal_deadline);
         let (command, raft) = (CommandBytes(bytes), &self.inner.raft);
         let writing = Box::pin(self.write(|| raft.client_write(command.clone())));
-        let Ok(written) = timeout(deadline, writing).await else {
+        let Ok(result) = timeout(deadline, writing).await else {
             return Err(Error::Unavailable {
                 what: "no outcome within the proposal's deadline",
             });
         };
-        match written {
+        match result {
             Ok(response) => Ok(response.data),
-            Err(RaftError::APIError(error)) => Err(self.not_written(error)),
+            Err(RaftError::APIError(error)) => Err(self.write_error(error)),
             Err(RaftError::Fatal(fatal)) => Err(Error::fatal(fatal)),
         }
     }
@@ -85,36 +89,36 @@ impl<S: State> Replica<S> {
     /// Writes to the log. A new leader accepts writes only after a majority has answered it once.
     /// That takes one round trip, and this function waits for it, because no other node could
     /// accept the write.
-    pub(crate) async fn write<F>(&self, offer: impl Fn() -> F) -> Written
+    pub(crate) async fn write<F>(&self, propose: impl Fn() -> F) -> WriteResult
     where
-        F: Future<Output = Written>,
+        F: Future<Output = WriteResult>,
     {
-        match self.inner.seeds.scope(offer()).await {
+        match self.inner.seeds.scope(propose()).await {
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward)))
                 if forward.reason == ForwardReason::LeaseExpired =>
             {
-                self.answered_by_majority().await;
-                self.inner.seeds.scope(offer()).await
+                self.wait_for_quorum().await;
+                self.inner.seeds.scope(propose()).await
             }
-            written => written,
+            result => result,
         }
     }
 
     /// Waits until a majority has answered this leader recently or it no longer leads, for at most
     /// `election_max`. openraft would refuse a proposal at once, even in a new leader's first milliseconds.
-    async fn answered_by_majority(&self) {
-        let lately = self.inner.config.election_max;
+    async fn wait_for_quorum(&self) {
+        let max_age = self.inner.config.election_max;
         let mut metrics = self.inner.raft.metrics();
         let settled = metrics.wait_until(|metrics| {
-            let answered = metrics.last_quorum_acked;
+            let last_ack = metrics.last_quorum_acked;
             metrics.state != ServerState::Leader
-                || answered.is_some_and(|answered| answered.elapsed() < lately)
+                || last_ack.is_some_and(|last_ack| last_ack.elapsed() < max_age)
         });
         // The caller tries the write again either way.
-        let _ = timeout(lately, settled).await;
+        let _ = timeout(max_age, settled).await;
     }
 
-    pub(crate) fn not_written(&self, error: ClientWriteError<TypeConfig>) -> Error {
+    pub(crate) fn write_error(&self, error: ClientWriteError<TypeConfig>) -> Error {
         match error {
             ClientWriteError::ForwardToLeader(forward) => self.not_leader(&forward),
             ClientWriteError::LogEntryDiscarded(_) => Error::Unavailable {

@@ -15,37 +15,37 @@ const PACE: Duration = Duration::from_millis(20);
 #[derive(Debug)]
 pub struct CoalescedReadIndex<T> {
     /// How many callers have arrived.
-    asked: AtomicU64,
+    arrivals: AtomicU64,
     last: Mutex<Option<Round<T>>>,
 }
 
 #[derive(Debug)]
 struct Round<T> {
     /// How many callers had arrived when it began. Its answer is for all of them.
-    asked: u64,
-    begun: Instant,
+    arrivals: u64,
+    start: Instant,
     answer: T,
 }
 
 impl<T: Clone> CoalescedReadIndex<T> {
     /// The answer of a round that begins after this call. If no other caller starts that round,
-    /// this one does, with `ask`.
-    pub async fn join(&self, ask: impl AsyncFnOnce() -> T) -> T {
-        let number = self.asked.fetch_add(1, Ordering::SeqCst);
+    /// this one does, with `request`.
+    pub async fn join(&self, request: impl AsyncFnOnce() -> T) -> T {
+        let number = self.arrivals.fetch_add(1, Ordering::SeqCst);
         // Locked for a whole round. A caller that waits here arrived after that round had begun, or
         // finds its answer.
         let mut last = self.last.lock().await;
         if let Some(round) = last.as_ref() {
-            if number < round.asked {
+            if number < round.arrivals {
                 return round.answer.clone();
             }
-            sleep_until(round.begun + PACE).await;
+            sleep_until(round.start + PACE).await;
         }
-        let (asked, begun) = (self.asked.load(Ordering::SeqCst), Instant::now());
-        let answer = ask().await;
+        let (arrivals, start) = (self.arrivals.load(Ordering::SeqCst), Instant::now());
+        let answer = request().await;
         *last = Some(Round {
-            asked,
-            begun,
+            arrivals,
+            start,
             answer: answer.clone(),
         });
         answer
@@ -55,7 +55,7 @@ impl<T: Clone> CoalescedReadIndex<T> {
 impl<T> Default for CoalescedReadIndex<T> {
     fn default() -> Self {
         Self {
-            asked: AtomicU64::default(),
+            arrivals: AtomicU64::default(),
             last: Mutex::default(),
         }
     }
@@ -73,16 +73,16 @@ mod tests {
     #[derive(Debug, Default)]
     struct Peers {
         rounds: CoalescedReadIndex<Duration>,
-        asked: Cell<u64>,
+        arrivals: Cell<u64>,
     }
 
     impl Peers {
         /// When the round of the returned answer began, and when this caller arrived.
-        async fn ask(&self, begun: Instant) -> (Duration, Duration) {
-            let at = begun.elapsed();
+        async fn request(&self, start: Instant) -> (Duration, Duration) {
+            let at = start.elapsed();
             let round = async || {
-                let began = begun.elapsed();
-                self.asked.set(self.asked.get() + 1);
+                let began = start.elapsed();
+                self.arrivals.set(self.arrivals.get() + 1);
                 tokio::time::sleep(TRIP).await;
                 began
             };
@@ -92,26 +92,26 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn read_index_comes_from_a_round_that_began_after_the_call() {
-        let (peers, begun) = (Peers::default(), Instant::now());
+        let (peers, start) = (Peers::default(), Instant::now());
         let all = (0..1_000).map(|n| {
             let peers = &peers;
             async move {
                 tokio::time::sleep(Duration::from_micros(n * 997)).await;
-                peers.ask(begun).await
+                peers.request(start).await
             }
         });
         for (round, at) in futures::future::join_all(all).await {
             assert!(round >= at, "asked at {at:?}, round of {round:?}");
         }
         // A thousand asked within a second.
-        assert!((49..=51).contains(&peers.asked.get()), "{peers:?}");
+        assert!((49..=51).contains(&peers.arrivals.get()), "{peers:?}");
     }
 
     #[tokio::test(start_paused = true)]
     async fn read_index_of_a_single_caller_is_not_delayed() {
-        let (peers, begun) = (Peers::default(), Instant::now());
+        let (peers, start) = (Peers::default(), Instant::now());
         for _ in 0..10 {
-            let (round, at) = peers.ask(begun).await;
+            let (round, at) = peers.request(start).await;
             assert_eq!(round, at);
             tokio::time::sleep(PACE).await;
         }
@@ -119,11 +119,11 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_round_that_is_given_up_leaves_the_others_to_make_their_own() {
-        let (peers, begun) = (Peers::default(), Instant::now());
-        let given_up = tokio::time::timeout(TRIP / 2, peers.ask(begun));
+        let (peers, start) = (Peers::default(), Instant::now());
+        let given_up = tokio::time::timeout(TRIP / 2, peers.request(start));
         let other = async {
             tokio::time::sleep(TRIP / 4).await;
-            peers.ask(begun).await
+            peers.request(start).await
         };
         let (given_up, (round, at)) = tokio::join!(given_up, other);
         assert!(given_up.is_err());

@@ -4,10 +4,10 @@ use std::collections::HashMap;
 use std::hash::Hash;
 use std::sync::{Mutex, PoisonError};
 
-/// Two generations of at most `most` entries each.
+/// Two generations of at most `capacity` entries each.
 #[derive(Debug)]
-pub(crate) struct Recent<K, V> {
-    most: usize,
+pub(crate) struct RecentCache<K, V> {
+    capacity: usize,
     generations: Mutex<Generations<K, V>>,
 }
 
@@ -17,15 +17,15 @@ struct Generations<K, V> {
     old: HashMap<K, V>,
 }
 
-impl<K: Eq + Hash, V: Clone> Recent<K, V> {
+impl<K: Eq + Hash, V: Clone> RecentCache<K, V> {
     /// An empty cache.
-    pub(crate) fn new(most: usize) -> Self {
+    pub(crate) fn new(capacity: usize) -> Self {
         let generations = Generations {
             young: HashMap::new(),
             old: HashMap::new(),
         };
         Self {
-            most,
+            capacity,
             generations: Mutex::new(generations),
         }
     }
@@ -40,7 +40,7 @@ impl<K: Eq + Hash, V: Clone> Recent<K, V> {
     pub(crate) fn put(&self, key: K, value: V) {
         let generations = self.generations.lock();
         let mut generations = generations.unwrap_or_else(PoisonError::into_inner);
-        if generations.young.len() >= self.most {
+        if generations.young.len() >= self.capacity {
             generations.old = std::mem::take(&mut generations.young);
         }
         generations.young.insert(key, value);
@@ -53,7 +53,7 @@ mod tests {
 
     #[test]
     fn the_newest_are_known_and_the_oldest_forgotten() {
-        let recent = Recent::new(4);
+        let recent = RecentCache::new(4);
         for key in 0..10 {
             recent.put(key, key * 2);
         }

@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use merkle::Hash;
 
 /// How many digests are kept: those of some seconds of a busy headquarters, in 160 KiB.
-const REMEMBERED: usize = 4_096;
+const CAPACITY: usize = 4_096;
 
 /// Digests by log index.
 #[derive(Debug, Default)]
@@ -21,8 +21,8 @@ impl RecentDigests {
     pub(crate) fn after(&self, index: u64) -> Option<Hash> {
         let digests = self.lock();
         let (first, _) = digests.front()?;
-        let place = usize::try_from(index.checked_sub(*first)?).ok()?;
-        digests.get(place).map(|(_, digest)| *digest)
+        let offset = usize::try_from(index.checked_sub(*first)?).ok()?;
+        digests.get(offset).map(|(_, digest)| *digest)
     }
 
     /// Adds the digests after these entries, which were applied in this order.
@@ -34,7 +34,7 @@ impl RecentDigests {
             if !digests.back().is_some_and(follows) {
                 digests.clear();
             }
-            if digests.len() >= REMEMBERED {
+            if digests.len() >= CAPACITY {
                 digests.pop_front();
             }
             digests.push_back((index, digest));

@@ -62,14 +62,14 @@ pub(crate) fn frames<I: Image>(
     blocking: BlockingExecutor,
     failure: Failure,
 ) -> BoxStream<'static, SnapshotFrame> {
-    let sending = Sending {
+    let sender = SnapshotSender {
         image,
         blocking,
         stage: Stage::Header(header),
     };
-    stream::unfold((sending, failure), |(mut sending, failure)| async move {
-        match sending.next().await {
-            Ok(Some(frame)) => Some((SnapshotFrame { frame: Some(frame) }, (sending, failure))),
+    stream::unfold((sender, failure), |(mut sender, failure)| async move {
+        match sender.next().await {
+            Ok(Some(frame)) => Some((SnapshotFrame { frame: Some(frame) }, (sender, failure))),
             Ok(None) => None,
             Err(error) => {
                 *failure.lock().unwrap_or_else(PoisonError::into_inner) = Some(error);
@@ -80,7 +80,7 @@ pub(crate) fn frames<I: Image>(
     .boxed()
 }
 
-struct Sending<I> {
+struct SnapshotSender<I> {
     image: I,
     blocking: BlockingExecutor,
     stage: Stage,
@@ -104,7 +104,7 @@ enum Stage {
     Done,
 }
 
-impl<I: Image> Sending<I> {
+impl<I: Image> SnapshotSender<I> {
     async fn next(&mut self) -> io::Result<Option<Frame>> {
         match std::mem::replace(&mut self.stage, Stage::Done) {
             Stage::Done => Ok(None),
@@ -165,8 +165,10 @@ impl<I: Image> Sending<I> {
     }
 
     async fn chunk(&self, file: &ImageFile, offset: u64) -> io::Result<Bytes> {
-        let left = file.bytes.saturating_sub(offset);
-        let wanted = usize::try_from(left).unwrap_or(usize::MAX).min(CHUNK_BYTES);
+        let remaining = file.bytes.saturating_sub(offset);
+        let wanted = usize::try_from(remaining)
+            .unwrap_or(usize::MAX)
+            .min(CHUNK_BYTES);
         let (image, name) = (self.image.clone(), file.name.clone());
         let chunk = self
             .blocking
@@ -217,7 +219,7 @@ where
     };
     let (header, meta) = check(header)?;
     let incoming = on_disk(blocking, move || state.receive()).await?;
-    let mut receiving = SnapshotReceiver {
+    let mut receiver = SnapshotReceiver {
         incoming,
         names: BTreeSet::new(),
         bytes: 0,
@@ -226,14 +228,14 @@ where
     loop {
         let frame = next().await?;
         let end = matches!(frame, Frame::End(_));
-        receiving = on_disk(blocking, move || receiving.take(frame).map(|()| receiving)).await?;
+        receiver = on_disk(blocking, move || receiver.accept(frame).map(|()| receiver)).await?;
         if end {
             break;
         }
     }
     let applied = wire::applied_to_bytes(&meta);
     let image = on_disk(blocking, move || {
-        receiving.incoming.finish(applied).map_err(FrameError::Disk)
+        receiver.incoming.finish(applied).map_err(FrameError::Disk)
     })
     .await?;
     Ok(ReceivedSnapshot {
@@ -272,19 +274,19 @@ pub(crate) fn check_sent(
     Ok((vote, meta))
 }
 
-/// Checks the header of a snapshot that was fetched and has to cover the log up to `reach`.
+/// Checks the header of a snapshot that was fetched and has to cover the log up to `needed`.
 pub(crate) fn check_fetched(
     header: SnapshotHeader,
-    reach: LogId,
+    needed: LogId,
 ) -> Result<(LogId, SnapshotMeta), RefusedMessage> {
     let (last, meta) = position(header)?;
-    if last.index < reach.index {
+    if last.index < needed.index {
         return Err(RefusedMessage::Invalid(
             "a snapshot that ends before it is needed",
         ));
     }
     // A committed entry has exactly one leader, and the entries after it never have an earlier one.
-    if last < reach || (last.index == reach.index && last != reach) {
+    if last < needed || (last.index == needed.index && last != needed) {
         return Err(RefusedMessage::Invalid(CONTRADICTS));
     }
     Ok((last, meta))
@@ -308,7 +310,7 @@ fn position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), RefusedMess
             "a snapshot behind its own membership",
         ));
     }
-    if let Some(problem) = membership::problem_of_received(membership.membership()) {
+    if let Some(problem) = membership::find_problem(membership.membership()) {
         return Err(RefusedMessage::Invalid(problem));
     }
     let meta = SnapshotMeta {
@@ -348,17 +350,17 @@ struct SnapshotReceiver<I> {
     incoming: I,
     names: BTreeSet<String>,
     bytes: u64,
-    open: Option<Open>,
+    open: Option<OpenFile>,
 }
 
-struct Open {
+struct OpenFile {
     /// Bytes still to come.
-    left: u64,
+    remaining: u64,
     hash: Sha256,
 }
 
 impl<I: Incoming> SnapshotReceiver<I> {
-    fn take(&mut self, frame: Frame) -> Result<(), FrameError> {
+    fn accept(&mut self, frame: Frame) -> Result<(), FrameError> {
         match frame {
             Frame::Header(_) => Err(FrameError::Frame("a second header")),
             Frame::File(file) => self.begin(file),
@@ -386,8 +388,8 @@ impl<I: Incoming> SnapshotReceiver<I> {
         if !self.names.insert(file.name) {
             return Err(FrameError::Frame("a file name twice"));
         }
-        self.open = Some(Open {
-            left: file.size_bytes,
+        self.open = Some(OpenFile {
+            remaining: file.size_bytes,
             hash: Sha256::new(),
         });
         Ok(())
@@ -401,8 +403,8 @@ impl<I: Incoming> SnapshotReceiver<I> {
         if chunk.is_empty() || chunk.len() > MAX_CHUNK_BYTES {
             return Err(FrameError::Frame("a chunk of no bytes or of too many"));
         }
-        open.left = open
-            .left
+        open.remaining = open
+            .remaining
             .checked_sub(length(chunk))
             .ok_or(FrameError::Frame("a file longer than announced"))?;
         open.hash.update(chunk);
@@ -414,7 +416,7 @@ impl<I: Incoming> SnapshotReceiver<I> {
             .open
             .take()
             .ok_or(FrameError::Frame("the end of no file"))?;
-        if open.left != 0 {
+        if open.remaining != 0 {
             return Err(FrameError::Frame("a file shorter than announced"));
         }
         if open.hash.finalize()[..] != end.sha256[..] {

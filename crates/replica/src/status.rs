@@ -73,7 +73,7 @@ pub struct ReplicaStatus {
 impl ReplicaStatus {
     /// Whether the same node leads in the same term, with the same members and the same role for
     /// this node. Only log positions and answer times may differ.
-    pub(crate) fn is_ruled_as(&self, metrics: &Metrics) -> bool {
+    pub(crate) fn has_same_leadership(&self, metrics: &Metrics) -> bool {
         self.role == role(metrics)
             && (self.leader, self.term) == (metrics.current_leader, metrics.current_term)
             && self.membership_index == index(metrics.membership_config.log_id().as_ref())
@@ -144,7 +144,7 @@ impl From<&Metrics> for ReplicaStatus {
 
 /// Minimum time between two reports while the leader and the members stay the same. Positions
 /// change several times for each entry, and each report copies the whole status.
-const REPORTS: Duration = Duration::from_millis(10);
+const REPORT_INTERVAL: Duration = Duration::from_millis(10);
 
 /// Reports the status of a running replica until it stops.
 pub(crate) fn report<S: State>(
@@ -154,10 +154,11 @@ pub(crate) fn report<S: State>(
     let mut metrics = raft.metrics();
     let (sender, receiver) = watch::channel(ReplicaStatus::from(&*metrics.borrow_watched()));
     let reporter = tokio::spawn(async move {
-        let (mut led, mut next) = (None, tokio::time::Instant::now());
+        let (mut led_term, mut next) = (None, tokio::time::Instant::now());
         while metrics.changed().await.is_ok() {
-            let moved = |metrics: &Metrics| !sender.borrow().is_ruled_as(metrics);
-            let can_wait = |metrics: &Metrics| !moved(metrics) && sender.borrow().lags(metrics);
+            let has_changed = |metrics: &Metrics| !sender.borrow().has_same_leadership(metrics);
+            let can_wait =
+                |metrics: &Metrics| !has_changed(metrics) && sender.borrow().lags(metrics);
             while can_wait(&metrics.borrow_watched()) {
                 // The next report includes position changes until then. A change of leader or
                 // members is reported at once. So is a heartbeat, because on an idle node a timer
@@ -167,22 +168,22 @@ pub(crate) fn report<S: State>(
                     Ok(Err(_)) | Err(_) => break,
                 }
             }
-            let ruled_anew = moved(&metrics.borrow_watched());
+            let is_new_leadership = has_changed(&metrics.borrow_watched());
             let status = ReplicaStatus::from(&*metrics.borrow_watched());
             let leads = (status.role == Role::Leader).then_some(status.term);
             if let Some(term) = leads
-                && leads != led
+                && leads != led_term
             {
                 observer.happened(&Event::Leads { term });
             }
-            led = leads;
+            led_term = leads;
             let stopped = status.role == Role::Stopped;
             sender.send_if_modified(|last| {
-                let news = ruled_anew || last.failure != status.failure;
+                let should_wake = is_new_leadership || last.failure != status.failure;
                 *last = status;
-                news
+                should_wake
             });
-            next = tokio::time::Instant::now() + REPORTS;
+            next = tokio::time::Instant::now() + REPORT_INTERVAL;
             if stopped {
                 return;
             }

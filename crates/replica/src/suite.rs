@@ -36,14 +36,14 @@ use sim::disk::{SimDisk, SimLog, SimState};
 /// that does not counts as damaged when it is opened. So the missing beginning is purged first, and
 /// that purge is hidden from the suite. If the suite purges exactly up to there, the log need not
 /// do anything, so the suite's label is returned from here.
-struct BegunAnywhere<L>(L, Mutex<Option<Bytes>>);
+struct AnyStartLog<L>(L, Mutex<Option<Bytes>>);
 
-const UNMENTIONED: &[u8] = b"the beginning that never was";
+const HIDDEN_PURGE: &[u8] = b"the beginning that never was";
 
-impl<L: Log> Log for BegunAnywhere<L> {
+impl<L: Log> Log for AnyStartLog<L> {
     fn bounds(&self) -> io::Result<Bounds> {
         let mut bounds = self.0.bounds()?;
-        if bounds.purged.as_deref() == Some(UNMENTIONED) {
+        if bounds.purged.as_deref() == Some(HIDDEN_PURGE) {
             bounds.purged.clone_from(&self.1.lock().unwrap());
         }
         Ok(bounds)
@@ -58,7 +58,7 @@ impl<L: Log> Log for BegunAnywhere<L> {
                 term: 0,
             };
             // Queued when first polled; the append comes after it in the queue.
-            let purge = self.0.purge_to(to, Bytes::from_static(UNMENTIONED));
+            let purge = self.0.purge_to(to, Bytes::from_static(HIDDEN_PURGE));
             let _ = purge.now_or_never();
         }
         self.0.append(records, done);
@@ -98,25 +98,23 @@ impl<L: Log> Log for BegunAnywhere<L> {
     }
 }
 
-type Stores<L, S> = (LogStore<BegunAnywhere<L>>, Machine<S>);
+type Stores<L, S> = (LogStore<AnyStartLog<L>>, Machine<S>);
 
 fn stores<L: Log, S: State>(log: L, state: S) -> Stores<L, S> {
     let watermark = Arc::new(DurableWatermark::new(Progress::default(), None));
     let torn_log = Arc::new(TornLogRecovery::new(false));
     let config = ReplicaConfig::new(0, 1);
     let machine = Machine::new(Arc::new(state), Arc::clone(&watermark), &config);
-    let log = Arc::new(BegunAnywhere(log, Mutex::default()));
+    let log = Arc::new(AnyStartLog(log, Mutex::default()));
     (LogStore::new(&log, &watermark, &torn_log, &config), machine)
 }
 
 struct Simulated;
 
-impl StoreBuilder<TypeConfig, LogStore<BegunAnywhere<SimLog>>, Machine<SimState>, ()>
-    for Simulated
-{
+impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<SimLog>>, Machine<SimState>, ()> for Simulated {
     async fn build(
         &self,
-    ) -> Result<((), LogStore<BegunAnywhere<SimLog>>, Machine<SimState>), StorageError<TypeConfig>>
+    ) -> Result<((), LogStore<AnyStartLog<SimLog>>, Machine<SimState>), StorageError<TypeConfig>>
     {
         let disk = SimDisk::new(1, 100..900);
         let (log, machine) = stores(disk.log(), disk.state());
@@ -126,7 +124,7 @@ impl StoreBuilder<TypeConfig, LogStore<BegunAnywhere<SimLog>>, Machine<SimState>
 
 struct Rocks;
 
-impl StoreBuilder<TypeConfig, LogStore<BegunAnywhere<RocksLog>>, Machine<RocksState>, TempDir>
+impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<RocksLog>>, Machine<RocksState>, TempDir>
     for Rocks
 {
     async fn build(
@@ -134,7 +132,7 @@ impl StoreBuilder<TypeConfig, LogStore<BegunAnywhere<RocksLog>>, Machine<RocksSt
     ) -> Result<
         (
             TempDir,
-            LogStore<BegunAnywhere<RocksLog>>,
+            LogStore<AnyStartLog<RocksLog>>,
             Machine<RocksState>,
         ),
         StorageError<TypeConfig>,

@@ -34,7 +34,7 @@ use crate::seams::{Lane, Log, Peer, State, Transport};
 use crate::types::{LogId, TypeConfig, Vote};
 use crate::wire;
 
-pub(crate) use newest_vote::note_newest_vote;
+pub(crate) use newest_vote::save_newest_vote;
 
 /// Whether this node's log is complete.
 #[derive(Debug)]
@@ -74,7 +74,7 @@ impl TornLogRecovery {
     }
 
     /// Records that the log is complete.
-    fn repaired(&self) {
+    fn mark_repaired(&self) {
         self.torn.store(false, Ordering::Release);
     }
 }
@@ -97,8 +97,8 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         tracing::error!(%error, "cannot save that the log is recovered; this node still does not vote");
         return;
     }
-    torn_log.repaired();
-    candidacy.repaired();
+    torn_log.mark_repaired();
+    candidacy.mark_repaired();
     tracing::info!("the log has caught up with the leader; this node votes again");
 }
 
@@ -111,7 +111,7 @@ async fn end_of_leaders_log<S: State, T: Transport>(
 ) -> Option<Option<LogId>> {
     let mut metrics = raft.metrics();
     loop {
-        let followed = {
+        let leader_node = {
             let metrics = metrics.borrow_watched();
             let members = metrics.membership_config.membership();
             metrics
@@ -120,12 +120,12 @@ async fn end_of_leaders_log<S: State, T: Transport>(
                 .and_then(|leader| members.get_node(&leader).cloned())
                 .map(|node| (metrics.vote, node))
         };
-        let Some((vote, node)) = followed else {
+        let Some((vote, node)) = leader_node else {
             metrics.changed().await.ok()?;
             continue;
         };
         let leader = vote.leader_id.node_id;
-        let answer = ask(transport, config, leader, &node).await;
+        let answer = fetch_vote(transport, config, leader, &node).await;
         // A leader that was deposed meanwhile answers with another vote.
         if let Ok(answer) = answer
             && answer.vote == vote
@@ -138,18 +138,18 @@ async fn end_of_leaders_log<S: State, T: Transport>(
 
 /// Asks another member for its vote and the end of its log. This is a pre-vote request, which changes nothing on that
 /// member. A member with a torn log refuses to answer.
-async fn ask<T: Transport>(
+async fn fetch_vote<T: Transport>(
     transport: &T,
     config: &ReplicaConfig,
     member: u64,
     node: &PeerNode,
 ) -> Result<VoteResponse<TypeConfig>, String> {
-    let question = VoteRequest::new(Vote::new(0, config.ordinal), None);
+    let request = VoteRequest::new(Vote::new(0, config.ordinal), None);
     let peer = transport.peer(member, node, Lane::Control);
-    let asking = peer.pre_vote(wire::vote_request_out(&question));
-    match timeout(config.probe_period, asking).await {
+    let call = peer.pre_vote(wire::vote_request_out(&request));
+    match timeout(config.probe_period, call).await {
         Ok(Ok(answer)) => wire::vote_response_in(answer).map_err(|error| error.to_string()),
-        Ok(Err(lost)) => Err(lost.to_string()),
+        Ok(Err(failure)) => Err(failure.to_string()),
         Err(_) => Err("no answer in time".to_owned()),
     }
 }

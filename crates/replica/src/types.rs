@@ -54,5 +54,5 @@ pub(crate) enum Reply {
     /// A command, with the ledger's outcome.
     Outcome(Outcome),
     /// A command for headquarters, with its answer.
-    Worked(Answer),
+    Work(Answer),
 }

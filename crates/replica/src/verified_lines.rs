@@ -7,31 +7,31 @@
 use merkle::Hash;
 use note::{Checkpoint, SignatureLine, VerifierKey};
 
-use crate::recent::Recent;
+use crate::recent::RecentCache;
 
 /// Lines in each of the two generations. A note is applied within seconds of its arrival; 2 × 4,096
 /// lines are more than a burst of them, and take a megabyte.
-const GENERATION: usize = 4096;
+const GENERATION_SIZE: usize = 4096;
 
 /// The digests of valid lines, by their signatures.
 #[derive(Debug)]
-pub struct VerifiedLines(Recent<Vec<u8>, Hash>);
+pub struct VerifiedLines(RecentCache<Vec<u8>, Hash>);
 
 impl Default for VerifiedLines {
     fn default() -> Self {
-        Self(Recent::new(GENERATION))
+        Self(RecentCache::new(GENERATION_SIZE))
     }
 }
 
 impl VerifiedLines {
     /// Whether `line` is `key`'s signature of `text`, from memory or by verifying it.
     pub fn signs(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.holds_or(key, text, line, || key.verifies(text, line))
+        self.is_cached_or(key, text, line, || key.verifies(text, line))
     }
 
     /// Like [`Self::signs`], for a line that will not be checked again. It is not remembered.
     pub(crate) fn signs_once(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
-        self.holds(key, text, line) || key.verifies(text, line)
+        self.is_cached(key, text, line) || key.verifies(text, line)
     }
 
     /// Whether `line` is `key`'s signature of `checkpoint`, as a log or as a cosigner.
@@ -42,33 +42,33 @@ impl VerifiedLines {
         line: &SignatureLine,
     ) -> bool {
         let verify = || key.signs_checkpoint(checkpoint, line);
-        self.holds_or(key, &checkpoint.text(), line, verify)
+        self.is_cached_or(key, &checkpoint.text(), line, verify)
     }
 
     /// Remembers a line that this node has made itself.
-    pub fn made(&self, key: &VerifierKey, checkpoint: &Checkpoint, line: &SignatureLine) {
+    pub fn remember_own(&self, key: &VerifierKey, checkpoint: &Checkpoint, line: &SignatureLine) {
         self.remember(key, &checkpoint.text(), line);
     }
 
-    fn holds_or(
+    fn is_cached_or(
         &self,
         key: &VerifierKey,
         text: &str,
         line: &SignatureLine,
         verify: impl FnOnce() -> bool,
     ) -> bool {
-        if self.holds(key, text, line) {
+        if self.is_cached(key, text, line) {
             return true;
         }
         // Verified without the lock: this is the expensive part.
-        let good = verify();
-        if good {
+        let is_valid = verify();
+        if is_valid {
             self.remember(key, text, line);
         }
-        good
+        is_valid
     }
 
-    fn holds(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
+    fn is_cached(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         let known = self.0.get(&line.body);
         key.claims(line) && known.is_some_and(|known| known == digest(key, text, line))
     }
@@ -107,8 +107,8 @@ mod tests {
             assert!(verified.signs(key.verifier(), "a text\n", &line));
             assert!(!verified.signs(key.verifier(), "another text\n", &line));
         }
-        assert!(verified.holds(key.verifier(), "a text\n", &line));
-        assert!(!verified.holds(key.verifier(), "another text\n", &line));
+        assert!(verified.is_cached(key.verifier(), "a text\n", &line));
+        assert!(!verified.is_cached(key.verifier(), "another text\n", &line));
         assert!(!verified.signs_once(key.verifier(), "another text\n", &line));
     }
 }

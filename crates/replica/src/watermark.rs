@@ -23,7 +23,7 @@ pub struct Progress {
 }
 
 #[derive(Debug)]
-struct Waiting {
+struct Pending {
     /// Everything at or below this index is on disk, in the log or in the state.
     flushed: Option<u64>,
     /// Applied entries above `flushed` that changed the tree, with the size after each, in order.
@@ -35,7 +35,7 @@ struct Waiting {
 /// Combines what the state machine has applied with what the log writer has flushed.
 #[derive(Debug)]
 pub(crate) struct DurableWatermark {
-    waiting: Mutex<Waiting>,
+    pending: Mutex<Pending>,
     applied: watch::Sender<Progress>,
     released: watch::Sender<u64>,
     /// The log index up to which everything is on disk, in the log or in the state.
@@ -48,7 +48,7 @@ impl DurableWatermark {
     pub(crate) fn new(durable: Progress, flushed: Option<u64>) -> Self {
         let flushed = flushed.max(durable.log_index);
         Self {
-            waiting: Mutex::new(Waiting {
+            pending: Mutex::new(Pending {
                 flushed,
                 sizes: VecDeque::new(),
             }),
@@ -92,16 +92,16 @@ impl DurableWatermark {
         let Some(&(log_index, tree_size)) = sizes.last() else {
             return;
         };
-        let mut waiting = self.lock();
+        let mut pending = self.lock();
         let mut before = self.applied.borrow().tree_size;
         for &(index, size) in sizes {
             if size != before {
-                waiting.sizes.push_back((index, size));
+                pending.sizes.push_back((index, size));
                 before = size;
             }
         }
-        self.release(&mut waiting);
-        drop(waiting);
+        self.release(&mut pending);
+        drop(pending);
         self.applied.send_replace(Progress {
             log_index: Some(log_index),
             tree_size,
@@ -110,46 +110,46 @@ impl DurableWatermark {
 
     /// Records that the log is on disk up to `index`, without a gap.
     pub(crate) fn flushed(&self, index: u64) {
-        let mut waiting = self.lock();
-        waiting.flushed = waiting.flushed.max(Some(index));
-        self.tell(&waiting);
-        self.release(&mut waiting);
+        let mut pending = self.lock();
+        pending.flushed = pending.flushed.max(Some(index));
+        self.notify_durable(&pending);
+        self.release(&mut pending);
     }
 
     /// Records that the log now ends at `last`. Call this before anything new is appended after it.
     pub(crate) fn truncated(&self, last: Option<u64>) {
-        let mut waiting = self.lock();
-        waiting.flushed = waiting.flushed.min(last);
-        self.tell(&waiting);
+        let mut pending = self.lock();
+        pending.flushed = pending.flushed.min(last);
+        self.notify_durable(&pending);
     }
 
     /// Records that a snapshot has replaced the state, and that its files are synced.
     pub(crate) fn installed(&self, progress: Progress) {
-        let mut waiting = self.lock();
-        waiting.sizes.clear();
-        waiting.flushed = waiting.flushed.max(progress.log_index);
-        self.tell(&waiting);
-        drop(waiting);
+        let mut pending = self.lock();
+        pending.sizes.clear();
+        pending.flushed = pending.flushed.max(progress.log_index);
+        self.notify_durable(&pending);
+        drop(pending);
         self.raise(progress.tree_size);
         self.applied.send_replace(progress);
     }
 
     /// Reports the new durable position to those who wait for it.
-    fn tell(&self, waiting: &Waiting) {
+    fn notify_durable(&self, pending: &Pending) {
         self.durable.send_if_modified(|durable| {
-            let before = std::mem::replace(durable, waiting.flushed);
+            let before = std::mem::replace(durable, pending.flushed);
             before != *durable
         });
     }
 
-    fn release(&self, waiting: &mut Waiting) {
+    fn release(&self, pending: &mut Pending) {
         let mut size = None;
-        while let Some(&(index, after)) = waiting.sizes.front() {
-            if Some(index) > waiting.flushed {
+        while let Some(&(index, after)) = pending.sizes.front() {
+            if Some(index) > pending.flushed {
                 break;
             }
             size = Some(after);
-            waiting.sizes.pop_front();
+            pending.sizes.pop_front();
         }
         if let Some(size) = size {
             self.raise(size);
@@ -164,10 +164,10 @@ impl DurableWatermark {
         });
     }
 
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
+    fn lock(&self) -> MutexGuard<'_, Pending> {
         // Every change under the lock is complete before the next statement, so a panic elsewhere
         // leaves no change half done.
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 

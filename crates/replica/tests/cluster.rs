@@ -338,7 +338,7 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     // No log has the entries that it lacks any more, so it must have got a snapshot. Its status
     // shows that a moment later.
     let back = nodes[usize::try_from(leader - 1).unwrap()].replica();
-    let installed = back.reached(|status| status.snapshot > Some(20));
+    let installed = back.wait_for_status(|status| status.snapshot > Some(20));
     tokio::time::timeout(Duration::from_secs(20), installed)
         .await
         .unwrap_or_else(|_| panic!("no snapshot arrived: {:?}", back.status()));

@@ -11,7 +11,7 @@ use rustix::io::Errno;
 
 use crate::error::Error;
 use crate::files::{self, DurableFile};
-use crate::identity::{Identity, owner, parse_at, to_text_at};
+use crate::identity::{Identity, owner, parse_with_level, to_text_with_level};
 use crate::options::Memory;
 
 /// The data directory of one node, locked against every other process as long as this value lives.
@@ -55,7 +55,7 @@ impl DataDir {
             Err(Errno::WOULDBLOCK) => {
                 return Err(Error::Locked {
                     path: root.to_owned(),
-                    holder: holder(&mut lock),
+                    holder: lock_holder(&mut lock),
                 });
             }
             Err(error) => return Err(Error::file("lock", &path, error.into())),
@@ -95,7 +95,7 @@ impl DataDir {
     pub fn require_rule_level(&self, level: u32) -> Result<(), Error> {
         match self.read_identity()? {
             Some((identity, known)) if known < level => {
-                let text = to_text_at(&identity, level)?;
+                let text = to_text_with_level(&identity, level)?;
                 self.identity_file().replace_sealed(&text)
             }
             Some(_) | None => Ok(()),
@@ -116,7 +116,7 @@ impl DataDir {
             }
             return Ok(None);
         };
-        parse_at(&text).map(Some).ok_or_else(|| {
+        parse_with_level(&text).map(Some).ok_or_else(|| {
             Error::damaged(
                 format!(
                     "`{}` is not an identity of this version",
@@ -178,7 +178,7 @@ impl DataDir {
     }
 
     /// The checkpoints that exist now, each in a folder of its own.
-    pub fn snapshots_kept(&self) -> Result<BTreeSet<PathBuf>, Error> {
+    pub fn list_snapshots(&self) -> Result<BTreeSet<PathBuf>, Error> {
         Ok(files::list(&self.snapshots()?)?.into_iter().collect())
     }
 
@@ -230,7 +230,7 @@ pub(crate) fn make_directory(path: &Path) -> Result<(), Error> {
 }
 
 /// The process that has the lock, from the process id that it wrote into the file.
-fn holder(lock: &mut File) -> String {
+fn lock_holder(lock: &mut File) -> String {
     let mut text = String::new();
     match lock.read_to_string(&mut text) {
         Ok(_) if !text.trim().is_empty() => format!("process {}", text.trim()),

@@ -119,18 +119,18 @@ const SECTOR: usize = 512;
 /// The new bytes go to `<path>.tmp`, which is fsynced before the rename: a name that points to bytes in the page cache
 /// would be an empty file after a power cut. The fsync of the directory makes the rename itself durable.
 pub fn write_durably(path: &Path, bytes: &[u8]) -> Result<(), Error> {
-    let beside = temporary_path(path);
+    let temporary = temporary_path(path);
     let mut file = OpenOptions::new()
         .write(true)
         .create(true)
         .truncate(true)
-        .open(&beside)
-        .map_err(|error| Error::file("create", &beside, error))?;
+        .open(&temporary)
+        .map_err(|error| Error::file("create", &temporary, error))?;
     file.write_all(bytes)
-        .map_err(|error| Error::file("write", &beside, error))?;
+        .map_err(|error| Error::file("write", &temporary, error))?;
     file.sync_all()
-        .map_err(|error| Error::file("fsync", &beside, error))?;
-    fs::rename(&beside, path).map_err(|error| Error::file("rename", &beside, error))?;
+        .map_err(|error| Error::file("fsync", &temporary, error))?;
+    fs::rename(&temporary, path).map_err(|error| Error::file("rename", &temporary, error))?;
     sync_directory(parent(path))
 }
 

@@ -64,45 +64,45 @@ impl HashedFiles {
             return Ok(false);
         }
         if !self.has(hash) {
-            let _turn = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+            let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
             files::write_durably(&self.path(hash), bytes)?;
         }
         Ok(true)
     }
 
-    /// Adds bytes at offset `at` to a file of `size` bytes. Bytes that do not continue what has arrived change nothing.
+    /// Adds bytes at offset `offset` to a file of `size` bytes. Bytes that do not continue what has arrived change nothing.
     pub fn append(
         &self,
         hash: &[u8; 32],
         size: u64,
-        at: u64,
+        offset: u64,
         bytes: &[u8],
     ) -> Result<ArrivedBytes, Error> {
         if self.has(hash) {
             return Ok(ArrivedBytes::Whole);
         }
-        let turn = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let part = self.path(hash).with_extension("part");
-        let failed = |error| Error::file("write", &part, error);
-        let here = fs::metadata(&part).map_or(0, |found| found.len());
-        let more = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
-        let now = here.saturating_add(more);
-        if here != at || now > size {
-            return Ok(ArrivedBytes::Part(here));
+        let write_error = |error| Error::file("write", &part, error);
+        let old_len = fs::metadata(&part).map_or(0, |found| found.len());
+        let added = u64::try_from(bytes.len()).unwrap_or(u64::MAX);
+        let new_len = old_len.saturating_add(added);
+        if old_len != offset || new_len > size {
+            return Ok(ArrivedBytes::Part(old_len));
         }
         let mut file = OpenOptions::new()
             .append(true)
             .create(true)
             .open(&part)
-            .map_err(failed)?;
-        file.write_all(bytes).map_err(failed)?;
+            .map_err(write_error)?;
+        file.write_all(bytes).map_err(write_error)?;
         drop(file);
-        if now < size {
-            return Ok(ArrivedBytes::Part(now));
+        if new_len < size {
+            return Ok(ArrivedBytes::Part(new_len));
         }
-        let whole = fs::read(&part).map_err(failed)?;
-        fs::remove_file(&part).map_err(failed)?;
-        drop(turn);
+        let whole = fs::read(&part).map_err(write_error)?;
+        fs::remove_file(&part).map_err(write_error)?;
+        drop(guard);
         Ok(if self.put(hash, &whole)? {
             ArrivedBytes::Whole
         } else {
@@ -110,13 +110,13 @@ impl HashedFiles {
         })
     }
 
-    /// Deletes every file whose hash is not in `kept`, partly received ones included. Returns how many were deleted.
-    pub fn retain(&self, kept: &BTreeSet<[u8; 32]>) -> Result<usize, Error> {
-        let _turn = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
-        let kept: BTreeSet<PathBuf> = kept.iter().map(|hash| self.path(hash)).collect();
+    /// Deletes every file whose hash is not in `to_keep`, partly received ones included. Returns how many were deleted.
+    pub fn retain(&self, to_keep: &BTreeSet<[u8; 32]>) -> Result<usize, Error> {
+        let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let to_keep: BTreeSet<PathBuf> = to_keep.iter().map(|hash| self.path(hash)).collect();
         let mut deleted = 0_usize;
         for file in files::list(&self.folder)? {
-            if kept.contains(&file.with_extension("")) {
+            if to_keep.contains(&file.with_extension("")) {
                 continue;
             }
             fs::remove_file(&file).map_err(|error| Error::file("remove", &file, error))?;
@@ -182,14 +182,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let directory = DataDir::lock(folder.path()).unwrap();
         let files = HashedFiles::open(&directory, "images").unwrap();
-        let [kept, gone] = [&b"kept"[..], b"gone"].map(|bytes| {
+        let [to_keep, gone] = [&b"kept"[..], b"gone"].map(|bytes| {
             let hash: [u8; 32] = Sha256::digest(bytes).into();
             assert!(files.put(&hash, bytes).unwrap());
             hash
         });
         files.append(&[7; 32], 9, 0, b"in part").unwrap();
-        assert_eq!(files.retain(&BTreeSet::from([kept])).unwrap(), 2);
-        assert!(files.has(&kept) && !files.has(&gone));
+        assert_eq!(files.retain(&BTreeSet::from([to_keep])).unwrap(), 2);
+        assert!(files.has(&to_keep) && !files.has(&gone));
         assert_eq!(
             fs::read_dir(folder.path().join("images")).unwrap().count(),
             1

@@ -23,8 +23,8 @@ use std::str::FromStr;
 
 use crate::error::Error;
 
-const HEAD: &str = "tally/identity/v1\n";
-const HEAD_WITH_LEVEL: &str = "tally/identity/v2\n";
+const HEADER: &str = "tally/identity/v1\n";
+const HEADER_WITH_LEVEL: &str = "tally/identity/v2\n";
 
 /// The election, the node's ordinal in it, and the incarnation of its data directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -53,14 +53,14 @@ impl Identity {
             ));
         }
         Ok(format!(
-            "{HEAD}genesis {}\nordinal {}\nincarnation {}\norigin {}\n",
+            "{HEADER}genesis {}\nordinal {}\nincarnation {}\norigin {}\n",
             self.genesis, self.ordinal, self.incarnation, self.origin
         ))
     }
 
     /// Parses the text of [`Identity::to_text`]; `None` for any other text, however similar.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        let mut lines = text.strip_prefix(HEAD)?.lines();
+        let mut lines = text.strip_prefix(HEADER)?.lines();
         let identity = Self {
             genesis: lines.next()?.strip_prefix("genesis ")?.to_owned(),
             ordinal: number(lines.next()?.strip_prefix("ordinal ")?)?,
@@ -72,25 +72,25 @@ impl Identity {
 }
 
 /// The lines of the file for a cluster with this rule level.
-pub(crate) fn to_text_at(identity: &Identity, rule_level: u32) -> Result<String, Error> {
+pub(crate) fn to_text_with_level(identity: &Identity, rule_level: u32) -> Result<String, Error> {
     let text = identity.to_text()?;
     if rule_level == 0 {
         return Ok(text);
     }
-    let text = text.replacen(HEAD, HEAD_WITH_LEVEL, 1);
+    let text = text.replacen(HEADER, HEADER_WITH_LEVEL, 1);
     Ok(format!("{text}rule-level {rule_level}\n"))
 }
 
-/// Parses the text of [`to_text_at`].
-pub(crate) fn parse_at(text: &str) -> Option<(Identity, u32)> {
+/// Parses the text of [`to_text_with_level`].
+pub(crate) fn parse_with_level(text: &str) -> Option<(Identity, u32)> {
     if let Some(identity) = Identity::parse(text) {
         return Some((identity, 0));
     }
     let (lines, level) = text.strip_suffix('\n')?.rsplit_once("\nrule-level ")?;
-    let lines = lines.strip_prefix(HEAD_WITH_LEVEL)?;
-    let identity = Identity::parse(&format!("{HEAD}{lines}\n"))?;
+    let lines = lines.strip_prefix(HEADER_WITH_LEVEL)?;
+    let identity = Identity::parse(&format!("{HEADER}{lines}\n"))?;
     let level = u32::try_from(number(level)?).ok()?;
-    (to_text_at(&identity, level).ok()? == text).then_some((identity, level))
+    (to_text_with_level(&identity, level).ok()? == text).then_some((identity, level))
 }
 
 /// The owner of a directory as text: `node 2 of iowa.example/log (genesis 47DEQp…)`.
@@ -128,13 +128,13 @@ impl FromStr for Incarnation {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self, Error> {
-        let wrong = || Error::misuse("an incarnation is 32 lowercase hexadecimal digits");
-        let number = u128::from_str_radix(text, 16).map_err(|_| wrong())?;
+        let invalid = || Error::misuse("an incarnation is 32 lowercase hexadecimal digits");
+        let number = u128::from_str_radix(text, 16).map_err(|_| invalid())?;
         let incarnation = Self(number.to_be_bytes());
         if incarnation.to_string() == text {
             Ok(incarnation)
         } else {
-            Err(wrong())
+            Err(invalid())
         }
     }
 }
@@ -200,15 +200,15 @@ mod tests {
     #[test]
     fn a_later_rule_level_shuts_out_releases_that_do_not_know_it() {
         assert_eq!(
-            parse_at(&identity().to_text().unwrap()),
+            parse_with_level(&identity().to_text().unwrap()),
             Some((identity(), 0))
         );
-        let text = to_text_at(&identity(), 1).unwrap();
+        let text = to_text_with_level(&identity(), 1).unwrap();
         assert_eq!(Identity::parse(&text), None);
-        assert_eq!(parse_at(&text), Some((identity(), 1)));
+        assert_eq!(parse_with_level(&text), Some((identity(), 1)));
         for changed in ["rule-level 0\n", "rule-level 01\n", "rule-level x\n", ""] {
             let text = text.replace("rule-level 1\n", changed);
-            assert_eq!(parse_at(&text), None, "{text}");
+            assert_eq!(parse_with_level(&text), None, "{text}");
         }
     }
 

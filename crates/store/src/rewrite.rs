@@ -14,7 +14,7 @@ use crate::error::Error;
 use crate::files;
 
 /// How long to wait for readers of old rows, and for the removal of old files.
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The pause between two checks.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -32,33 +32,33 @@ pub(crate) fn rewrite(
     tables: &[&ColumnFamily],
     advice: &str,
 ) -> Result<bool, Error> {
-    let failed = |error| Error::database("rewrite", folder, advice, error);
-    let now = database.latest_sequence_number();
+    let rewrite_error = |error| Error::database("rewrite", folder, advice, error);
+    let sequence = database.latest_sequence_number();
     // A compaction keeps the rows that an older snapshot includes.
     let is_unread = || {
         let oldest = database.property_int_value(OLDEST_SNAPSHOT);
-        let oldest = oldest.map_err(failed)?;
-        Ok(oldest.is_none_or(|oldest| oldest == 0 || oldest >= now))
+        let oldest = oldest.map_err(rewrite_error)?;
+        Ok(oldest.is_none_or(|oldest| oldest == 0 || oldest >= sequence))
     };
-    if !in_time(is_unread)? {
+    if !wait_until(is_unread)? {
         return Ok(false);
     }
     let before = data_files(folder)?;
     let flushing = database.flush_cfs_opt(tables, &FlushOptions::default());
-    flushing.map_err(failed)?;
+    flushing.map_err(rewrite_error)?;
     let mut options = CompactOptions::default();
     options.set_bottommost_level_compaction(BottommostLevelCompaction::Force);
     options.set_exclusive_manual_compaction(false);
     for table in tables {
         database.compact_range_cf_opt(*table, None::<&[u8]>, None::<&[u8]>, &options);
     }
-    in_time(|| Ok(data_files(folder)?.is_disjoint(&before)))
+    wait_until(|| Ok(data_files(folder)?.is_disjoint(&before)))
 }
 
-fn in_time(mut is_done: impl FnMut() -> Result<bool, Error>) -> Result<bool, Error> {
-    let begun = Instant::now();
+fn wait_until(mut is_done: impl FnMut() -> Result<bool, Error>) -> Result<bool, Error> {
+    let start = Instant::now();
     while !is_done()? {
-        if begun.elapsed() > PATIENCE {
+        if start.elapsed() > TIMEOUT {
             return Ok(false);
         }
         thread::sleep(PAUSE);
@@ -68,12 +68,12 @@ fn in_time(mut is_done: impl FnMut() -> Result<bool, Error>) -> Result<bool, Err
 
 /// The files that contain rows: tables and write-ahead logs.
 fn data_files(folder: &Path) -> Result<BTreeSet<PathBuf>, Error> {
-    let mut found = files::list(folder)?;
-    found.retain(|file| {
-        let ending = file.extension().and_then(|ending| ending.to_str());
-        matches!(ending, Some("sst" | "log"))
+    let mut paths = files::list(folder)?;
+    paths.retain(|file| {
+        let extension = file.extension().and_then(|extension| extension.to_str());
+        matches!(extension, Some("sst" | "log"))
     });
-    Ok(found.into_iter().collect())
+    Ok(paths.into_iter().collect())
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use crate::labels::Label;
 
 /// The limits of the buckets, in seconds. Fsyncs, applies, rounds and receipts all lie between
 /// them.
-const SECONDS: [f64; 16] = [
+const BUCKET_SECONDS: [f64; 16] = [
     0.0005, 0.001, 0.0025, 0.005, 0.01, 0.02, 0.035, 0.05, 0.1, 0.2, 0.35, 0.5, 1.0, 2.5, 5.0, 10.0,
 ];
 
@@ -74,7 +74,7 @@ impl Counter {
 impl Gauge {
     /// Sets the value. One above `i64::MAX` is reported as `i64::MAX`.
     pub fn set(&self, value: u64) {
-        self.0.set(whole(value));
+        self.0.set(saturating_i64(value));
     }
 
     /// Sets a value that may be negative.
@@ -115,7 +115,7 @@ impl<L: Label> GaugeBy<L> {
     pub fn set(&self, label: L, value: u64) {
         self.0
             .with_label_values(&[label.as_str()])
-            .set(whole(value));
+            .set(saturating_i64(value));
     }
 }
 
@@ -162,7 +162,7 @@ impl Builder<'_> {
     }
 
     pub(crate) fn timer(&self, name: &str, help: &str) -> Result<Timer, MetricsError> {
-        let options = HistogramOpts::new(name, help).buckets(SECONDS.to_vec());
+        let options = HistogramOpts::new(name, help).buckets(BUCKET_SECONDS.to_vec());
         self.register(Histogram::with_opts(options)).map(Timer)
     }
 
@@ -243,14 +243,14 @@ impl Builder<'_> {
 
     fn register<C: Collector + Clone + 'static>(
         &self,
-        made: prometheus::Result<C>,
+        created: prometheus::Result<C>,
     ) -> Result<C, MetricsError> {
-        let metric = made?;
+        let metric = created?;
         self.0.register(Box::new(metric.clone()))?;
         Ok(metric)
     }
 }
 
-fn whole(value: u64) -> i64 {
+fn saturating_i64(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }

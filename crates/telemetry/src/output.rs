@@ -8,10 +8,10 @@ use std::thread;
 use std::time::Duration;
 
 /// Lines that may wait. They take about a megabyte.
-const QUEUE: usize = 4_096;
+const QUEUE_LINES: usize = 4_096;
 
 /// How long a process that ends waits for its last lines.
-const LAST_LINES: Duration = Duration::from_secs(1);
+const FINISH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The lines of this process that were dropped and are not in the metric yet.
 static DROPPED: AtomicU64 = AtomicU64::new(0);
@@ -30,7 +30,7 @@ enum Message {
 impl QueuedOutput {
     /// Starts the thread that writes to `stream`.
     pub fn start(mut stream: impl Write + Send + 'static) -> io::Result<Self> {
-        let (queue, messages) = mpsc::sync_channel(QUEUE);
+        let (queue, messages) = mpsc::sync_channel(QUEUE_LINES);
         let writing = move || {
             for message in messages {
                 if let Message::Line(line) = message
@@ -40,15 +40,15 @@ impl QueuedOutput {
                 }
             }
         };
-        let named = thread::Builder::new().name("output".to_owned());
-        named.spawn(writing).map(|_detached| Self(queue))
+        let builder = thread::Builder::new().name("output".to_owned());
+        builder.spawn(writing).map(|_detached| Self(queue))
     }
 
     /// Waits at most a second until all lines so far are written.
     pub fn finish(&self) {
         let (marker, written) = mpsc::sync_channel(0);
         if self.0.try_send(Message::Marker(marker)).is_ok() {
-            let _ = written.recv_timeout(LAST_LINES);
+            let _ = written.recv_timeout(FINISH_TIMEOUT);
         }
     }
 }
@@ -80,14 +80,14 @@ mod tests {
     fn queued_output_drops_and_counts_lines_that_nobody_reads() {
         let (mut reader, writer) = io::pipe().unwrap();
         let mut output = QueuedOutput::start(writer).unwrap();
-        let (line, lines) = ([b'x'; 1_000], 3 * QUEUE);
+        let (line, lines) = ([b'x'; 1_000], 3 * QUEUE_LINES);
         for _ in 0..lines {
             output.write_all(&line).unwrap();
         }
         output.finish();
         drop(output);
         let written = reader.read_to_end(&mut Vec::new()).unwrap() / line.len();
-        assert!((QUEUE..lines).contains(&written), "{written}");
+        assert!((QUEUE_LINES..lines).contains(&written), "{written}");
         assert_eq!(take_dropped(), u64::try_from(lines - written).unwrap());
     }
 }

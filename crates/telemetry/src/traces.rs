@@ -90,6 +90,6 @@ pub fn follow(span: &Span, parent: &str) {
         let headers = HashMap::from([(HEADER.to_owned(), parent.to_owned())]);
         let context = TraceContextPropagator::new().extract(&headers);
         // This fails without a collector, and then there is no trace to continue.
-        let _told = span.set_parent(context);
+        let _result = span.set_parent(context);
     }
 }

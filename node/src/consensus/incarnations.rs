@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use replica::ReplicaStatus;
-use replica::grpc::IncarnationOf;
+use replica::grpc::IncarnationLookup;
 use tokio::sync::watch;
 
 use crate::process::lock;
 
 /// Looks up a node's incarnation. A node that has left keeps its incarnation, because ordinals are never used again.
-pub(crate) fn member_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationOf {
+pub(crate) fn member_lookup(status: watch::Receiver<ReplicaStatus>) -> IncarnationLookup {
     let known = Mutex::new(KnownIncarnations::default());
     Arc::new(move |ordinal| {
         let mut known = lock(&known);

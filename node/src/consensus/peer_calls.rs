@@ -293,7 +293,7 @@ impl PeerCalls {
         let Ok(answer) = tokio::time::timeout(deadline, call(client)).await else {
             return Err("no answer in time".to_owned());
         };
-        let answer = self.transport.answered(peer, node, answer);
+        let answer = self.transport.check_answer(peer, node, answer);
         answer.map_err(|status| status.message().to_owned())
     }
 }

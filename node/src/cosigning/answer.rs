@@ -129,7 +129,7 @@ fn decide<T: Tables>(
     let clocks = cosigner::clocks(core.clock.seconds(), core.peer_clocks());
     let durable = core.replica.flushed_tree_size();
     // Reported while the cosigner is locked, so that the trace has the signatures in their order.
-    let on_sign = |event: &Event| core.replica.tell(event);
+    let on_sign = |event: &Event| core.replica.emit(event);
     let cosigner = &core.disk.cosigner;
     let answer = cosigner.consider(tree, durable, |size| view.root_at(size), clocks, on_sign)?;
     Ok(match answer {
@@ -140,7 +140,7 @@ fn decide<T: Tables>(
                 root: tree.root,
             };
             let verified = &core.manifests.verified;
-            verified.made(cosigner.verifier(), &checkpoint, &line);
+            verified.remember_own(cosigner.verifier(), &checkpoint, &line);
             Ok(line)
         }
         Answer::Stopped => Err(Refusal::Stopped),

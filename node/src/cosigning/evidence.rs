@@ -149,7 +149,7 @@ mod tests {
     }
 
     /// The number of files in the folder whose names begin with `beginning`.
-    fn result(evidence: &Evidence, beginning: &str) -> usize {
+    fn saved_files(evidence: &Evidence, beginning: &str) -> usize {
         let files = std::fs::read_dir(&evidence.folder).unwrap();
         let names = files.map(|file| file.unwrap().file_name().into_string().unwrap());
         names.filter(|name| name.starts_with(beginning)).count()
@@ -174,8 +174,8 @@ mod tests {
             evidence.save("mismatch", &format!("2-{size}"), "a question");
         }
         evidence.save("split-view", "300-n2", "two histories");
-        assert_eq!(result(&evidence, "split-view"), 1);
-        assert_eq!(result(&evidence, "mismatch"), MAX_PER_KIND);
+        assert_eq!(saved_files(&evidence, "split-view"), 1);
+        assert_eq!(saved_files(&evidence, "mismatch"), MAX_PER_KIND);
     }
 
     /// A node that signs two histories at every size cannot prevent it either, nor can contradictions without a named
@@ -189,8 +189,8 @@ mod tests {
             evidence.save("split-view", &format!("{size}-n2-n4"), "two histories");
         }
         evidence.save("split-view", "7-n1-n2", "two histories");
-        assert_eq!(result(&evidence, "split-view-7-n1-n2"), 1);
-        let all = result(&evidence, "split-view");
+        assert_eq!(saved_files(&evidence, "split-view-7-n1-n2"), 1);
+        let all = saved_files(&evidence, "split-view");
         assert!(all <= MAX_PER_KIND + 3 * MAX_PER_NODE, "{all}");
     }
 
@@ -203,6 +203,6 @@ mod tests {
         }
         std::fs::remove_file(&evidence.folder).unwrap();
         evidence.save("split-view", "100-n2", "two histories");
-        assert_eq!(result(&evidence, "split-view"), 1);
+        assert_eq!(saved_files(&evidence, "split-view"), 1);
     }
 }

@@ -253,7 +253,7 @@ impl Round {
         // the node with the pinned key lives, and would lengthen every receipt by 130 bytes for each node.
         let log_line = core.disk.log_key.sign(&checkpoint.text());
         let verified = &core.manifests.verified;
-        verified.made(core.disk.log_key.verifier(), &checkpoint, &log_line);
+        verified.remember_own(core.disk.log_key.verifier(), &checkpoint, &log_line);
         let mut round = Self {
             start_time: Instant::now(),
             active,

@@ -153,7 +153,7 @@ impl AdmissionState {
         })
     }
 
-    /// Saves the place that `decide` gives, and only then takes it.
+    /// Saves the membership that `decide` gives, and only then takes it.
     fn change<E: From<store::Error>>(
         &self,
         decide: impl FnOnce(Membership) -> Result<Membership, E>,

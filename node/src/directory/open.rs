@@ -231,7 +231,7 @@ async fn fetch_gossip(
         ..GossipRequest::default()
     };
     let answer = tokio::time::timeout(MEMBER_TIMEOUT, client.gossip(request)).await;
-    transport.answered(peer, &node, answer.ok()?).ok()
+    transport.check_answer(peer, &node, answer.ok()?).ok()
 }
 
 /// Starts consensus on its own runtime. If a power failure has torn the log, it waits for the other members.

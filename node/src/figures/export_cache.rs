@@ -144,7 +144,7 @@ impl ExportCache {
         Ok(Vec::clone(&exports))
     }
 
-    /// A file of an issue. It is written and checked when it is first requested.
+    /// A file of an export set. It is written and checked when it is first requested.
     pub(crate) async fn file(
         &self,
         export_set: &Arc<ExportSet>,

@@ -1,5 +1,5 @@
 //! Rows of figures: one for each group, in the order of the rules. Except for the form of Iowa 2020, there is also one
-//! for the whole room. A sheet with several contests also has one for each contest's `contest_row` numbers.
+//! for the whole room. A sheet with several contests also has one for each contest's `each` numbers.
 
 use std::collections::BTreeMap;
 

@@ -68,8 +68,8 @@ fn card<T: Tables>(work: &Headquarters<'_, T>, note: &str) -> Result<Claim, Faul
     let Ok(note) = SignedNote::parse(note.as_bytes()) else {
         return Ok(Claim::Nothing);
     };
-    let value = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
-    match (value, note.signatures().first()) {
+    let method = parse_signed_text::<NewSession>(note.text()).map(|new| new.with);
+    match (method, note.signatures().first()) {
         (Some(SignInWith::Card { key, .. }), Some(line)) if work.knows_card_key(&key)? => {
             Ok(Claim::Key(line.id))
         }

@@ -321,7 +321,7 @@ mod tests {
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_LENGTH, HeaderValue::from_static("4194304"));
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
-        let content_length = read_body(&headers, Body::from_stream(silence), 100).await;
-        assert_eq!(content_length, Err(CallRejection::TooLarge));
+        let result = read_body(&headers, Body::from_stream(silence), 100).await;
+        assert_eq!(result, Err(CallRejection::TooLarge));
     }
 }

@@ -166,13 +166,15 @@ async fn wait_for_status(
     core: &Core,
     condition: impl Fn(&ReplicaStatus) -> bool + Send,
 ) -> Option<()> {
-    timeout(TIMEOUT, core.replica.reached(condition)).await.ok()
+    timeout(TIMEOUT, core.replica.wait_for_status(condition))
+        .await
+        .ok()
 }
 
 /// The folders of the snapshots on this disk.
 async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {
     let core = Arc::clone(core);
-    on_disk(move || core.disk.directory.snapshots_kept()).await
+    on_disk(move || core.disk.directory.list_snapshots()).await
 }
 
 async fn run_rewrite(

@@ -17,7 +17,7 @@ use store::{ArrivedBytes, HashedFiles};
 use telemetry::ImageRefusal;
 use tokio::task::JoinSet;
 
-use super::work::{RemainingWork, forward_to_leader, read, wait_for_check};
+use super::work::{RemainingWork, read, record, wait_for_check};
 use crate::consensus::barrier;
 use crate::process::start_error::error_chain;
 use crate::submission::RecordError;
@@ -153,7 +153,7 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     let stored = Command::Stored {
         image: b64::encode_hash(&hash),
     };
-    match forward_to_leader(core, &stored).await? {
+    match record(core, &stored).await? {
         Answer::Done { .. } => Ok(()),
         Answer::Refused(refusal) => Err(unavailable(&refusal.to_string())),
     }

@@ -40,7 +40,7 @@ pub(crate) fn submit<'a>(
                 return Ok(Answer::Refused(refusal));
             }
         }
-        forward_to_leader(core, command).await
+        record(core, command).await
     })
 }
 
@@ -55,7 +55,7 @@ async fn refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refusal>,
 }
 
 /// Brings a command to its answer, on whichever node leads.
-pub(crate) fn forward_to_leader<'a>(
+pub(crate) fn record<'a>(
     core: &'a Arc<Core>,
     command: &Command,
 ) -> BoxFuture<'a, Result<Answer, RecordError>> {

@@ -33,7 +33,7 @@ pub(crate) struct Observations {
     committed: u64,
     /// When a leader last confirmed that this node's state is current.
     confirmed: Option<Duration>,
-    /// Why the last look got no such confirmation.
+    /// Why the last refresh got no such confirmation.
     unconfirmed: Option<String>,
     refusal_streak: Option<RefusalStreak>,
     /// The nodes that have reported that they can apply work of headquarters.
@@ -212,7 +212,7 @@ impl Observations {
         self.unconfirmed = unconfirmed;
     }
 
-    /// Why the last look was not confirmed; `None` if it was.
+    /// Why the last refresh was not confirmed; `None` if it was.
     pub(crate) fn unconfirmed(&self) -> Option<&str> {
         self.unconfirmed.as_deref()
     }

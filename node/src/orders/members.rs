@@ -134,7 +134,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         unreached: links.fails(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
             && links.is_ignored(*ordinal)
-            && links.is_heard(*ordinal),
+            && links.has_report(*ordinal),
         connection_error: String::new(),
     };
     status.members.nodes.iter().map(member).collect()

@@ -27,7 +27,7 @@ impl Backlog {
         self.since
     }
 
-    /// The result of the last look.
+    /// The result of the last update.
     pub(crate) const fn since(&self) -> Option<Duration> {
         self.since
     }

@@ -542,7 +542,7 @@ fn guard(core: &Core) -> PeerGuard {
         note::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), known)
-            .telling(Arc::clone(&core.lost_directory)),
+            .with_lost_flag(Arc::clone(&core.lost_directory)),
         admitted::peer_check(Arc::clone(&core.disk.admitted), names),
     )
 }

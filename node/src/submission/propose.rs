@@ -265,7 +265,7 @@ mod tests {
         memory
     }
 
-    fn screen_blocking(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
+    fn screen(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
         ledger::screen(memory, &Command::note(NO_CACHE, bytes)).unwrap()
     }
 
@@ -274,11 +274,11 @@ mod tests {
         let fixture = Fixture::small();
         let mut memory = begun(&fixture);
         let note = fixture.submission(&fixture.night.reports[0]);
-        assert_eq!(screen_blocking(&memory, note.bytes()), None);
+        assert_eq!(screen(&memory, note.bytes()), None);
         let command = Command::note(NO_CACHE, note.bytes());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
-        let known = screen_blocking(&memory, note.bytes()).unwrap();
+        let known = screen(&memory, note.bytes()).unwrap();
         assert!(known.leaf().is_some() && is_final(&known), "{known:?}");
     }
 
@@ -291,7 +291,7 @@ mod tests {
         for (at, bit) in (0..note.bytes().len()).zip((0..8).cycle()) {
             let mut bytes = note.bytes().to_vec();
             bytes[at] ^= 1 << bit;
-            let verdict = screen_blocking(&memory, &bytes);
+            let verdict = screen(&memory, &bytes);
             assert!(
                 verdict
                     .as_ref()
@@ -306,9 +306,9 @@ mod tests {
     fn note_of_an_unknown_manifest_is_doubtful_and_not_junk() {
         let fixture = Fixture::small();
         let note = fixture.submission(&fixture.night.reports[0]);
-        let doubtful = screen_blocking(&Memory::new(), note.bytes()).unwrap();
+        let doubtful = screen(&Memory::new(), note.bytes()).unwrap();
         assert!(!is_final(&doubtful), "{doubtful:?}");
-        let junk = screen_blocking(&Memory::new(), b"not a note").unwrap();
+        let junk = screen(&Memory::new(), b"not a note").unwrap();
         assert!(is_final(&junk), "{junk:?}");
     }
 }

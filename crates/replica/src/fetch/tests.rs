@@ -3,7 +3,7 @@
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use super::{fetch_missing_state, missing};
+use super::{fetch_missing_state, missing_entry};
 use crate::config::{BlockingExecutor, Observer, ReplicaConfig};
 use crate::error::Error;
 use crate::machine;
@@ -70,7 +70,7 @@ async fn fetched(others: &[(u64, LogId)]) -> Came {
     let disk = SimDisk::new(1, 0..1);
     let log = purged_log(&disk).await;
     let state: Arc<SimState> = Arc::new(disk.state());
-    assert_eq!(missing(&log, &*state), Ok(Some(at(1, PURGED))));
+    assert_eq!(missing_entry(&log, &*state), Ok(Some(at(1, PURGED))));
     let told = Arc::new(Told::default());
     let observer: Arc<dyn Observer> = Arc::<Told>::clone(&told);
     let mut config = ReplicaConfig::new(1, 1);

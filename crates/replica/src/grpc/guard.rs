@@ -51,7 +51,7 @@ impl PeerGuard {
     /// The ordinal of the calling node, which its certificate proves.
     pub fn check<T>(&self, request: &Request<T>) -> Result<u64, Status> {
         let metadata = request.metadata();
-        let genesis = text(metadata, GENESIS)?;
+        let genesis = header(metadata, GENESIS)?;
         if genesis != &*self.genesis {
             return Err(Status::permission_denied(format!(
                 "this node belongs to the election of genesis `{}`, the caller to that of `{genesis}`",
@@ -66,21 +66,24 @@ impl PeerGuard {
             )));
         }
         let from = ordinal(metadata, FROM)?;
-        let (own, meant) = (self.incarnations.own(), text(metadata, TO_INCARNATION)?);
+        let (own, addressee) = (self.incarnations.own(), header(metadata, TO_INCARNATION)?);
         // Compared first: a node that has lost its directory is not admitted to the cluster yet, so
         // the next line refuses every caller.
-        let is_own = self.incarnations.is_own(meant);
+        let is_own = self.incarnations.is_own(addressee);
         (self.certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
-            let mut refused =
-                Status::permission_denied(incarnations::another(self.ordinal, meant, own));
+            let mut refused = Status::permission_denied(incarnations::mismatch_message(
+                self.ordinal,
+                addressee,
+                own,
+            ));
             refused
                 .metadata_mut()
                 .insert(INCARNATION, incarnations::value(own));
             return Err(refused);
         }
         self.incarnations
-            .check_caller(from, text(metadata, FROM_INCARNATION)?)
+            .check_caller(from, header(metadata, FROM_INCARNATION)?)
             .map_err(Status::permission_denied)?;
         Ok(from)
     }
@@ -102,7 +105,7 @@ impl Interceptor for PeerGuard {
     }
 }
 
-fn text<'a>(metadata: &'a MetadataMap, name: &'static str) -> Result<&'a str, Status> {
+fn header<'a>(metadata: &'a MetadataMap, name: &'static str) -> Result<&'a str, Status> {
     metadata
         .get(name)
         .and_then(|value| value.to_str().ok())
@@ -110,7 +113,7 @@ fn text<'a>(metadata: &'a MetadataMap, name: &'static str) -> Result<&'a str, St
 }
 
 fn ordinal(metadata: &MetadataMap, name: &'static str) -> Result<u64, Status> {
-    let value = text(metadata, name)?;
+    let value = header(metadata, name)?;
     value
         .parse()
         .map_err(|_| Status::unauthenticated(format!("`{name}` is no ordinal: `{value}`")))
@@ -133,7 +136,7 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
         let mut accepted = accepted.lock().unwrap_or_else(PoisonError::into_inner);
         if accepted.get(&from) == Some(leaf) {
             Ok(())
-        } else if names(leaf, &format!("{prefix}{from}")) {
+        } else if has_uri(leaf, &format!("{prefix}{from}")) {
             accepted.insert(from, leaf.clone());
             Ok(())
         } else {
@@ -144,7 +147,7 @@ pub fn certificate_names(election: &str) -> CertificateCheck {
     })
 }
 
-fn names(certificate: &[u8], expected: &str) -> bool {
+fn has_uri(certificate: &[u8], expected: &str) -> bool {
     let Ok((_, certificate)) = parse_x509_certificate(certificate) else {
         return false;
     };
@@ -165,7 +168,7 @@ mod tests {
     use rcgen::{CertificateParams, KeyPair, SanType};
     use tonic::{Code, Request};
 
-    use super::{Incarnations, PeerGuard, names};
+    use super::{Incarnations, PeerGuard, has_uri};
 
     fn request(genesis: &str, from: &str, to: &str) -> Request<()> {
         let mut request = Request::new(());
@@ -258,9 +261,9 @@ mod tests {
         params.subject_alt_names.push(SanType::URI(uri));
         let key = KeyPair::generate().unwrap();
         let certificate = params.self_signed(&key).unwrap();
-        assert!(names(certificate.der(), "tally://e/node/2"));
-        assert!(!names(certificate.der(), "tally://e/node/22"));
-        assert!(!names(certificate.der(), "tally://other/node/2"));
-        assert!(!names(b"not a certificate", "tally://e/node/2"));
+        assert!(has_uri(certificate.der(), "tally://e/node/2"));
+        assert!(!has_uri(certificate.der(), "tally://e/node/22"));
+        assert!(!has_uri(certificate.der(), "tally://other/node/2"));
+        assert!(!has_uri(b"not a certificate", "tally://e/node/2"));
     }
 }

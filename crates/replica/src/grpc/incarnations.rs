@@ -15,26 +15,26 @@ use super::INCARNATION;
 
 /// Returns the incarnation of a node's data directory according to the members, or `None` if the
 /// node is not known to be a member.
-pub type IncarnationOf = Arc<dyn Fn(u64) -> Option<String> + Send + Sync>;
+pub type IncarnationLookup = Arc<dyn Fn(u64) -> Option<String> + Send + Sync>;
 
 /// This node's own incarnation, and the others' as far as they are known.
 #[derive(Clone, derive_more::Debug)]
 #[debug("Incarnations({own})")]
 pub struct Incarnations {
     own: Arc<str>,
-    of: IncarnationOf,
-    strangers: Arc<Strangers>,
+    lookup: IncarnationLookup,
+    mismatches: Arc<MismatchLog>,
     /// Set once a caller names another directory of this node.
     lost: Arc<AtomicBool>,
 }
 
 impl Incarnations {
     /// This node's own incarnation, and the function that returns those of the others.
-    pub fn new(own: impl Into<Arc<str>>, of: IncarnationOf) -> Self {
+    pub fn new(own: impl Into<Arc<str>>, lookup: IncarnationLookup) -> Self {
         Self {
             own: own.into(),
-            of,
-            strangers: Arc::default(),
+            lookup,
+            mismatches: Arc::default(),
             lost: Arc::default(),
         }
     }
@@ -42,13 +42,13 @@ impl Incarnations {
     /// Sets `lost` once a caller names another directory of this node: the members then list the
     /// one that it lost.
     #[must_use]
-    pub fn telling(self, lost: Arc<AtomicBool>) -> Self {
+    pub fn with_lost_flag(self, lost: Arc<AtomicBool>) -> Self {
         Self { lost, ..self }
     }
 
     /// Whether a caller means this node's directory. If not, the `lost` flag is set.
-    pub(super) fn is_own(&self, meant: &str) -> bool {
-        let own = meant == &*self.own;
+    pub(super) fn is_own(&self, addressee: &str) -> bool {
+        let own = addressee == &*self.own;
         if !own {
             self.lost.store(true, Ordering::Relaxed);
         }
@@ -64,10 +64,10 @@ impl Incarnations {
     /// node its certificate is enough, because this node's log may lag behind the change that added
     /// it.
     pub(super) fn check_caller(&self, from: u64, incarnation: &str) -> Result<(), String> {
-        match (self.of)(from) {
+        match (self.lookup)(from) {
             Some(expected) if expected != incarnation => {
-                self.strangers.meet(from, &expected, incarnation);
-                Err(another(from, &expected, incarnation))
+                self.mismatches.log_once(from, &expected, incarnation);
+                Err(mismatch_message(from, &expected, incarnation))
             }
             Some(_) | None => Ok(()),
         }
@@ -75,7 +75,7 @@ impl Incarnations {
 }
 
 /// The refusal of a node with another directory.
-pub(super) fn another(node: u64, expected: &str, found: &str) -> String {
+pub(super) fn mismatch_message(node: u64, expected: &str, found: &str) -> String {
     format!(
         "the members list node {node} with data directory {expected}, but this is {found}: a node \
          that lost its directory has also lost its votes and must be replaced"
@@ -83,7 +83,7 @@ pub(super) fn another(node: u64, expected: &str, found: &str) -> String {
 }
 
 /// The incarnation that an answer names.
-pub(super) fn named(metadata: &MetadataMap) -> Option<&str> {
+pub(super) fn from_metadata(metadata: &MetadataMap) -> Option<&str> {
     metadata
         .get(INCARNATION)
         .and_then(|incarnation| incarnation.to_str().ok())
@@ -98,13 +98,13 @@ pub(super) fn value(incarnation: &str) -> MetadataValue<Ascii> {
 
 /// Logs each wrong directory once.
 #[derive(Debug, Default)]
-pub(super) struct Strangers(Mutex<BTreeMap<u64, String>>);
+pub(super) struct MismatchLog(Mutex<BTreeMap<u64, String>>);
 
-impl Strangers {
-    pub(super) fn meet(&self, node: u64, expected: &str, found: &str) {
-        let mut met = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if met.get(&node).is_none_or(|last| last != found) {
-            met.insert(node, found.to_owned());
+impl MismatchLog {
+    pub(super) fn log_once(&self, node: u64, expected: &str, found: &str) {
+        let mut logged = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        if logged.get(&node).is_none_or(|last| last != found) {
+            logged.insert(node, found.to_owned());
             tracing::error!(
                 peer = node,
                 expected,
@@ -120,7 +120,7 @@ impl Strangers {
 mod tests {
     use std::sync::Arc;
 
-    use super::{Incarnations, another};
+    use super::{Incarnations, mismatch_message};
 
     #[test]
     fn a_caller_is_held_against_what_the_members_have_of_it() {
@@ -128,7 +128,7 @@ mod tests {
         let incarnations = Incarnations::new("own", Arc::new(known));
         incarnations.check_caller(2, "old").unwrap();
         let refused = incarnations.check_caller(2, "new").unwrap_err();
-        assert_eq!(refused, another(2, "old", "new"));
+        assert_eq!(refused, mismatch_message(2, "old", "new"));
         assert!(incarnations.check_caller(2, "").is_err());
         incarnations.check_caller(4, "any").unwrap();
     }

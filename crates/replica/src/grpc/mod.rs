@@ -18,7 +18,7 @@ mod transport;
 use tonic::transport::Server;
 
 pub use guard::{CertificateCheck, PeerGuard, certificate_names};
-pub use incarnations::{IncarnationOf, Incarnations};
+pub use incarnations::{IncarnationLookup, Incarnations};
 pub use service::RaftService;
 pub use transport::{GrpcPeer, GrpcTransport, Headers, PeerConnection, PeerTls, TransportConfig};
 

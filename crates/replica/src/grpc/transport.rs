@@ -24,7 +24,7 @@ use proto::raft::links_client::LinksClient;
 use proto::raft::peer_client::PeerClient;
 use proto::raft::raft_client::RaftClient;
 
-use super::incarnations::{self, Strangers};
+use super::incarnations::{self, MismatchLog};
 use super::{
     FROM, FROM_INCARNATION, GENESIS, MAX_MESSAGE_BYTES, SMALL_WINDOW, STREAM_WINDOW, TO,
     TO_INCARNATION,
@@ -108,13 +108,13 @@ pub struct Headers {
 
 impl Headers {
     /// A request with these headers.
-    fn on<T>(&self, message: T) -> Request<T> {
+    fn request<T>(&self, message: T) -> Request<T> {
         let mut request = Request::new(message);
-        self.put(request.metadata_mut());
+        self.insert_into(request.metadata_mut());
         request
     }
 
-    fn put(&self, metadata: &mut MetadataMap) {
+    fn insert_into(&self, metadata: &mut MetadataMap) {
         metadata.insert(GENESIS, self.genesis.clone());
         metadata.insert(FROM, self.from.clone());
         metadata.insert(TO, self.to.clone());
@@ -125,7 +125,7 @@ impl Headers {
 
 impl Interceptor for Headers {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
-        self.put(request.metadata_mut());
+        self.insert_into(request.metadata_mut());
         Ok(request)
     }
 }
@@ -141,8 +141,8 @@ struct Channels {
     tls: Mutex<ClientTlsConfig>,
     /// The runtime that consensus runs on. It also drives the channels of consensus.
     runtime: Handle,
-    kept: Mutex<BTreeMap<(u64, Lane), CachedChannel>>,
-    strangers: Strangers,
+    cache: Mutex<BTreeMap<(u64, Lane), CachedChannel>>,
+    mismatches: MismatchLog,
 }
 
 struct CachedChannel {
@@ -164,15 +164,15 @@ impl GrpcTransport {
             genesis,
             tls,
             runtime,
-            kept: Mutex::default(),
-            strangers: Strangers::default(),
+            cache: Mutex::default(),
+            mismatches: MismatchLog::default(),
         })))
     }
 
     /// Uses these credentials for new calls. Calls in progress continue with the old ones.
     pub fn renew(&self, tls: &PeerTls) {
         *self.0.tls() = client(tls);
-        self.0.kept().clear();
+        self.0.cache().clear();
     }
 
     /// A client for calls outside consensus, on the current runtime. The caller sets the deadlines.
@@ -190,20 +190,20 @@ impl GrpcTransport {
         let channel = self.0.endpoint(node, Lane::Aside)?.connect_lazy();
         let mut client = PeerClient::with_interceptor(channel, self.0.headers(ordinal, node));
         match client.cosign(raft::CosignRequest::default()).await {
-            Err(status) if status.code() != Code::InvalidArgument => Err(why(&status)),
+            Err(status) if status.code() != Code::InvalidArgument => Err(describe(&status)),
             Ok(_) | Err(_) => Ok(()),
         }
     }
 
     /// Returns the answer to a call of such a client, if it comes from the data directory that
     /// `node` names.
-    pub fn answered<T>(
+    pub fn check_answer<T>(
         &self,
         ordinal: u64,
         node: &PeerNode,
         answer: Result<tonic::Response<T>, Status>,
     ) -> Result<T, Status> {
-        self.0.answered(ordinal, node, answer)
+        self.0.check_answer(ordinal, node, answer)
     }
 }
 
@@ -217,12 +217,12 @@ impl Channels {
     /// The channel to a node over a lane. Fails if the node's address or the credentials are
     /// invalid.
     fn channel(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> Result<Channel, String> {
-        let mut channels = self.kept();
-        if let Some(kept) = channels.get(&(ordinal, lane))
-            && kept.address == node.peer_address
-            && kept.name == node.name
+        let mut channels = self.cache();
+        if let Some(cached) = channels.get(&(ordinal, lane))
+            && cached.address == node.peer_address
+            && cached.name == node.name
         {
-            return Ok(kept.channel.clone());
+            return Ok(cached.channel.clone());
         }
         let endpoint = self.endpoint(node, lane)?;
         let channel = match lane {
@@ -233,12 +233,12 @@ impl Channels {
             // Its calls are other work of the node and must not run on consensus' thread.
             Lane::Aside => endpoint.connect_lazy(),
         };
-        let kept = CachedChannel {
+        let cached = CachedChannel {
             address: node.peer_address.clone(),
             name: node.name.clone(),
             channel: channel.clone(),
         };
-        channels.insert((ordinal, lane), kept);
+        channels.insert((ordinal, lane), cached);
         Ok(channel)
     }
 
@@ -270,7 +270,7 @@ impl Channels {
     }
 
     /// Checks that an answer comes from the data directory that `node` names.
-    fn answered<T>(
+    fn check_answer<T>(
         &self,
         ordinal: u64,
         node: &PeerNode,
@@ -281,10 +281,10 @@ impl Channels {
             Err(status) => status.metadata(),
         };
         let expected = node.incarnation.as_str();
-        match (incarnations::named(metadata), &answer) {
+        match (incarnations::from_metadata(metadata), &answer) {
             (Some(incarnation), _) if incarnation != expected => {
-                self.strangers.meet(ordinal, expected, incarnation);
-                let refused = incarnations::another(ordinal, expected, incarnation);
+                self.mismatches.log_once(ordinal, expected, incarnation);
+                let refused = incarnations::mismatch_message(ordinal, expected, incarnation);
                 Err(Status::permission_denied(refused))
             }
             (None, Ok(_)) => Err(Status::permission_denied(format!(
@@ -308,8 +308,8 @@ impl Channels {
         self.tls.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn kept(&self) -> MutexGuard<'_, BTreeMap<(u64, Lane), CachedChannel>> {
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    fn cache(&self) -> MutexGuard<'_, BTreeMap<(u64, Lane), CachedChannel>> {
+        self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -354,13 +354,13 @@ impl GrpcPeer {
 
     fn answer<T>(&self, answer: Result<tonic::Response<T>, Status>) -> Result<T, PeerFailure> {
         self.channels
-            .answered(self.ordinal, &self.node, answer)
-            .map_err(|status| lost(&status))
+            .check_answer(self.ordinal, &self.node, answer)
+            .map_err(|status| peer_failure(&status))
     }
 }
 
 /// The status message with the innermost cause, because the outer causes carry no details.
-fn why(status: &Status) -> String {
+fn describe(status: &Status) -> String {
     let mut cause = status.source();
     while let Some(inner) = cause.and_then(std::error::Error::source) {
         cause = Some(inner);
@@ -373,13 +373,13 @@ fn why(status: &Status) -> String {
 
 /// Classifies a failed call. An immediate retry is pointless after a refused or missing connection,
 /// or if the node refuses calls from this one.
-fn lost(status: &Status) -> PeerFailure {
+fn peer_failure(status: &Status) -> PeerFailure {
     match status.code() {
         Code::Unavailable
         | Code::DeadlineExceeded
         | Code::Unauthenticated
         | Code::PermissionDenied
-        | Code::FailedPrecondition => PeerFailure::Unreachable(why(status)),
+        | Code::FailedPrecondition => PeerFailure::Unreachable(describe(status)),
         Code::Ok
         | Code::Cancelled
         | Code::Unknown
@@ -391,7 +391,7 @@ fn lost(status: &Status) -> PeerFailure {
         | Code::OutOfRange
         | Code::Unimplemented
         | Code::Internal
-        | Code::DataLoss => PeerFailure::Broken(why(status)),
+        | Code::DataLoss => PeerFailure::Broken(describe(status)),
     }
 }
 
@@ -414,23 +414,23 @@ impl Peer for GrpcPeer {
     ) -> Result<AppendResponses, PeerFailure> {
         let answers = self.answer(
             self.client()?
-                .append(self.headers.on(Outgoing(requests)))
+                .append(self.headers.request(Outgoing(requests)))
                 .await,
         )?;
         Ok(answers
-            .map(|response| response.map_err(|status| lost(&status)))
+            .map(|response| response.map_err(|status| peer_failure(&status)))
             .boxed())
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
-        self.answer(self.client()?.vote(self.headers.on(request)).await)
+        self.answer(self.client()?.vote(self.headers.request(request)).await)
     }
 
     async fn pre_vote(
         &self,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
-        self.answer(self.client()?.pre_vote(self.headers.on(request)).await)
+        self.answer(self.client()?.pre_vote(self.headers.request(request)).await)
     }
 
     async fn snapshot(
@@ -439,7 +439,7 @@ impl Peer for GrpcPeer {
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
         self.answer(
             self.client()?
-                .snapshot(self.headers.on(Outgoing(frames)))
+                .snapshot(self.headers.request(Outgoing(frames)))
                 .await,
         )
     }
@@ -450,7 +450,7 @@ impl Peer for GrpcPeer {
     ) -> Result<raft::TransferLeaderResponse, PeerFailure> {
         self.answer(
             self.client()?
-                .transfer_leader(self.headers.on(request))
+                .transfer_leader(self.headers.request(request))
                 .await,
         )
     }
@@ -458,7 +458,7 @@ impl Peer for GrpcPeer {
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
         let channel = self.channels.channel(self.ordinal, &self.node, self.lane);
         let mut client = LinksClient::new(channel.map_err(PeerFailure::Unreachable)?);
-        match client.probe(self.headers.on(report)).await {
+        match client.probe(self.headers.request(report)).await {
             Err(status) if status.code() == Code::Unimplemented => Ok(raft::LinkReport::default()),
             answer => self.answer(answer),
         }
@@ -470,11 +470,11 @@ impl Peer for GrpcPeer {
     ) -> Result<SnapshotFrames, PeerFailure> {
         let frames = self.answer(
             self.client()?
-                .fetch_snapshot(self.headers.on(request))
+                .fetch_snapshot(self.headers.request(request))
                 .await,
         )?;
         Ok(frames
-            .map(|frame| frame.map_err(|status| lost(&status)))
+            .map(|frame| frame.map_err(|status| peer_failure(&status)))
             .boxed())
     }
 }

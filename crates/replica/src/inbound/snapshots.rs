@@ -35,13 +35,13 @@ impl<S: State> Inbound<S> {
         // The stream ends only between frames, so that a write in progress is finished first.
         let frames = frames.take_until(superseded.notified());
         let install = async {
-            let alone = Arc::clone(&self.receiving.place).lock_owned().await;
+            let guard = Arc::clone(&self.receiving.slot).lock_owned().await;
             let state = Arc::clone(&self.state);
             // The cluster may have committed more than this, which is all that this node knows of.
             let committed = self.raft.metrics().borrow_watched().local_committed;
             let check = |header| snapshot::check_sent(header, from, committed);
             let received = snapshot::receive(state, self.blocking, frames, check).await?;
-            self.install(received, alone).await
+            self.install(received, guard).await
         };
         timeout(self.snapshot_deadline, install)
             .await
@@ -57,7 +57,7 @@ impl<S: State> Inbound<S> {
     async fn install(
         &self,
         received: ReceivedSnapshot<Vote, S::Image>,
-        alone: OwnedMutexGuard<()>,
+        guard: OwnedMutexGuard<()>,
     ) -> Result<raft::SnapshotResponse, RefusedMessage> {
         let (vote, last) = (received.header, received.meta.last_log_id);
         let snapshot = Snapshot {
@@ -68,7 +68,7 @@ impl<S: State> Inbound<S> {
         let installing = tokio::spawn(async move {
             let install = raft.install_full_snapshot(vote, snapshot);
             let answer = seeds.scope(install).await;
-            drop(alone);
+            drop(guard);
             answer
         });
         let answer = installing.await.map_err(|_| RefusedMessage::Stopped)?;
@@ -97,8 +97,8 @@ impl<S: State> Inbound<S> {
         if from == self.ordinal {
             return Err(RefusedMessage::Invalid("this node called itself"));
         }
-        let making = self.snapshot_reaching(request.reach);
-        let snapshot = timeout(self.snapshot_deadline, making)
+        let build = self.snapshot_covering(request.reach);
+        let snapshot = timeout(self.snapshot_deadline, build)
             .await
             .unwrap_or(Err(RefusedMessage::Behind))?;
         let header = snapshot::header(None, &snapshot.meta);
@@ -123,25 +123,28 @@ impl<S: State> Inbound<S> {
             .boxed())
     }
 
-    /// The current snapshot, or a new one if the current one does not cover the log up to `reach`.
-    async fn snapshot_reaching(&self, reach: u64) -> Result<Snapshot<S::Image>, RefusedMessage> {
-        let reaches = |last: Option<LogId>| last.is_some_and(|last| last.index >= reach);
+    /// The current snapshot, or a new one if the current one does not cover the log up to `min_index`.
+    async fn snapshot_covering(
+        &self,
+        min_index: u64,
+    ) -> Result<Snapshot<S::Image>, RefusedMessage> {
+        let covers = |last: Option<LogId>| last.is_some_and(|last| last.index >= min_index);
         let current = || async {
-            let asked = self.seeds.scope(self.raft.get_snapshot());
-            let current = asked.await.map_err(|_| RefusedMessage::Stopped)?;
-            Ok(current.filter(|snapshot| reaches(snapshot.meta.last_log_id)))
+            let call = self.seeds.scope(self.raft.get_snapshot());
+            let current = call.await.map_err(|_| RefusedMessage::Stopped)?;
+            Ok(current.filter(|snapshot| covers(snapshot.meta.last_log_id)))
         };
         if let Some(snapshot) = current().await? {
             return Ok(snapshot);
         }
         let mut metrics = self.raft.metrics();
-        if !reaches(metrics.borrow_watched().last_applied) {
+        if !covers(metrics.borrow_watched().last_applied) {
             return Err(RefusedMessage::Behind);
         }
         let trigger = self.raft.trigger();
-        let making = self.seeds.scope(trigger.snapshot());
-        making.await.map_err(|_| RefusedMessage::Stopped)?;
-        while !reaches(metrics.borrow_watched().snapshot) {
+        let build = self.seeds.scope(trigger.snapshot());
+        build.await.map_err(|_| RefusedMessage::Stopped)?;
+        while !covers(metrics.borrow_watched().snapshot) {
             metrics
                 .changed()
                 .await
@@ -155,7 +158,7 @@ impl<S: State> Inbound<S> {
 #[derive(Debug, Default)]
 pub(super) struct IncomingSnapshots {
     /// Locked while a snapshot is received, and until it is installed.
-    place: Arc<tokio::sync::Mutex<()>>,
+    slot: Arc<tokio::sync::Mutex<()>>,
     sender: Mutex<Option<Sender>>,
 }
 
@@ -175,7 +178,7 @@ impl IncomingSnapshots {
         if let Some(before) = &*sender {
             if before.from == from {
                 before.superseded.notify_one();
-            } else if self.place.try_lock().is_err() {
+            } else if self.slot.try_lock().is_err() {
                 return None;
             }
         }

@@ -31,14 +31,16 @@ impl LinkMap {
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.work(voter).accused == Some(*node);
-            let against = map.working_among(|it| accuses(it) || !map.is_whole(it, *node));
-            against.iter().any(|it| accuses(*it)) && against.iter().any(|it| map.is_fit(*it))
+            let opponents = map.working_among(|it| accuses(it) || !map.is_whole(it, *node));
+            opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.is_fit(*it))
         });
         Self { deposed, ..map }
     }
 
-    fn working_among(&self, counts: impl Fn(u64) -> bool) -> BTreeSet<u64> {
-        let able = self.voters().filter(|it| counts(*it) && self.is_able(*it));
+    fn working_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
+        let able = self
+            .voters()
+            .filter(|it| is_counted(*it) && self.is_able(*it));
         let mut working: BTreeSet<u64> = able.collect();
         while let Some(weak) = working.iter().copied().find(|node| {
             !self.is_majority(|voter| working.contains(&voter) && self.is_whole(*node, voter))
@@ -50,19 +52,19 @@ impl LinkMap {
 
     /// Whether the probes of `from` to `to` are known to fail.
     pub fn fails(&self, from: u64, to: u64) -> bool {
-        let (caller, called) = (self.report(from), self.report(to));
+        let (caller, callee) = (self.report(from), self.report(to));
         caller.is_some_and(|it| it.unreached.contains(&to))
-            || called.is_some_and(|it| it.unreached_by.contains(&from))
+            || callee.is_some_and(|it| it.unreached_by.contains(&from))
     }
 
     /// Whether each of the two nodes reaches the other. A link about which neither end reports is not whole.
     pub fn is_whole(&self, one: u64, other: u64) -> bool {
-        let is_known = self.is_heard(one) || self.is_heard(other);
+        let is_known = self.has_report(one) || self.has_report(other);
         one == other || (is_known && !self.fails(one, other) && !self.fails(other, one))
     }
 
     /// Whether `node` has sent a report lately, so that it is known to run.
-    pub fn is_heard(&self, node: u64) -> bool {
+    pub fn has_report(&self, node: u64) -> bool {
         self.reports.contains_key(&node)
     }
 
@@ -104,9 +106,9 @@ impl LinkMap {
 
     /// Whether `node` votes and stores entries, by its own word or by that of a node that hears it.
     pub(crate) fn is_able(&self, node: u64) -> bool {
-        let is_named = || self.reports.values().any(|it| it.unable.contains(&node));
+        let is_reported_unable = || self.reports.values().any(|it| it.unable.contains(&node));
         self.report(node)
-            .map_or_else(|| !is_named(), Report::is_able)
+            .map_or_else(|| !is_reported_unable(), Report::is_able)
     }
 
     /// Whether `node` reports that it is recovering a torn log.
@@ -127,10 +129,10 @@ impl LinkMap {
         self.voter_sets.iter().flatten().copied()
     }
 
-    fn is_majority(&self, counts: impl Fn(u64) -> bool) -> bool {
-        self.voter_sets
-            .iter()
-            .all(|voters| voters.iter().filter(|voter| counts(**voter)).count() > voters.len() / 2)
+    fn is_majority(&self, is_counted: impl Fn(u64) -> bool) -> bool {
+        self.voter_sets.iter().all(|voters| {
+            voters.iter().filter(|voter| is_counted(**voter)).count() > voters.len() / 2
+        })
     }
 }
 
@@ -138,8 +140,8 @@ impl LinkMap {
 mod tests {
     use super::*;
 
-    /// The map of a node that has the reports of `heard`, if the calls `(from, to)` fail.
-    fn map(voters: u64, heard: &[u64], failing: &[(u64, u64)], torn: &[u64]) -> LinkMap {
+    /// The map of a node that has the reports of `reporters`, if the calls `(from, to)` fail.
+    fn map(voters: u64, reporters: &[u64], failing: &[(u64, u64)], torn: &[u64]) -> LinkMap {
         let report = |node: u64| Report {
             unreached: failing
                 .iter()
@@ -155,7 +157,7 @@ mod tests {
             unable: torn.iter().copied().collect(),
             ..Report::default()
         };
-        let reports = heard.iter().map(|node| (*node, report(*node)));
+        let reports = reporters.iter().map(|node| (*node, report(*node)));
         LinkMap::new(vec![(1..=voters).collect()], reports.collect())
     }
 
@@ -191,8 +193,8 @@ mod tests {
     #[test]
     fn is_ignored_names_a_stalled_node_with_one_broken_link() {
         assert!(ignored(&map(3, &[1, 2, 3], &[], &[1])).is_empty());
-        for heard in [&[1, 2, 3][..], &[2, 3]] {
-            assert_eq!(ignored(&map(3, heard, &[(1, 2)], &[1])), [1]);
+        for reporters in [&[1, 2, 3][..], &[2, 3]] {
+            assert_eq!(ignored(&map(3, reporters, &[(1, 2)], &[1])), [1]);
         }
     }
 

@@ -23,7 +23,7 @@ use crate::wire;
 static PADDING: [u8; 9_000] = [0; 9_000];
 
 /// News start at most this many probes to one member in a period.
-const MOST_PROBES: u32 = 10;
+const MAX_PROBES: u32 = 10;
 
 /// This node's report, as a probe or as the answer to one.
 pub(crate) fn message<S: State>(links: &Links, raft: &Raft<S>) -> raft::LinkReport {
@@ -65,27 +65,27 @@ async fn probe<S: State, T: Transport>(
     node: &PeerNode,
 ) {
     let (peer, address) = (transport.peer(to, node, Lane::Probe), &node.peer_address);
-    let mut news = links.news.subscribe();
+    let mut wakeup = links.wakeup.subscribe();
     loop {
-        let (began, was_unreached) = (Instant::now(), links.is_unreached(to));
-        let end = began + links.period;
-        news.mark_unchanged();
+        let (start, was_unreached) = (Instant::now(), links.is_unreached(to));
+        let end = start + links.period;
+        wakeup.mark_unchanged();
         let answer = match timeout_at(end, peer.probe(message(links, raft))).await {
-            Ok(answer) => answer.map_err(|lost| lost.why().to_owned()),
+            Ok(answer) => answer.map_err(|failure| failure.why().to_owned()),
             Err(_) => Err("no answer in time".to_owned()),
         };
         match answer {
             Ok(report) => {
-                links.answered_by(to, wire::report_in(report));
+                links.record_answer(to, wire::report_in(report));
                 if was_unreached {
                     tracing::info!(peer = to, address, "a member answers again");
                 }
             }
-            Err(_) if was_unreached => links.failed(to),
+            Err(_) if was_unreached => links.record_failure(to),
             Err(cause) => {
                 // A refused connection fails at once, but a restart must not break a link.
                 sleep_until(end).await;
-                links.failed(to);
+                links.record_failure(to);
                 if links.is_unreached(to) {
                     tracing::warn!(
                         peer = to,
@@ -96,8 +96,8 @@ async fn probe<S: State, T: Transport>(
                 }
             }
         }
-        if timeout_at(end, news.changed()).await.is_ok() {
-            sleep_until(began + links.period / MOST_PROBES).await;
+        if timeout_at(end, wakeup.changed()).await.is_ok() {
+            sleep_until(start + links.period / MAX_PROBES).await;
         }
     }
 }

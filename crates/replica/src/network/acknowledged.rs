@@ -21,7 +21,7 @@ struct AckedLogId {
     leader: LeaderId,
     log_id: LogId,
     /// Whether its regression was logged.
-    broken: bool,
+    is_logged: bool,
 }
 
 impl Acknowledged {
@@ -48,13 +48,13 @@ impl Acknowledged {
         let acked = nodes.entry(node).or_insert(AckedLogId {
             leader,
             log_id,
-            broken: false,
+            is_logged: false,
         });
         if acked.leader != leader {
             *acked = AckedLogId {
                 leader,
                 log_id,
-                broken: false,
+                is_logged: false,
             };
         }
         acked.log_id = acked.log_id.max(log_id);
@@ -66,8 +66,8 @@ impl Acknowledged {
             return false;
         };
         let regression = acked.leader == leader && at.index <= acked.log_id.index;
-        if regression && !acked.broken {
-            acked.broken = true;
+        if regression && !acked.is_logged {
+            acked.is_logged = true;
             tracing::error!(
                 peer = node,
                 log_index = at.index,

@@ -12,19 +12,19 @@ use std::time::Duration;
 use openraft::network::Backoff;
 
 /// The pause between two attempts to reach a node.
-const REACHING: Duration = Duration::from_millis(100);
+const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
 
 /// The pause after the first snapshot that was not accepted. Each further one doubles it.
-const FIRST: Duration = Duration::from_millis(100);
+const FIRST_PAUSE: Duration = Duration::from_millis(100);
 
 /// The longest pause, as a multiple of the time that sending took. A small snapshot costs little,
 /// and may only have been damaged in transit.
-const SHARE: u32 = 16;
+const PAUSE_FACTOR: u32 = 16;
 
 /// The limits for that longest pause. An operator who has made room on the disk soon sees whether
 /// it helped.
-const SHORT: Duration = Duration::from_secs(1);
-const LONGEST: Duration = Duration::from_secs(30);
+const MIN_CAP: Duration = Duration::from_secs(1);
+const MAX_CAP: Duration = Duration::from_secs(30);
 
 /// The pauses between the attempts to send a snapshot to one node.
 #[derive(Clone, Debug, Default)]
@@ -40,16 +40,16 @@ struct Pauses {
 
 impl SnapshotBackoff {
     /// The node could not be reached, so nothing was sent.
-    pub(super) fn not_reached(&self) {
-        self.lock().next = REACHING;
+    pub(super) fn after_unreachable(&self) {
+        self.lock().next = RECONNECT_PAUSE;
     }
 
     /// A snapshot was sent, which took `took`, and was not accepted. The pause is never shorter
     /// than `took`, so that both sides have their network and disks free at least half of the time.
-    pub(super) fn not_taken(&self, took: Duration) -> Duration {
+    pub(super) fn after_refusal(&self, took: Duration) -> Duration {
         let mut pauses = self.lock();
-        let longest = took.saturating_mul(SHARE).clamp(SHORT, LONGEST);
-        pauses.refused = pauses.refused.saturating_mul(2).clamp(FIRST, longest);
+        let cap = took.saturating_mul(PAUSE_FACTOR).clamp(MIN_CAP, MAX_CAP);
+        pauses.refused = pauses.refused.saturating_mul(2).clamp(FIRST_PAUSE, cap);
         pauses.next = pauses.refused.max(took);
         pauses.next
     }
@@ -78,9 +78,9 @@ mod tests {
         let mut after = |took: Option<u64>| {
             match took {
                 Some(seconds) => {
-                    sent.not_taken(Duration::from_secs(seconds));
+                    sent.after_refusal(Duration::from_secs(seconds));
                 }
-                None => sent.not_reached(),
+                None => sent.after_unreachable(),
             }
             backoff.next().unwrap().as_millis()
         };

@@ -10,7 +10,7 @@ use prost::Message;
 use tokio::time::timeout;
 
 use super::acknowledged::Acknowledged;
-use super::progress::{AppendProgress, watched};
+use super::progress::{AppendProgress, watch_progress};
 use super::{rpc_error, unreachable};
 use crate::links::Links;
 use crate::seams::Peer;
@@ -28,7 +28,7 @@ pub(super) type Answers = BoxStream<'static, Result<Appended, RpcError>>;
 pub(super) struct Follower {
     pub(super) ordinal: u64,
     /// A stream with pending requests must make progress within this time, if the follower's disk is quick.
-    pub(super) patience: Duration,
+    pub(super) max_wait: Duration,
     pub(super) acknowledged: Arc<Acknowledged>,
     pub(super) links: Arc<Links>,
 }
@@ -49,24 +49,24 @@ impl Follower {
         let input = stream::iter([first]).chain(input);
         // A request may wait for the flush before its own.
         let for_disk = self.links.map().flush(self.ordinal).min(SLOWEST_FLUSH) * 2;
-        let progress = Arc::new(AppendProgress::new(self.patience + for_disk));
+        let progress = Arc::new(AppendProgress::new(self.max_wait + for_disk));
         let sending = Arc::clone(&progress);
         let ending = Arc::clone(&progress);
         let requests = input.map(move |request| {
             let request = wire::append_out(request);
-            sending.sent(request.encoded_len());
+            sending.record_request(request.encoded_len());
             request
         });
-        let end = stream::once(async move { ending.ended() });
+        let end = stream::once(async move { ending.mark_ended() });
         let requests = requests.chain(end.filter_map(|()| future::ready(None)));
-        let answers = match timeout(self.patience, peer.append(requests.boxed())).await {
+        let answers = match timeout(self.max_wait, peer.append(requests.boxed())).await {
             Ok(Ok(answers)) => answers,
-            Ok(Err(lost)) => return Err(rpc_error(lost)),
+            Ok(Err(failure)) => return Err(rpc_error(failure)),
             Err(_) => return Err(unreachable("the append stream did not open in time")),
         };
         let (to, acknowledged) = (self.ordinal, Arc::clone(&self.acknowledged));
         let links = Arc::clone(&self.links);
-        let answers = watched(answers, progress).map(move |answer| {
+        let answers = watch_progress(answers, progress).map(move |answer| {
             let answer = answer?;
             if matches!(answer, Err(AppendError::Conflict { .. })) && links.map().is_torn(to) {
                 return Ok(answer);

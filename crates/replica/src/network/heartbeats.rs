@@ -33,24 +33,26 @@ impl Heartbeats {
         peer: &impl Peer,
         heartbeat: AppendEntries,
     ) -> Result<Appended, RpcError> {
-        let ended = || {
+        let ended_error = || {
             rpc_error(PeerFailure::Broken(
                 "the heartbeat stream has ended".to_owned(),
             ))
         };
-        let kept = self.lock().take();
-        let mut open = if let Some(open) = kept.filter(|open| !open.requests.is_closed()) {
+        let cached = self.lock().take();
+        let mut open = if let Some(open) = cached.filter(|open| !open.requests.is_closed()) {
             open.requests
                 .unbounded_send(heartbeat)
-                .map_err(|_| ended())?;
+                .map_err(|_| ended_error())?;
             open
         } else {
             let (requests, input) = mpsc::unbounded();
-            requests.unbounded_send(heartbeat).map_err(|_| ended())?;
+            requests
+                .unbounded_send(heartbeat)
+                .map_err(|_| ended_error())?;
             let answers = follower.append(peer, input).await?;
             OpenStream { requests, answers }
         };
-        let answer = open.answers.next().await.ok_or_else(ended)??;
+        let answer = open.answers.next().await.ok_or_else(ended_error)??;
         // A follower ends the stream after a request that it does not accept.
         if answer.is_ok() {
             *self.lock() = Some(open);

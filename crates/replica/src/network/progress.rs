@@ -17,7 +17,7 @@ use crate::wire;
 const SLOWEST_LINK: u64 = 128 * 1024;
 
 /// Passes the answers on, and ends the stream if they no longer come.
-pub(super) fn watched(
+pub(super) fn watch_progress(
     answers: AppendResponses,
     progress: Arc<AppendProgress>,
 ) -> impl Stream<Item = Result<Appended, RpcError>> + Send {
@@ -35,13 +35,13 @@ pub(super) fn watched(
                 }
                 Ok(None) => return None,
                 Ok(Some(Ok(answer))) => {
-                    progress.answered();
+                    progress.record_answer();
                     let answer = wire::appended_in(answer).map_err(|error| unreadable(&error));
                     let open = answer.is_ok().then_some((answers, progress));
                     return Some((answer, open));
                 }
-                Ok(Some(Err(lost))) => return Some((Err(rpc_error(lost)), None)),
-                Err(_) if progress.overdue() => {
+                Ok(Some(Err(failure))) => return Some((Err(rpc_error(failure)), None)),
+                Err(_) if progress.is_overdue() => {
                     return Some((Err(unreachable("the append stream made no progress")), None));
                 }
                 // The end of the stream may have been lost on the way, and nothing would ever
@@ -56,12 +56,12 @@ pub(super) fn watched(
 /// Tracks whether an append stream makes progress.
 #[derive(Debug)]
 pub(super) struct AppendProgress {
-    patience: Duration,
-    under_way: Mutex<UnderWay>,
+    max_wait: Duration,
+    in_flight: Mutex<InFlight>,
 }
 
 #[derive(Debug)]
-struct UnderWay {
+struct InFlight {
     /// Sizes of the unanswered requests, in order.
     requests: VecDeque<usize>,
     /// When the stream last made progress: an answer came, or the first request after a pause was
@@ -72,10 +72,10 @@ struct UnderWay {
 }
 
 impl AppendProgress {
-    pub(super) fn new(patience: Duration) -> Self {
+    pub(super) fn new(max_wait: Duration) -> Self {
         Self {
-            patience,
-            under_way: Mutex::new(UnderWay {
+            max_wait,
+            in_flight: Mutex::new(InFlight {
                 requests: VecDeque::new(),
                 since: Instant::now(),
                 ended: false,
@@ -83,28 +83,28 @@ impl AppendProgress {
         }
     }
 
-    pub(super) fn sent(&self, bytes: usize) {
-        let mut under_way = self.lock();
-        if under_way.requests.is_empty() {
-            under_way.since = Instant::now();
+    pub(super) fn record_request(&self, bytes: usize) {
+        let mut in_flight = self.lock();
+        if in_flight.requests.is_empty() {
+            in_flight.since = Instant::now();
         }
-        under_way.requests.push_back(bytes);
+        in_flight.requests.push_back(bytes);
     }
 
-    fn answered(&self) {
-        let mut under_way = self.lock();
-        under_way.requests.pop_front();
-        under_way.since = Instant::now();
+    fn record_answer(&self) {
+        let mut in_flight = self.lock();
+        in_flight.requests.pop_front();
+        in_flight.since = Instant::now();
     }
 
-    pub(super) fn ended(&self) {
+    pub(super) fn mark_ended(&self) {
         self.lock().ended = true;
     }
 
     /// Whether the requests have ended and each has its answer.
     fn all_answered(&self) -> bool {
-        let under_way = self.lock();
-        under_way.ended && under_way.requests.is_empty()
+        let in_flight = self.lock();
+        in_flight.ended && in_flight.requests.is_empty()
     }
 
     fn has_unanswered(&self) -> bool {
@@ -113,24 +113,24 @@ impl AppendProgress {
 
     /// When to check the stream next. Without pending requests, that is only a repeated check.
     fn deadline(&self) -> Instant {
-        let under_way = self.lock();
-        let bytes: usize = under_way.requests.iter().sum();
+        let in_flight = self.lock();
+        let bytes: usize = in_flight.requests.iter().sum();
         let bytes = u64::try_from(bytes).unwrap_or(u64::MAX);
-        let travel = bytes.saturating_mul(1000).checked_div(SLOWEST_LINK);
-        let from = if under_way.requests.is_empty() {
+        let transfer_ms = bytes.saturating_mul(1000).checked_div(SLOWEST_LINK);
+        let from = if in_flight.requests.is_empty() {
             Instant::now()
         } else {
-            under_way.since
+            in_flight.since
         };
-        from + self.patience + Duration::from_millis(travel.unwrap_or_default())
+        from + self.max_wait + Duration::from_millis(transfer_ms.unwrap_or_default())
     }
 
-    fn overdue(&self) -> bool {
+    fn is_overdue(&self) -> bool {
         self.has_unanswered() && self.deadline() <= Instant::now()
     }
 
-    fn lock(&self) -> MutexGuard<'_, UnderWay> {
-        self.under_way
+    fn lock(&self) -> MutexGuard<'_, InFlight> {
+        self.in_flight
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
     }
@@ -144,14 +144,14 @@ mod tests {
     use futures::stream::{self, StreamExt};
     use tokio::time::{Instant, sleep};
 
-    use super::{AppendProgress, watched};
+    use super::{AppendProgress, watch_progress};
 
     const PATIENCE: Duration = Duration::from_millis(320);
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_stream_is_left_alone() {
         let progress = Arc::new(AppendProgress::new(PATIENCE));
-        let mut answers = Box::pin(watched(stream::pending().boxed(), progress));
+        let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         let waited = tokio::time::timeout(Duration::from_mins(1), answers.next()).await;
         assert!(waited.is_err());
     }
@@ -163,9 +163,9 @@ mod tests {
         let sending = Arc::clone(&progress);
         let late = async move {
             sleep(Duration::from_millis(319)).await;
-            sending.sent(10);
+            sending.record_request(10);
         };
-        let mut answers = Box::pin(watched(stream::pending().boxed(), progress));
+        let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         let (answer, ()) = futures::join!(answers.next(), late);
         assert!(answer.unwrap().is_err());
         assert!(answers.next().await.is_none());
@@ -173,19 +173,22 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_swallowed_request_ends_the_stream_in_time() {
-        let begun = Instant::now();
+        let start = Instant::now();
         let progress = Arc::new(AppendProgress::new(PATIENCE));
-        progress.sent(10);
-        let mut answers = Box::pin(watched(stream::pending().boxed(), progress));
+        progress.record_request(10);
+        let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         assert!(answers.next().await.unwrap().is_err());
-        assert!(begun.elapsed() < PATIENCE * 2);
+        assert!(start.elapsed() < PATIENCE * 2);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_stream_whose_closing_was_swallowed_ends_when_all_is_answered() {
         let progress = Arc::new(AppendProgress::new(PATIENCE));
-        let mut answers = Box::pin(watched(stream::pending().boxed(), Arc::clone(&progress)));
-        progress.ended();
+        let mut answers = Box::pin(watch_progress(
+            stream::pending().boxed(),
+            Arc::clone(&progress),
+        ));
+        progress.mark_ended();
         let waited = tokio::time::timeout(Duration::from_mins(1), answers.next()).await;
         assert!(waited.unwrap().is_none());
     }
@@ -193,8 +196,11 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn answers_that_end_before_all_is_answered_are_an_error() {
         let progress = Arc::new(AppendProgress::new(PATIENCE));
-        progress.sent(10);
-        let mut answers = Box::pin(watched(stream::empty().boxed(), Arc::clone(&progress)));
+        progress.record_request(10);
+        let mut answers = Box::pin(watch_progress(
+            stream::empty().boxed(),
+            Arc::clone(&progress),
+        ));
         assert!(answers.next().await.unwrap().is_err());
         assert!(answers.next().await.is_none());
     }
@@ -202,11 +208,11 @@ mod tests {
     /// One mebibyte at one megabit a second is under way for eight seconds.
     #[tokio::test(start_paused = true)]
     async fn a_large_request_is_given_the_time_a_slow_link_takes() {
-        let begun = Instant::now();
+        let start = Instant::now();
         let progress = Arc::new(AppendProgress::new(PATIENCE));
-        progress.sent(1024 * 1024);
-        let mut answers = Box::pin(watched(stream::pending().boxed(), progress));
+        progress.record_request(1024 * 1024);
+        let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         assert!(answers.next().await.unwrap().is_err());
-        assert!(begun.elapsed() >= Duration::from_secs(8));
+        assert!(start.elapsed() >= Duration::from_secs(8));
     }
 }

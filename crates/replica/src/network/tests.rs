@@ -25,7 +25,7 @@ async fn leads_without_its_beginning(leader: &Replica<SimState>) {
 }
 
 async fn applied(replica: &Replica<SimState>, index: u64) {
-    let reached = replica.reached(|status| status.applied >= Some(index));
+    let reached = replica.wait_for_status(|status| status.applied >= Some(index));
     let reached = timeout(Duration::from_mins(1), reached).await;
     assert!(reached.is_ok(), "{:?}", replica.status());
 }
@@ -129,7 +129,9 @@ async fn silent_leader_is_replaced_after_lease_and_election_timeout() {
     assert_eq!(second.status().leader, Some(1));
     leader.shutdown().await;
     let silent = Instant::now();
-    second.reached(|status| status.leader > Some(1)).await;
+    second
+        .wait_for_status(|status| status.leader > Some(1))
+        .await;
     // 280 to 320 ms after the last heartbeat, which was up to 40 ms ago.
     let waited = silent.elapsed().as_millis();
     assert!((240..340).contains(&waited), "{waited} ms");

@@ -5,7 +5,7 @@ use std::time::Duration;
 use tokio::time::Instant;
 
 /// The patience doubles at most this often, to about two minutes.
-const MOST_DOUBLINGS: u32 = 5;
+const MAX_DOUBLINGS: u32 = 5;
 
 /// One node's wait for a checkpoint.
 #[derive(Clone, Copy, Debug, Default)]
@@ -41,7 +41,7 @@ impl Complaint {
     pub(super) fn count(
         &mut self,
         step: Duration,
-        patience: Duration,
+        max_wait: Duration,
         (leader, term): (Option<u64>, u64),
         deposed: Option<u64>,
     ) {
@@ -50,14 +50,14 @@ impl Complaint {
             return;
         }
         if std::mem::replace(&mut self.deposed, deposed) != deposed && deposed.is_some() {
-            self.changes = MOST_DOUBLINGS.min(self.changes + 1);
+            self.changes = MAX_DOUBLINGS.min(self.changes + 1);
             self.restart();
         }
         if std::mem::replace(&mut self.term, term) != term {
             self.restart();
         }
         self.waited = self.waited.saturating_add(step);
-        if self.waited >= patience.saturating_mul(1 << self.changes) {
+        if self.waited >= max_wait.saturating_mul(1 << self.changes) {
             // If no other node has won since the majority agreed, the deposed one may lead again.
             self.accused = leader.filter(|_| leader != deposed);
             self.restart();

@@ -14,11 +14,11 @@ use ledger::{Changes, Table, Value, Visit};
 use store::StateDb;
 
 /// Most bytes of all cached tables together. The tables of 1,765 units take a tenth of it.
-const MOST_BYTES: usize = 32 << 20;
+const MAX_BYTES: usize = 32 << 20;
 /// The memory of a row in addition to its key and its bytes. For most rows that includes the decoded value.
 const ROW_BYTES: usize = 192;
 /// A scan of more rows uses the database, which visits them one by one and blocks no other reader.
-const MOST_SCANNED: usize = 32;
+const MAX_SCANNED: usize = 32;
 
 /// A number of commits. Each commit and each installed state adds one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,7 +68,7 @@ struct SortedKey {
 
 impl SortedKey {
     fn new(key: Arc<[u8]>) -> Self {
-        let start = std::array::from_fn(|place| key.get(place).copied().unwrap_or(0));
+        let start = std::array::from_fn(|index| key.get(index).copied().unwrap_or(0));
         let start = u64::from_be_bytes(start);
         Self { start, key }
     }
@@ -111,19 +111,19 @@ impl TableCache {
     ) -> Result<(), NotCached> {
         let tables = self.shared();
         let cached = unchanged_since(&tables, after, table)?;
-        let mut found = Vec::new();
+        let mut matches = Vec::new();
         let keys = cached.keys.range(SortedKey::new(prefix.into())..);
         let keys = keys.map(|sorted| &sorted.key);
         for key in keys.take_while(|key| key.starts_with(prefix)) {
-            if found.len() >= MOST_SCANNED {
+            if matches.len() >= MAX_SCANNED {
                 return Err(NotCached);
             }
             let value = cached.rows.get(key).cloned().ok_or(NotCached)?;
-            found.push((Arc::clone(key), value));
+            matches.push((Arc::clone(key), value));
         }
         // A visitor may be slow and may read the tables itself, so the lock is released first.
         drop(tables);
-        let mut rows = found.iter();
+        let mut rows = matches.iter();
         // The visitor may end the scan early.
         let _ = rows.try_for_each(|(key, value)| visit(key, value));
         Ok(())
@@ -163,7 +163,7 @@ impl TableCache {
             let mut cached = CachedTable::default();
             database.scan(table.name(), &[], &mut |key, value| {
                 cached.put(key, Some(value.to_vec().into()));
-                if cached.bytes > MOST_BYTES {
+                if cached.bytes > MAX_BYTES {
                     ControlFlow::Break(())
                 } else {
                     ControlFlow::Continue(())
@@ -172,7 +172,7 @@ impl TableCache {
             cached.changed = commit;
             // A table that was not read to its end is the largest, and is removed at once.
             tables.insert(*table, cached);
-            keep_within(&mut tables, MOST_BYTES);
+            evict_to(&mut tables, MAX_BYTES);
         }
         *self.exclusive() = tables;
         self.written.store(commit, Ordering::Release);
@@ -241,14 +241,14 @@ fn absorb(tables: &mut Tables, changes: &Changes, commit: u64) {
             cached.changed = commit;
         }
     }
-    keep_within(tables, MOST_BYTES);
+    evict_to(tables, MAX_BYTES);
 }
 
 /// Removes the largest tables until the others fit.
-fn keep_within(tables: &mut Tables, most: usize) {
+fn evict_to(tables: &mut Tables, max_bytes: usize) {
     loop {
         let bytes = tables.values().map(|cached| cached.bytes);
-        if bytes.sum::<usize>() <= most {
+        if bytes.sum::<usize>() <= max_bytes {
             return;
         }
         let largest = tables.iter().max_by_key(|(_, cached)| cached.bytes);

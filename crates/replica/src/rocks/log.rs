@@ -24,14 +24,14 @@ impl RocksLog {
     }
 
     /// Queues an operation and waits until the writer thread reports its result.
-    async fn written(&self, queue: impl FnOnce(&LogDb, store::Done) + Send) -> io::Result<()> {
-        let (told, ended) = oneshot::channel();
+    async fn submit(&self, queue: impl FnOnce(&LogDb, store::Done) + Send) -> io::Result<()> {
+        let (sender, receiver) = oneshot::channel();
         let done: store::Done = Box::new(move |result| {
             // If the replica is shutting down, the receiver may have been dropped.
-            let _ = told.send(result);
+            let _ = sender.send(result);
         });
         queue(&self.database, done);
-        match ended.await {
+        match receiver.await {
             Ok(result) => result.map_err(io::Error::from),
             Err(_) => Err(io::Error::other("the log writer ended without an answer")),
         }
@@ -86,7 +86,7 @@ impl Log for RocksLog {
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {
-        self.written(|log, done| log.truncate_after(after, done))
+        self.submit(|log, done| log.truncate_after(after, done))
             .await
     }
 
@@ -95,8 +95,7 @@ impl Log for RocksLog {
             index: to.index,
             term: to.term,
         };
-        self.written(|log, done| log.purge_to(to, label, done))
-            .await
+        self.submit(|log, done| log.purge_to(to, label, done)).await
     }
 
     async fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Record>> {
@@ -112,7 +111,7 @@ impl Log for RocksLog {
     }
 
     async fn save(&self, fact: Fact, value: Bytes) -> io::Result<()> {
-        self.written(|log, done| log.save_meta(key(fact), value, done))
+        self.submit(|log, done| log.save_meta(key(fact), value, done))
             .await
     }
 
@@ -129,6 +128,6 @@ impl Log for RocksLog {
     }
 
     async fn repaired(&self) -> io::Result<()> {
-        self.written(LogDb::caught_up).await
+        self.submit(LogDb::caught_up).await
     }
 }

@@ -9,17 +9,17 @@ use super::cache::Commits;
 
 /// The roster that was read last, with the last commit that changed it.
 #[derive(Debug, Default)]
-pub(super) struct KeptRoster(Mutex<Option<(Commits, Arc<Roster>)>>);
+pub(super) struct RosterCache(Mutex<Option<(Commits, Arc<Roster>)>>);
 
-impl KeptRoster {
+impl RosterCache {
     /// The kept roster, if this commit was the last that changed it.
-    pub(super) fn of(&self, changed: Commits) -> Option<Arc<Roster>> {
-        let kept = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let (of, roster) = kept.as_ref()?;
-        (*of == changed).then(|| Arc::clone(roster))
+    pub(super) fn get(&self, changed: Commits) -> Option<Arc<Roster>> {
+        let cached = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let (commits, roster) = cached.as_ref()?;
+        (*commits == changed).then(|| Arc::clone(roster))
     }
 
-    pub(super) fn keep(&self, changed: Commits, roster: Arc<Roster>) {
+    pub(super) fn put(&self, changed: Commits, roster: Arc<Roster>) {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((changed, roster));
     }
 }

@@ -21,10 +21,10 @@ use note::{SignatureLine, VerifierKey};
 use store::{CheckpointFile, DataDir, StateDb, StateSnapshot, StateStore};
 
 use super::cache::{Commits, NotCached, TableCache};
-use super::roster::KeptRoster;
+use super::roster::RosterCache;
 use super::unwritten::{Pending, Unwritten};
 use crate::machine::read_position;
-use crate::recent::Recent;
+use crate::recent::RecentCache;
 use crate::seams::{Image, ImageFile, Incoming, State};
 use crate::verified_lines::VerifiedLines;
 use crate::wire;
@@ -34,10 +34,10 @@ const APPLIED: &[u8] = b"applied";
 
 /// How many decoded files and leaves each of two generations keeps: the current reports of a night
 /// of 1,765 units, and those that replace them. Each is a few kilobytes.
-const READ_LATELY: usize = 2_048;
+const DECODED_CAPACITY: usize = 2_048;
 
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
-const MOST_UNWRITTEN: usize = 8_192;
+const MAX_UNWRITTEN: usize = 8_192;
 
 /// The tables that a roster is read from.
 const ROSTER: [Table; 2] = [Table::County, Table::Unit];
@@ -49,12 +49,12 @@ pub struct RocksState {
     unwritten: Unwritten,
     cache: TableCache,
     verified: VerifiedLines,
-    roster: KeptRoster,
+    roster: RosterCache,
     /// Decoded files and leaves, by their hashes.
-    read: Recent<Hash, Shared>,
+    decoded: RecentCache<Hash, Shared>,
     /// The folder for images.
     images: PathBuf,
-    made: AtomicU64,
+    next_image: AtomicU64,
     current: Mutex<Option<RocksImage>>,
 }
 
@@ -67,8 +67,8 @@ impl RocksState {
         tables.push(REPLICA);
         let store = StateStore::open(directory, &tables)?;
         let images = directory.snapshots()?;
-        if let Ok(left) = fs::read_dir(&images) {
-            for entry in left.flatten() {
+        if let Ok(stale) = fs::read_dir(&images) {
+            for entry in stale.flatten() {
                 // An image that cannot be deleted only takes space, because a new one gets another
                 // name.
                 let _ = fs::remove_dir_all(entry.path());
@@ -81,10 +81,10 @@ impl RocksState {
             unwritten: Unwritten::default(),
             cache,
             verified: VerifiedLines::default(),
-            roster: KeptRoster::default(),
-            read: Recent::new(READ_LATELY),
+            roster: RosterCache::default(),
+            decoded: RecentCache::new(DECODED_CAPACITY),
             images,
-            made: AtomicU64::new(0),
+            next_image: AtomicU64::new(0),
             current: Mutex::new(None),
         })
     }
@@ -111,8 +111,8 @@ impl RocksState {
             table: Table::Side,
             what: error.to_string(),
         })?;
-        let knows = applied.is_some_and(wire::applied_with_work);
-        Ok(!knows && Headquarters::new(self, 0).is_open()?)
+        let applies_work = applied.is_some_and(wire::applied_with_work);
+        Ok(!applies_work && Headquarters::new(self, 0).is_open()?)
     }
 
     /// Reads the state at one moment, while commits go on.
@@ -138,7 +138,7 @@ impl RocksState {
     }
 
     /// Makes `image` the current one, unless a newer state was installed while it was made.
-    fn offer(&self, image: &RocksImage) {
+    fn set_if_newer(&self, image: &RocksImage) {
         let end = |image: &RocksImage| {
             let position = read_position(image.applied.clone());
             position.ok().and_then(|position| position.last_log_id)
@@ -152,7 +152,7 @@ impl RocksState {
     /// An unused path for an image. Deleting an image of an earlier run may have failed.
     fn new_path(&self) -> PathBuf {
         loop {
-            let number = self.made.fetch_add(1, Ordering::Relaxed);
+            let number = self.next_image.fetch_add(1, Ordering::Relaxed);
             let path = self.images.join(format!("{number:08}"));
             if !path.exists() {
                 return path;
@@ -192,11 +192,11 @@ impl Tables for RocksState {
     }
 
     fn recall(&self, hash: &Hash) -> Option<Shared> {
-        self.read.get(hash)
+        self.decoded.get(hash)
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.read.put(*hash, Arc::clone(said));
+    fn remember(&self, hash: &Hash, decoded: &Shared) {
+        self.decoded.put(*hash, Arc::clone(decoded));
     }
 }
 
@@ -275,19 +275,19 @@ impl Tables for FrozenTables<'_> {
         self.state.recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.state.remember(hash, said);
+    fn remember(&self, hash: &Hash, decoded: &Shared) {
+        self.state.remember(hash, decoded);
     }
 
     fn kept_roster(&self) -> Option<Arc<Roster>> {
         let RocksState { cache, roster, .. } = self.state;
-        roster.of(cache.changed(self.commits, ROSTER).ok()?)
+        roster.get(cache.changed(self.commits, ROSTER).ok()?)
     }
 
     fn keep_roster(&self, read: &Arc<Roster>) {
         let RocksState { cache, roster, .. } = self.state;
         if let Ok(changed) = cache.changed(self.commits, ROSTER) {
-            roster.keep(changed, Arc::clone(read));
+            roster.put(changed, Arc::clone(read));
         }
     }
 }
@@ -302,7 +302,7 @@ impl State for RocksState {
 
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
         let add = |changes| self.unwritten.add(changes, applied);
-        if self.cache.commit(changes, add) >= MOST_UNWRITTEN {
+        if self.cache.commit(changes, add) >= MAX_UNWRITTEN {
             self.write()?;
         }
         Ok(())
@@ -328,7 +328,7 @@ impl State for RocksState {
             files: files.into_iter().map(image_file).collect(),
             applied,
         };
-        self.offer(&image);
+        self.set_if_newer(&image);
         Ok(image)
     }
 
@@ -422,8 +422,8 @@ impl Image for RocksImage {
         let mut file = File::open(self.folder.path.join(name))?;
         file.seek(SeekFrom::Start(offset))?;
         let mut bytes = Vec::with_capacity(length);
-        let most = u64::try_from(length).unwrap_or(u64::MAX);
-        file.take(most).read_to_end(&mut bytes)?;
+        let limit = u64::try_from(length).unwrap_or(u64::MAX);
+        file.take(limit).read_to_end(&mut bytes)?;
         Ok(bytes.into())
     }
 }
@@ -500,7 +500,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
         let (slow, newer) = (image_at(&state, 5), image_at(&state, 9));
-        state.offer(&slow);
+        state.set_if_newer(&slow);
         assert_eq!(state.image().unwrap().unwrap().applied, newer.applied);
     }
 

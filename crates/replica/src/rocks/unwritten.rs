@@ -53,7 +53,7 @@ impl Unwritten {
         &self,
         write: impl FnOnce(Batch<'_>, &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let _alone = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
+        let _guard = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         let pending = self.shared().clone();
         let Some(applied) = pending.applied() else {
             return Ok(());

@@ -29,13 +29,13 @@ pub(crate) fn members() -> Membership {
 }
 
 /// A member's vote and the end of its log.
-type Stand = (Vote, Option<LogId>);
+type VoteState = (Vote, Option<LogId>);
 
 /// The members that answer.
 #[derive(Default)]
 pub(crate) struct OtherMembers {
     snapshots: BTreeMap<u64, LogId>,
-    votes: BTreeMap<u64, Stand>,
+    votes: BTreeMap<u64, VoteState>,
 }
 
 impl OtherMembers {
@@ -48,7 +48,7 @@ impl OtherMembers {
     }
 
     /// Members that report their votes.
-    pub(crate) fn voting(votes: impl IntoIterator<Item = (u64, Stand)>) -> Self {
+    pub(crate) fn voting(votes: impl IntoIterator<Item = (u64, VoteState)>) -> Self {
         Self {
             snapshots: BTreeMap::new(),
             votes: votes.into_iter().collect(),
@@ -59,7 +59,7 @@ impl OtherMembers {
 /// A client for one of them.
 pub(crate) struct Other {
     snapshot: Option<LogId>,
-    vote: Option<Stand>,
+    vote: Option<VoteState>,
 }
 
 impl Transport for OtherMembers {

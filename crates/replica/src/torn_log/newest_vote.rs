@@ -27,7 +27,7 @@ use std::io;
 use futures::stream::{FuturesUnordered, StreamExt};
 use tokio::time::sleep;
 
-use super::ask;
+use super::fetch_vote;
 use crate::config::ReplicaConfig;
 use crate::error::Error;
 use crate::machine;
@@ -36,7 +36,7 @@ use crate::types::{Membership, Payload, Vote};
 use crate::wire;
 
 /// Bytes of the log that are read in one step.
-const PIECE: usize = 1 << 20;
+const READ_BYTES: usize = 1 << 20;
 
 const TOO_FEW: &str =
     "a power cut tore the log, and too few members with a complete log report their votes";
@@ -47,16 +47,16 @@ const TOO_FEW: &str =
 ///
 /// [`Error::Unavailable`] if too few other members report their votes. Nothing has changed, and the caller can try
 /// again.
-pub(crate) async fn note_newest_vote<L: Log, S: State, T: Transport>(
+pub(crate) async fn save_newest_vote<L: Log, S: State, T: Transport>(
     config: &ReplicaConfig,
     log: &L,
     state: &S,
     transport: &T,
 ) -> Result<(), Error> {
     let membership = membership(log, state).await.map_err(Error::fatal)?;
-    let own = log.fact(Fact::Vote).map_err(Error::fatal)?;
-    let own = own.map(wire::vote_from_bytes).transpose();
-    let own = own.map_err(Error::fatal)?.map(|vote| vote.leader_id);
+    let own_leader = log.fact(Fact::Vote).map_err(Error::fatal)?;
+    let own_leader = own_leader.map(wire::vote_from_bytes).transpose();
+    let own_leader = own_leader.map_err(Error::fatal)?.map(|vote| vote.leader_id);
     sleep(config.vote_deadline).await;
 
     let others: Vec<_> = membership
@@ -66,10 +66,12 @@ pub(crate) async fn note_newest_vote<L: Log, S: State, T: Transport>(
     let mut missing: BTreeSet<u64> = others.iter().map(|(member, _)| **member).collect();
     let mut answers: FuturesUnordered<_> = others
         .into_iter()
-        .map(|(member, node)| async move { (*member, ask(transport, config, *member, node).await) })
+        .map(|(member, node)| async move {
+            (*member, fetch_vote(transport, config, *member, node).await)
+        })
         .collect();
-    let mut newest = own;
-    while !suffices(&membership, config.ordinal, &missing) {
+    let mut newest = own_leader;
+    while !has_enough_answers(&membership, config.ordinal, &missing) {
         match answers.next().await {
             Some((member, Ok(answer))) => {
                 missing.remove(&member);
@@ -89,10 +91,10 @@ pub(crate) async fn note_newest_vote<L: Log, S: State, T: Transport>(
     match newest {
         // Saved as not committed: if it names this node itself, the node has lost entries of its own term and must not
         // lead on.
-        Some(leader) if newest != own => {
+        Some(leader) if newest != own_leader => {
             let vote = Vote::new(leader.term, leader.node_id);
-            let noting = log.save(Fact::Vote, wire::vote_to_bytes(&vote));
-            noting.await.map_err(Error::fatal)
+            let save = log.save(Fact::Vote, wire::vote_to_bytes(&vote));
+            save.await.map_err(Error::fatal)
         }
         Some(_) | None => Ok(()),
     }
@@ -101,13 +103,13 @@ pub(crate) async fn note_newest_vote<L: Log, S: State, T: Transport>(
 /// Whether the members that answered must know every leader that was elected with this node's vote. For this, each set
 /// of voters must have fewer missing members than votes that the leader needed besides this node's. A node without a
 /// vote may have been given one in an entry that it has lost, so it counts as a voter.
-fn suffices(membership: &Membership, ordinal: u64, missing: &BTreeSet<u64>) -> bool {
+fn has_enough_answers(membership: &Membership, ordinal: u64, missing: &BTreeSet<u64>) -> bool {
     let sets = membership.get_joint_config();
-    let knows = |voters: &BTreeSet<u64>| {
+    let is_covered = |voters: &BTreeSet<u64>| {
         let count = voters.len() + usize::from(!voters.contains(&ordinal));
         voters.intersection(missing).count() < count / 2
     };
-    !sets.is_empty() && sets.iter().all(knows)
+    !sets.is_empty() && sets.iter().all(is_covered)
 }
 
 /// The last membership in the state and the log. A newer one may have been torn off.
@@ -118,7 +120,7 @@ async fn membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membersh
         .last_log_id
         .map_or(0, |last| last.index.saturating_add(1));
     loop {
-        let records = log.read(next..u64::MAX, PIECE).await?;
+        let records = log.read(next..u64::MAX, READ_BYTES).await?;
         let Some(last) = records.last() else {
             return Ok(membership);
         };
@@ -136,7 +138,7 @@ async fn membership<L: Log, S: State>(log: &L, state: &S) -> io::Result<Membersh
 mod tests {
     use std::collections::{BTreeMap, BTreeSet};
 
-    use super::suffices;
+    use super::has_enough_answers;
     use crate::PeerNode;
     use crate::types::Membership;
 
@@ -148,7 +150,7 @@ mod tests {
         let nodes = sets.iter().flatten().chain(&[1]);
         let nodes: BTreeMap<_, _> = nodes.map(|node| (*node, PeerNode::default())).collect();
         let membership = Membership::new(sets, nodes).unwrap();
-        suffices(&membership, 1, &missing.iter().copied().collect())
+        has_enough_answers(&membership, 1, &missing.iter().copied().collect())
     }
 
     /// Node 1 is torn.

@@ -31,7 +31,7 @@ pub(super) struct LogCache {
     /// One past the last entry that the writer has made durable.
     durable_end: u64,
     /// The new ends of the truncations that the writer has not carried out yet, in their order.
-    cuts: VecDeque<u64>,
+    truncations: VecDeque<u64>,
     /// Counts truncations and purges, so that a slow read can detect that it mixed two logs.
     generation: u64,
 }
@@ -60,11 +60,11 @@ impl LogCache {
             cached: VecDeque::new(),
             cached_bytes: 0,
             durable_end: end,
-            cuts: VecDeque::new(),
+            truncations: VecDeque::new(),
             generation: 0,
         };
         if let Some(last) = contents.last {
-            tail.remember(last);
+            tail.push(last);
         }
         tail
     }
@@ -87,7 +87,7 @@ impl LogCache {
     /// Every index below this one is durable and will stay. Entries that a queued truncation will
     /// remove do not count.
     pub(super) fn flushed_end(&self) -> u64 {
-        self.cuts
+        self.truncations
             .iter()
             .fold(self.durable_end, |end, cut| end.min(*cut))
     }
@@ -141,8 +141,8 @@ impl LogCache {
     /// Checks that a purge up to `upto` agrees with the entries. If it named another entry than the
     /// log has there, the entries that remain would not follow it.
     pub(super) fn check_purge(&self, upto: Position) -> Result<(), Error> {
-        let held = self.cached.iter().find(|entry| entry.index == upto.index);
-        match held {
+        let cached_entry = self.cached.iter().find(|entry| entry.index == upto.index);
+        match cached_entry {
             Some(entry) if entry.term != upto.term => Err(Error::misuse(format!(
                 "a purge up to entry {} of term {} meets an entry of term {}",
                 upto.index, upto.term, entry.term
@@ -154,7 +154,7 @@ impl LogCache {
     pub(super) fn append(&mut self, entries: &[Entry]) {
         for entry in entries {
             self.end = entry.index.saturating_add(1);
-            self.remember(entry.clone());
+            self.push(entry.clone());
         }
     }
 
@@ -165,9 +165,9 @@ impl LogCache {
         let cut = end..self.end;
         self.end = end;
         while self.cached.back().is_some_and(|last| last.index >= end) {
-            self.forget_last();
+            self.pop_last();
         }
-        self.cuts.push_back(end);
+        self.truncations.push_back(end);
         self.generation = self.generation.wrapping_add(1);
         cut
     }
@@ -187,7 +187,7 @@ impl LogCache {
             .front()
             .is_some_and(|oldest| oldest.index < after)
         {
-            self.forget_first();
+            self.pop_first();
         }
         self.generation = self.generation.wrapping_add(1);
         Some(first..after)
@@ -200,7 +200,7 @@ impl LogCache {
 
     /// Records that the writer has carried out the oldest truncation.
     pub(super) fn truncated(&mut self) {
-        if let Some(end) = self.cuts.pop_front() {
+        if let Some(end) = self.truncations.pop_front() {
             self.durable_end = self.durable_end.min(end);
         }
     }
@@ -220,17 +220,17 @@ impl LogCache {
                 .front()
                 .is_some_and(|oldest| oldest.index < flushed_end)
         {
-            self.forget_first();
+            self.pop_first();
         }
     }
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> ReadPlan {
         let start = range.start.max(self.first());
         let stop = range.end.min(self.end);
-        let remembered = self.cached.front().map_or(self.end, |oldest| oldest.index);
-        let from_disk = start..stop.min(remembered);
+        let first_cached = self.cached.front().map_or(self.end, |oldest| oldest.index);
+        let from_disk = start..stop.min(first_cached);
         let mut cached = Vec::new();
-        let skipped = usize::try_from(start.saturating_sub(remembered)).unwrap_or(usize::MAX);
+        let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
         let wanted = self
             .cached
             .iter()
@@ -248,18 +248,18 @@ impl LogCache {
         }
     }
 
-    fn remember(&mut self, entry: Entry) {
+    fn push(&mut self, entry: Entry) {
         self.cached_bytes = self.cached_bytes.saturating_add(entry.payload.len());
         self.cached.push_back(entry);
     }
 
-    fn forget_first(&mut self) {
+    fn pop_first(&mut self) {
         if let Some(entry) = self.cached.pop_front() {
             self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }
     }
 
-    fn forget_last(&mut self) {
+    fn pop_last(&mut self) {
         if let Some(entry) = self.cached.pop_back() {
             self.cached_bytes = self.cached_bytes.saturating_sub(entry.payload.len());
         }

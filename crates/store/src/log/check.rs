@@ -45,8 +45,8 @@ pub(super) fn open(
 ) -> Result<OpenedLog, Error> {
     let file = directory.mark_file();
     let path = directory.log_path();
-    let found = Mark::load(&file)?;
-    if let Some(mark) = &found {
+    let old_mark = Mark::load(&file)?;
+    if let Some(mark) = &old_mark {
         check_mark_is_ours(mark, identity, file.path())?;
         if files::list(&path)?.is_empty() {
             return Err(Error::damaged(
@@ -60,15 +60,15 @@ pub(super) fn open(
         }
     }
     make_directory(&path)?;
-    let (disk, recovery) = open_database(directory, found.as_ref(), &boot)?;
-    check_owner(&disk, identity, found.is_some())?;
-    let (contents, metas) = read_all(&disk, found.as_ref())?;
-    check_against_mark(&disk, &contents, &metas, found.as_ref(), file.path())?;
+    let (disk, recovery) = open_database(directory, old_mark.as_ref(), &boot)?;
+    check_owner(&disk, identity, old_mark.is_some())?;
+    let (contents, metas) = read_all(&disk, old_mark.as_ref())?;
+    check_against_mark(&disk, &contents, &metas, old_mark.as_ref(), file.path())?;
 
     let mut mark = Mark::new(identity, boot);
     mark.position = last_position(&contents);
     mark.sequence = disk.sequence();
-    mark.recovery = match found {
+    mark.recovery = match old_mark {
         Some(Mark {
             recovery: Recovery::TornTail,
             ..
@@ -87,14 +87,14 @@ pub(super) fn open(
 }
 
 fn check_mark_is_ours(mark: &Mark, identity: &Identity, path: &Path) -> Result<(), Error> {
-    if mark.is_of(identity) {
+    if mark.belongs_to(identity) {
         return Ok(());
     }
-    let life = |incarnation| format!(", incarnation {incarnation}");
+    let suffix = |incarnation| format!(", incarnation {incarnation}");
     Err(Error::ForeignDirectory {
         path: path.to_owned(),
-        found: owner(mark.ordinal, &identity.origin, &mark.genesis) + &life(mark.incarnation),
-        expected: identity.owner() + &life(identity.incarnation),
+        found: owner(mark.ordinal, &identity.origin, &mark.genesis) + &suffix(mark.incarnation),
+        expected: identity.owner() + &suffix(identity.incarnation),
     })
 }
 
@@ -106,16 +106,16 @@ fn open_database(
 ) -> Result<(LogDatabase, Recovery), Error> {
     let path = directory.log_path();
     let open = |create, tail| LogDatabase::open(&path, directory.memory(), create, tail);
-    let refused = |error| Error::database("open", &path, REPLACE_NODE, error);
+    let open_error = |error| Error::database("open", &path, REPLACE_NODE, error);
     let damaged = |what: &str| {
         let what = format!("write-ahead log in `{}` is damaged: {what}", path.display());
         Error::damaged(what, REPLACE_NODE)
     };
     let Some(mark) = mark else {
-        let disk = open(true, TornTailPolicy::Strict).map_err(refused)?;
+        let disk = open(true, TornTailPolicy::Strict).map_err(open_error)?;
         return Ok((disk, Recovery::Clean));
     };
-    let damage = match wal::examine(&path)? {
+    let damage = match wal::check_condition(&path)? {
         WalCondition::Lost(change) => {
             return Err(damaged(&format!(
                 "change {change} is missing, which had been flushed"
@@ -124,8 +124,8 @@ fn open_database(
         WalCondition::Torn => damaged("writes are missing before later ones"),
         WalCondition::Whole => match open(false, TornTailPolicy::Strict) {
             Ok(disk) => return Ok((disk, Recovery::Clean)),
-            Err(refusal) if error::is_damage(&refusal) => refused(refusal),
-            Err(refusal) => return Err(refused(refusal)),
+            Err(refusal) if error::is_damage(&refusal) => open_error(refusal),
+            Err(refusal) => return Err(open_error(refusal)),
         },
     };
     if mark.boot == *boot {
@@ -140,7 +140,7 @@ fn open_database(
         ..mark.clone()
     };
     torn.save(&directory.mark_file())?;
-    let disk = open(false, TornTailPolicy::CutAtDamage).map_err(refused)?;
+    let disk = open(false, TornTailPolicy::CutAtDamage).map_err(open_error)?;
     Ok((disk, Recovery::TornTail))
 }
 
@@ -170,23 +170,23 @@ fn read_all(
     mark: Option<&Mark>,
 ) -> Result<(Contents, BTreeMap<String, Bytes>), Error> {
     let purged = disk.purged()?;
-    let mut flaw = None;
+    let mut problem = None;
     let mut previous = purged.as_ref().map(|purged| purged.position);
     let mut last: Option<Entry> = None;
     disk.visit(0..u64::MAX, |entry| {
-        flaw = flaw_of(&entry, previous, mark);
+        problem = entry_problem(&entry, previous, mark);
         previous = Some(entry.position());
         last = Some(entry);
-        flaw.is_none()
+        problem.is_none()
     })?;
-    match flaw {
-        Some(flaw) => Err(disk.damaged(&flaw)),
+    match problem {
+        Some(problem) => Err(disk.damaged(&problem)),
         None => Ok((Contents { purged, last }, disk.metas()?)),
     }
 }
 
 /// What is wrong with an entry that follows `previous`, if anything.
-fn flaw_of(entry: &Entry, previous: Option<Position>, mark: Option<&Mark>) -> Option<String> {
+fn entry_problem(entry: &Entry, previous: Option<Position>, mark: Option<&Mark>) -> Option<String> {
     let Entry { index, term, .. } = *entry;
     let expected = previous.map_or(0, |previous| previous.index.saturating_add(1));
     if index != expected {
@@ -231,9 +231,9 @@ fn check_against_mark(
         return Err(disk.damaged(&format!("it {end}, but had durably reached entry {marked}")));
     }
     if disk.sequence() < mark.sequence {
-        let (now, then) = (disk.sequence(), mark.sequence);
+        let (actual, marked_sequence) = (disk.sequence(), mark.sequence);
         return Err(disk.damaged(&format!(
-            "it has {now} changes, but had durably made {then}"
+            "it has {actual} changes, but had durably made {marked_sequence}"
         )));
     }
     Ok(())

@@ -4,7 +4,7 @@ use bytes::Bytes;
 
 use super::{Entry, Position, Purged};
 
-const CHECK_BYTES: usize = 4;
+const CHECKSUM_BYTES: usize = 4;
 const TERM_BYTES: usize = 8;
 
 /// The key of an index. Big-endian, so that keys sort as indexes do.
@@ -20,18 +20,18 @@ pub(super) fn index(key: &[u8]) -> Option<u64> {
 /// Writes the value of an entry into `value`, which is emptied first and reused between entries.
 pub(super) fn encode(entry: &Entry, value: &mut Vec<u8>) {
     value.clear();
-    let check = check(entry.index, entry.term, &entry.payload);
-    value.extend_from_slice(&check.to_be_bytes());
+    let checksum = checksum(entry.index, entry.term, &entry.payload);
+    value.extend_from_slice(&checksum.to_be_bytes());
     value.extend_from_slice(&entry.term.to_be_bytes());
     value.extend_from_slice(&entry.payload);
 }
 
 /// The entry at `index`, or `None` if the bytes are not what was written for that index.
 pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
-    let (found, rest) = value.split_at_checked(CHECK_BYTES)?;
+    let (stored, rest) = value.split_at_checked(CHECKSUM_BYTES)?;
     let (term, payload) = rest.split_at_checked(TERM_BYTES)?;
     let term = u64::from_be_bytes(term.try_into().ok()?);
-    (u32::from_be_bytes(found.try_into().ok()?) == check(index, term, payload)).then(|| Entry {
+    (u32::from_be_bytes(stored.try_into().ok()?) == checksum(index, term, payload)).then(|| Entry {
         index,
         term,
         payload: Bytes::copy_from_slice(payload),
@@ -61,7 +61,7 @@ pub(super) fn decode_purged(value: &[u8]) -> Option<Purged> {
 }
 
 /// The index is part of the sum, so a good value under a wrong key is found too.
-fn check(index: u64, term: u64, payload: &[u8]) -> u32 {
+fn checksum(index: u64, term: u64, payload: &[u8]) -> u32 {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(&index.to_be_bytes());
     hasher.update(&term.to_be_bytes());

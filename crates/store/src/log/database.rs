@@ -19,7 +19,7 @@ const ENTRIES: &str = "entries";
 const META: &str = "meta";
 const PURGED: &[u8] = b"purged";
 const OWNER: &[u8] = b"owner";
-const CALLERS: u8 = b'm';
+const CALLER_PREFIX: u8 = b'm';
 
 /// The open database.
 pub(super) struct LogDatabase {
@@ -143,13 +143,14 @@ impl LogDatabase {
         range: Range<u64>,
         mut visit: impl FnMut(Entry) -> bool,
     ) -> Result<(), Error> {
-        let mut reading = ReadOptions::default();
-        reading.set_iterate_range(codec::key(range.start).to_vec()..codec::key(range.end).to_vec());
-        reading.set_verify_checksums(true);
-        reading.fill_cache(false);
+        let mut read_options = ReadOptions::default();
+        read_options
+            .set_iterate_range(codec::key(range.start).to_vec()..codec::key(range.end).to_vec());
+        read_options.set_verify_checksums(true);
+        read_options.fill_cache(false);
         let mut iterator = self
             .database
-            .raw_iterator_cf_opt(self.family(ENTRIES)?, reading);
+            .raw_iterator_cf_opt(self.family(ENTRIES)?, read_options);
         iterator.seek_to_first();
         while let Some((key, value)) = iterator.item() {
             let Some(index) = codec::index(key) else {
@@ -171,9 +172,9 @@ impl LogDatabase {
     pub(super) fn metas(&self) -> Result<BTreeMap<String, Bytes>, Error> {
         let mut metas = BTreeMap::new();
         let mut iterator = self.database.raw_iterator_cf(self.family(META)?);
-        iterator.seek([CALLERS]);
+        iterator.seek([CALLER_PREFIX]);
         while let Some((key, value)) = iterator.item() {
-            let Some(name) = key.strip_prefix(&[CALLERS]) else {
+            let Some(name) = key.strip_prefix(&[CALLER_PREFIX]) else {
                 break;
             };
             let Ok(name) = std::str::from_utf8(name) else {
@@ -227,7 +228,7 @@ impl LogDatabase {
         key: &str,
         value: &[u8],
     ) -> Result<(), Error> {
-        let mut row = vec![CALLERS];
+        let mut row = vec![CALLER_PREFIX];
         row.extend_from_slice(key.as_bytes());
         batch.put_cf(self.family(META)?, row, value);
         Ok(())
@@ -251,9 +252,9 @@ impl LogDatabase {
     }
 
     pub(super) fn write(&self, batch: WriteBatch, sync: bool) -> Result<(), rocksdb::Error> {
-        let mut writing = rocksdb::WriteOptions::default();
-        writing.set_sync(sync);
-        self.database.write_opt(batch, &writing)
+        let mut write_options = rocksdb::WriteOptions::default();
+        write_options.set_sync(sync);
+        self.database.write_opt(batch, &write_options)
     }
 
     /// Deletes the files that contain only purged entries. This only frees space, so after a failure the next

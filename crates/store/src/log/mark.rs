@@ -25,7 +25,7 @@ use crate::error::Error;
 use crate::files::DurableFile;
 use crate::identity::{Identity, Incarnation, number};
 
-const HEAD: &str = "tally/log-mark/v1";
+const HEADER: &str = "tally/log-mark/v1";
 
 /// The id of one run of the machine's kernel. During that run, the page cache has everything that a killed process
 /// wrote.
@@ -77,7 +77,7 @@ impl Mark {
     }
 
     /// Whether the mark belongs to this owner and this incarnation.
-    pub(crate) fn is_of(&self, identity: &Identity) -> bool {
+    pub(crate) fn belongs_to(&self, identity: &Identity) -> bool {
         self.genesis == identity.genesis
             && self.ordinal == identity.ordinal
             && self.incarnation == identity.incarnation
@@ -110,14 +110,14 @@ impl Mark {
             Recovery::TornTail => "torn",
         };
         format!(
-            "{HEAD}\ngenesis {}\nordinal {}\nincarnation {}\nboot {}\nposition {position}\nsequence {}\ntail {tail}\n",
+            "{HEADER}\ngenesis {}\nordinal {}\nincarnation {}\nboot {}\nposition {position}\nsequence {}\ntail {tail}\n",
             self.genesis, self.ordinal, self.incarnation, self.boot, self.sequence
         )
     }
 
     fn parse(text: &str) -> Option<Self> {
         let mut lines = text.lines();
-        (lines.next()? == HEAD).then_some(())?;
+        (lines.next()? == HEADER).then_some(())?;
         let mark = Self {
             genesis: lines.next()?.strip_prefix("genesis ")?.to_owned(),
             ordinal: number(lines.next()?.strip_prefix("ordinal ")?)?,

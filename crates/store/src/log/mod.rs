@@ -319,16 +319,16 @@ impl LogDb {
             if plan.from_disk.is_empty() {
                 return Ok(plan.cached);
             }
-            let (mut entries, complete) = self.disk.entries(plan.from_disk.clone(), max_bytes)?;
+            let (mut entries, extent) = self.disk.entries(plan.from_disk.clone(), max_bytes)?;
             // If there was a truncation or purge in between, the result mixes two logs, so it is
             // read again.
             if self.shared.generation() != plan.generation {
                 continue;
             }
-            if let Some(missing) = complete.missing() {
+            if let Some(missing) = extent.missing() {
                 return Err(self.disk.missing_entry(missing));
             }
-            if complete.is_whole() {
+            if extent.is_whole() {
                 let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
                 queue::take_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
             }
@@ -359,7 +359,7 @@ impl LogDb {
 
     /// Saves the mark before the next entries, so that their flush shows that all files of the log can be written.
     pub fn test_mark(&self) {
-        self.shared.is_tested.store(true, Ordering::Relaxed);
+        self.shared.test_requested.store(true, Ordering::Relaxed);
     }
 
     /// Why the writer stopped, if it has.

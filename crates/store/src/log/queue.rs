@@ -106,12 +106,12 @@ pub(super) enum NextWrite {
 pub(super) struct SharedQueue {
     state: Mutex<State>,
     /// Something was queued, or the log is closing.
-    work: Condvar,
+    has_work: Condvar,
     /// The queue has become shorter, or the log has stopped.
-    room: Condvar,
+    has_space: Condvar,
     flushed_end: AtomicU64,
     /// Whether a test of the disk waits for the next group.
-    pub(super) is_tested: AtomicBool,
+    pub(super) test_requested: AtomicBool,
 }
 
 struct State {
@@ -150,7 +150,7 @@ impl SharedQueue {
     pub(super) fn new(contents: Contents, metas: BTreeMap<String, Bytes>) -> Self {
         let tail = LogCache::new(contents);
         Self {
-            is_tested: AtomicBool::new(false),
+            test_requested: AtomicBool::new(false),
             flushed_end: AtomicU64::new(tail.flushed_end()),
             state: Mutex::new(State {
                 queue: VecDeque::new(),
@@ -160,8 +160,8 @@ impl SharedQueue {
                 phase: Phase::Open,
                 delays_notes: false,
             }),
-            work: Condvar::new(),
-            room: Condvar::new(),
+            has_work: Condvar::new(),
+            has_space: Condvar::new(),
         }
     }
 
@@ -170,13 +170,14 @@ impl SharedQueue {
         let mut state = self.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
             state = self
-                .room
+                .has_space
                 .wait(state)
                 .unwrap_or_else(PoisonError::into_inner);
         }
         match state.accept(&operation) {
             Ok(removed) => {
-                let waits = state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
+                let is_delayed =
+                    state.delays_notes && matches!(operation, Operation::NoteMeta { .. });
                 state.queued_bytes = state.queued_bytes.saturating_add(operation.bytes());
                 state
                     .queue
@@ -185,8 +186,8 @@ impl SharedQueue {
                 self.flushed_end
                     .store(state.tail.flushed_end(), Ordering::Release);
                 drop(state);
-                if !waits {
-                    self.work.notify_one();
+                if !is_delayed {
+                    self.has_work.notify_one();
                 }
             }
             Err(error) => {
@@ -201,7 +202,7 @@ impl SharedQueue {
         let mut state = self.lock();
         if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
             state.delays_notes = true;
-            let waited = self.work.wait_timeout(state, NOTE_DELAY);
+            let waited = self.has_work.wait_timeout(state, NOTE_DELAY);
             state = waited.unwrap_or_else(PoisonError::into_inner).0;
             state.delays_notes = false;
         }
@@ -209,7 +210,7 @@ impl SharedQueue {
             if !state.queue.is_empty() {
                 let group = state.take_group();
                 drop(state);
-                self.room.notify_all();
+                self.has_space.notify_all();
                 return NextWrite::Group(group);
             }
             if matches!(state.phase, Phase::Closing) {
@@ -217,12 +218,12 @@ impl SharedQueue {
             }
             state = match until.map(|until| until.saturating_duration_since(Instant::now())) {
                 None => self
-                    .work
+                    .has_work
                     .wait(state)
                     .unwrap_or_else(PoisonError::into_inner),
-                Some(left) if left.is_zero() => return NextWrite::Idle,
-                Some(left) => {
-                    let waited = self.work.wait_timeout(state, left);
+                Some(remaining) if remaining.is_zero() => return NextWrite::Idle,
+                Some(remaining) => {
+                    let waited = self.has_work.wait_timeout(state, remaining);
                     waited.unwrap_or_else(PoisonError::into_inner).0
                 }
             };
@@ -264,7 +265,7 @@ impl SharedQueue {
         state.queued_bytes = 0;
         let orphans = state.queue.drain(..).collect();
         drop(state);
-        self.room.notify_all();
+        self.has_space.notify_all();
         orphans
     }
 
@@ -274,8 +275,8 @@ impl SharedQueue {
             state.phase = Phase::Closing;
         }
         drop(state);
-        self.work.notify_all();
-        self.room.notify_all();
+        self.has_work.notify_all();
+        self.has_space.notify_all();
     }
 
     /// Records that the writer has ended without an error.
@@ -293,11 +294,11 @@ impl SharedQueue {
     }
 
     pub(super) fn bounds(&self) -> Result<(Bounds, Option<u64>), Error> {
-        self.reading().map(|state| state.tail.bounds())
+        self.lock_for_read().map(|state| state.tail.bounds())
     }
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> Result<ReadPlan, Error> {
-        self.reading()
+        self.lock_for_read()
             .map(|state| state.tail.plan_read(range, max_bytes))
     }
 
@@ -306,7 +307,8 @@ impl SharedQueue {
     }
 
     pub(super) fn meta(&self, key: &str) -> Result<Option<Bytes>, Error> {
-        self.reading().map(|state| state.metas.get(key).cloned())
+        self.lock_for_read()
+            .map(|state| state.metas.get(key).cloned())
     }
 
     pub(super) fn flushed_end(&self) -> u64 {
@@ -322,7 +324,7 @@ impl SharedQueue {
 
     /// The state, for reading. After an error every read fails, because the entries in memory may never have reached
     /// the disk.
-    fn reading(&self) -> Result<MutexGuard<'_, State>, Error> {
+    fn lock_for_read(&self) -> Result<MutexGuard<'_, State>, Error> {
         let state = self.lock();
         match &state.phase {
             Phase::Stopped(reason) => Err(Error::Stopped {

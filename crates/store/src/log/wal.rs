@@ -56,8 +56,8 @@ impl Watermark {
     pub(super) fn to_bytes(self) -> [u8; Self::BYTES] {
         let mut bytes = [Self::NAME; Self::BYTES];
         let numbers = [self.opened.to_be_bytes(), self.flushed.to_be_bytes()].concat();
-        for (place, byte) in bytes.iter_mut().skip(1).zip(numbers) {
-            *place = byte;
+        for (slot, byte) in bytes.iter_mut().skip(1).zip(numbers) {
+            *slot = byte;
         }
         bytes
     }
@@ -86,22 +86,22 @@ pub(super) enum WalCondition {
 }
 
 /// Reads the write-ahead logs of the database in `folder`.
-pub(super) fn examine(folder: &Path) -> Result<WalCondition, Error> {
+pub(super) fn check_condition(folder: &Path) -> Result<WalCondition, Error> {
     // Names are numbers of six digits or more, so a shorter name is older.
     let mut logs = files::list(folder)?;
-    logs.retain(|file| file.extension().is_some_and(|ending| ending == "log"));
+    logs.retain(|file| file.extension().is_some_and(|extension| extension == "log"));
     logs.sort_by_key(|file| (file.as_os_str().len(), file.clone()));
     let mut reader = WalReader::default();
     let mut block = Vec::with_capacity(BLOCK);
     for path in logs {
-        let failed = |error| Error::file("read", &path, error);
-        let mut file = File::open(&path).map_err(failed)?;
+        let read_error = |error| Error::file("read", &path, error);
+        let mut file = File::open(&path).map_err(read_error)?;
         reader.begin_file();
         loop {
             block.clear();
             let length = u64::try_from(BLOCK).unwrap_or(u64::MAX);
             let read = file.by_ref().take(length).read_to_end(&mut block);
-            if read.map_err(failed)? == 0 {
+            if read.map_err(read_error)? == 0 {
                 break;
             }
             reader.read_block(&block);
@@ -114,23 +114,23 @@ pub(super) fn examine(folder: &Path) -> Result<WalCondition, Error> {
 #[derive(Debug, Default)]
 struct WalReader {
     /// The last change before the first missing one; `None` where counting begins.
-    whole_to: Option<u64>,
+    complete_to: Option<u64>,
     /// The beginning of the write whose parts are being read.
     head: Option<Vec<u8>>,
     /// Whether this file has bytes that are no record, and whether such bytes come after its last
     /// complete write.
     unreadable: bool,
-    loose_end: bool,
+    has_trailing_garbage: bool,
     condition: WalCondition,
 }
 
 impl WalReader {
     fn begin_file(&mut self) {
-        if !self.loose_end && self.head.is_none() {
+        if !self.has_trailing_garbage && self.head.is_none() {
             // RocksDB deletes the files that it no longer needs from the newest to the oldest, so
             // one may be missing between two that end cleanly. RocksDB itself knows from the next
             // one's head whether it was needed.
-            self.whole_to = None;
+            self.complete_to = None;
         }
         self.head = None;
         self.unreadable = false;
@@ -145,7 +145,7 @@ impl WalReader {
             } else {
                 // The length itself may be wrong, so the next record may begin anywhere.
                 self.unreadable = true;
-                self.loose_end = true;
+                self.has_trailing_garbage = true;
                 self.head = None;
                 1
             };
@@ -163,17 +163,17 @@ impl WalReader {
             },
             _ => return,
         };
-        let room = Head::BYTES.saturating_sub(head.len());
-        head.extend(payload.iter().take(room));
+        let needed = Head::BYTES.saturating_sub(head.len());
+        head.extend(payload.iter().take(needed));
         let whole = kind == WHOLE || kind == LAST;
         if whole || head.len() == Head::BYTES {
-            self.weigh(&head, whole);
+            self.check_write(&head, whole);
         }
         self.head = (!whole).then_some(head);
     }
 
     /// Compares a write with those before it, as soon as its head is known.
-    fn weigh(&mut self, head: &[u8], whole: bool) {
+    fn check_write(&mut self, head: &[u8], whole: bool) {
         let Some(head) = Head::parse(head) else {
             return;
         };
@@ -182,28 +182,28 @@ impl WalReader {
             opened: 0,
             flushed: if head.changes == 0 { 0 } else { before },
         });
-        let whole_to = match self.whole_to {
-            Some(whole_to) => whole_to,
+        let complete_to = match self.complete_to {
+            Some(complete_to) => complete_to,
             // If something before the first write is unreadable, at least the change before it is
             // missing.
             None if self.unreadable => before.saturating_sub(1),
             None => before,
         };
-        let whole_to = whole_to.max(watermark.opened);
-        let missing = (whole_to < before).then(|| whole_to.saturating_add(1));
+        let complete_to = complete_to.max(watermark.opened);
+        let missing = (complete_to < before).then(|| complete_to.saturating_add(1));
         self.condition = match missing {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
             Some(_) => WalCondition::Torn,
             None if self.unreadable => WalCondition::Torn,
             None => WalCondition::Whole,
         };
-        self.whole_to = Some(if whole && missing.is_none() {
+        self.complete_to = Some(if whole && missing.is_none() {
             before.saturating_add(head.changes.into())
         } else {
-            whole_to
+            complete_to
         });
         if whole {
-            self.loose_end = false;
+            self.has_trailing_garbage = false;
         }
     }
 }
@@ -232,15 +232,15 @@ impl Head {
 /// The type and the payload of the record at the start of `bytes`, if its checksum is right.
 fn record(bytes: &[u8]) -> Option<(u8, &[u8])> {
     let (check, rest) = bytes.split_first_chunk::<4>()?;
-    let (length, summed) = rest.split_first_chunk::<2>()?;
-    let kind = *summed.first()?;
+    let (length, covered) = rest.split_first_chunk::<2>()?;
+    let kind = *covered.first()?;
     if !TYPES.contains(&kind) {
         return None;
     }
     let end = usize::from(u16::from_le_bytes(*length)).checked_add(1)?;
-    let summed = summed.get(..end)?;
-    let masked = crc32c::crc32c(summed).rotate_right(15).wrapping_add(MASK);
-    (u32::from_le_bytes(*check) == masked).then(|| (kind, summed.get(1..).unwrap_or_default()))
+    let covered = covered.get(..end)?;
+    let masked = crc32c::crc32c(covered).rotate_right(15).wrapping_add(MASK);
+    (u32::from_le_bytes(*check) == masked).then(|| (kind, covered.get(1..).unwrap_or_default()))
 }
 
 #[cfg(test)]
@@ -248,11 +248,11 @@ mod tests {
     use super::*;
 
     fn record(kind: u8, payload: &[u8]) -> Vec<u8> {
-        let mut summed = vec![kind];
-        summed.extend_from_slice(payload);
-        let sum = crc32c::crc32c(&summed).rotate_right(15).wrapping_add(MASK);
+        let mut covered = vec![kind];
+        covered.extend_from_slice(payload);
+        let sum = crc32c::crc32c(&covered).rotate_right(15).wrapping_add(MASK);
         let length = u16::try_from(payload.len()).unwrap();
-        [&sum.to_le_bytes()[..], &length.to_le_bytes(), &summed].concat()
+        [&sum.to_le_bytes()[..], &length.to_le_bytes(), &covered].concat()
     }
 
     /// The payload of a write of one change.
@@ -306,17 +306,17 @@ mod tests {
         let whole = writes.concat();
         assert_eq!(condition(std::slice::from_ref(&whole)), WalCondition::Whole);
         let length = writes[0].len();
-        for place in 0..whole.len() {
+        for slot in 0..whole.len() {
             let mut bad = whole.clone();
-            bad[place] ^= 0x20;
-            let expected = match place / length {
+            bad[slot] ^= 0x20;
+            let expected = match slot / length {
                 0 => WalCondition::Lost(1),
                 1 => WalCondition::Lost(2),
                 2 => WalCondition::Torn,
                 // RocksDB judges how the file ends.
                 _ => WalCondition::Whole,
             };
-            assert_eq!(condition(&[bad]), expected, "byte {place}");
+            assert_eq!(condition(&[bad]), expected, "byte {slot}");
         }
     }
 

@@ -96,7 +96,7 @@ impl Writer {
     }
 
     pub(super) fn run(mut self) {
-        let _ending = Ending {
+        let _guard = PanicGuard {
             shared: Arc::clone(&self.shared),
             observer: Arc::clone(&self.observer),
         };
@@ -156,7 +156,7 @@ impl Writer {
 
     fn write(&mut self, group: &[AcceptedOperation]) -> Result<Group, Error> {
         // Tests must not take the time of a disk that is slow already.
-        if self.shared.is_tested.swap(false, Ordering::Relaxed)
+        if self.shared.test_requested.swap(false, Ordering::Relaxed)
             && self.marked_at.elapsed() >= MARK_INTERVAL
             && self.mark_interval < SLOWEST_MARK_INTERVAL / 2
         {
@@ -265,9 +265,9 @@ impl Writer {
         if self.mark_behind {
             self.mark.position = self.position_before(self.shared.durable_end())?;
             self.mark.sequence = self.watermark.flushed;
-            let began = Instant::now();
+            let start = Instant::now();
             self.mark.save(&self.mark_file)?;
-            self.mark_interval = mark_interval(began.elapsed());
+            self.mark_interval = mark_interval(start.elapsed());
             self.mark_behind = false;
             self.marked_at = Instant::now();
         }
@@ -293,7 +293,7 @@ impl Writer {
     /// Stops the log. After a failed fsync the kernel treats the pages as clean, so a retry would
     /// report as written what is not. Every operation from here on fails.
     fn stop(&self, error: Error, group: Vec<AcceptedOperation>) {
-        let reason = sentence(&error);
+        let reason = error_chain(&error);
         let orphans = self.shared.stop(&reason);
         // The observer is told first, so that a caller whose operation failed finds the stop
         // already reported.
@@ -309,12 +309,12 @@ impl Writer {
 }
 
 /// Ends the log if a completion or an observer panics: callers would otherwise wait for ever.
-struct Ending {
+struct PanicGuard {
     shared: Arc<SharedQueue>,
     observer: Arc<dyn LogObserver>,
 }
 
-impl Drop for Ending {
+impl Drop for PanicGuard {
     fn drop(&mut self) {
         if std::thread::panicking() {
             let reason = "its thread panicked";
@@ -330,7 +330,7 @@ impl Drop for Ending {
 }
 
 /// An error with its causes, as one line.
-fn sentence(error: &Error) -> String {
+fn error_chain(error: &Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();
     while let Some(cause) = source {

@@ -16,7 +16,7 @@ use crate::rewrite::rewrite;
 use crate::stats::DatabaseStats;
 
 /// RocksDB always creates this table.
-const ALWAYS_THERE: &str = "default";
+const DEFAULT_TABLE: &str = "default";
 
 /// Marks a state that was checked and found consistent. A snapshot never brings this file, because
 /// it has only RocksDB's own files.
@@ -82,7 +82,7 @@ impl StateDb {
         }
         let families = tables.iter().map(|table| (*table, options.clone()));
         let database = DB::open_cf_with_opts(&options, path, families).map_err(failed)?;
-        Ok(Self::of(database, path, tables))
+        Ok(Self::new(database, path, tables))
     }
 
     /// Like [`StateDb::open`] for an existing state, without writing a byte into its folder.
@@ -96,10 +96,10 @@ impl StateDb {
         let families = tables.iter().map(|table| (*table, options.clone()));
         let database = DB::open_cf_with_opts_for_read_only(&options, path, families, false)
             .map_err(|error| failed_to_open(path, error))?;
-        Ok(Self::of(database, path, tables))
+        Ok(Self::new(database, path, tables))
     }
 
-    fn of(database: DB, path: &Path, tables: &[&'static str]) -> Self {
+    fn new(database: DB, path: &Path, tables: &[&'static str]) -> Self {
         let folder = Folder {
             path: path.to_owned(),
             obsolete: AtomicBool::new(false),
@@ -120,10 +120,10 @@ impl StateDb {
     /// Visits every row of `table` whose key begins with `prefix`, in the order of the keys, until
     /// `visit` stops.
     pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
-        let reading = within(prefix);
+        let read_options = prefix_options(prefix);
         let iterator = self
             .database
-            .raw_iterator_cf_opt(self.family(table)?, reading);
+            .raw_iterator_cf_opt(self.family(table)?, read_options);
         self.walk(iterator, prefix, visit)
     }
 
@@ -189,7 +189,7 @@ impl StateDb {
         // A rewrite needs a new row. It goes into the table that always exists, and has no meaning.
         let written = self.database.put(ERASED, []);
         written.map_err(|error| self.failed("write", error))?;
-        let names = self.tables.iter().copied().chain([ALWAYS_THERE]);
+        let names = self.tables.iter().copied().chain([DEFAULT_TABLE]);
         let tables: Vec<_> = names
             .filter_map(|name| self.database.cf_handle(name))
             .collect();
@@ -208,12 +208,12 @@ impl StateDb {
 
     /// Reads every row once, so that damage by the disk is found before anything depends on it.
     /// These rows do not push others out of the cache.
-    pub(super) fn read_through(&self) -> Result<(), Error> {
+    pub(super) fn verify_rows(&self) -> Result<(), Error> {
         for table in &self.tables {
-            let mut reading = ReadOptions::default();
-            reading.fill_cache(false);
+            let mut read_options = ReadOptions::default();
+            read_options.fill_cache(false);
             let family = self.family(table)?;
-            let iterator = self.database.raw_iterator_cf_opt(family, reading);
+            let iterator = self.database.raw_iterator_cf_opt(family, read_options);
             self.walk(iterator, &[], &mut |_, _| ControlFlow::Continue(()))?;
         }
         Ok(())
@@ -295,7 +295,7 @@ fn refuse_unknown_tables(
     let found = DB::list_cf(options, path).map_err(|error| failed_to_open(path, error))?;
     let unknown = found
         .iter()
-        .find(|name| *name != ALWAYS_THERE && !tables.contains(&name.as_str()));
+        .find(|name| *name != DEFAULT_TABLE && !tables.contains(&name.as_str()));
     match unknown {
         Some(unknown) => Err(Error::other_version(format!(
             "state `{}` has a table `{unknown}` unknown here",
@@ -323,15 +323,17 @@ impl StateSnapshot<'_> {
     /// Like [`StateDb::scan`], at that moment.
     pub fn scan(&self, table: &str, prefix: &[u8], visit: &mut Visit<'_>) -> Result<(), Error> {
         let family = self.state.family(table)?;
-        let iterator = self.snapshot.raw_iterator_cf_opt(family, within(prefix));
+        let iterator = self
+            .snapshot
+            .raw_iterator_cf_opt(family, prefix_options(prefix));
         self.state.walk(iterator, prefix, visit)
     }
 }
 
-fn within(prefix: &[u8]) -> ReadOptions {
-    let mut reading = ReadOptions::default();
+fn prefix_options(prefix: &[u8]) -> ReadOptions {
+    let mut read_options = ReadOptions::default();
     if !prefix.is_empty() {
-        reading.set_iterate_range(PrefixRange(prefix));
+        read_options.set_iterate_range(PrefixRange(prefix));
     }
-    reading
+    read_options
 }

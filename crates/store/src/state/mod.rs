@@ -24,7 +24,7 @@ use crate::identity::number;
 use crate::options::Memory;
 pub use database::{Change, CheckpointFile, StateDb, StateSnapshot, Visit};
 
-const HEAD: &str = "tally/current-state/v1";
+const HEADER: &str = "tally/current-state/v1";
 /// How the name of a folder for a snapshot that is being received begins and ends.
 const INCOMING: (&str, &str) = ("incoming.", "tmp");
 
@@ -72,7 +72,7 @@ impl StateStore {
         };
         let path = generation_path(&folder, generation);
         let database = StateDb::open(&path, tables, &memory, false)?;
-        database.read_through()?;
+        database.verify_rows()?;
         remove_all_but(&folder, &path)?;
         Ok(Self {
             folder,
@@ -105,9 +105,9 @@ impl StateStore {
     /// transfer may still be on their way into the state. The caller removes the folder in the end; after a crash, the
     /// next start does.
     pub fn receive(&self) -> Result<PathBuf, Error> {
-        let (begins, ends) = INCOMING;
+        let (prefix, suffix) = INCOMING;
         let number = self.received.fetch_add(1, Ordering::Relaxed);
-        let incoming = self.folder.join(format!("{begins}{number}.{ends}"));
+        let incoming = self.folder.join(format!("{prefix}{number}.{suffix}"));
         files::remove_tree(&incoming)?;
         make_directory(&incoming)?;
         Ok(incoming)
@@ -159,26 +159,27 @@ impl DataDir {
     pub fn set_state_aside(&self) -> Result<PathBuf, Error> {
         // The pointer is moved first. After a crash in between, a state without its pointer is refused and set aside
         // again, and never taken for current.
-        let all = self.damaged_path();
-        make_directory(&all)?;
+        let parent = self.damaged_path();
+        make_directory(&parent)?;
         // One above the highest number, so that numbers are not used again if an operator has moved folders away.
-        let taken = files::list(&all)?;
-        let numbers = taken
+        let existing = files::list(&parent)?;
+        let numbers = existing
             .iter()
             .filter_map(|path| number(path.file_name()?.to_str()?));
         let next = numbers.max().unwrap_or_default().saturating_add(1);
-        let aside = all.join(next.to_string());
-        make_directory(&aside)?;
+        let target = parent.join(next.to_string());
+        make_directory(&target)?;
         let pointer = self.current_state_file();
         for path in [pointer.path(), &self.states_path()] {
             let Some(name) = path.file_name().filter(|_| path.exists()) else {
                 continue;
             };
-            fs::rename(path, aside.join(name)).map_err(|error| Error::file("move", path, error))?;
-            files::sync_directory(&aside)?;
+            fs::rename(path, target.join(name))
+                .map_err(|error| Error::file("move", path, error))?;
+            files::sync_directory(&target)?;
             files::sync_directory(self.root())?;
         }
-        Ok(aside)
+        Ok(target)
     }
 
     /// Deletes the damaged states that were set aside.
@@ -201,14 +202,14 @@ fn make_first(
 ) -> Result<u64, Error> {
     const FIRST: u64 = 1;
     let path = generation_path(folder, FIRST);
-    for found in files::list(folder)? {
-        let is_first = found == path && StateDb::open(&path, tables, memory, true)?.is_empty()?;
-        if !is_first && !is_incoming(&found) {
+    for entry in files::list(folder)? {
+        let is_first = entry == path && StateDb::open(&path, tables, memory, true)?.is_empty()?;
+        if !is_first && !is_incoming(&entry) {
             return Err(Error::damaged(
                 format!(
                     "`{}` is missing, but `{}` exists",
                     pointer.path().display(),
-                    found.display()
+                    entry.display()
                 ),
                 REBUILD,
             ));
@@ -222,18 +223,18 @@ fn make_first(
 }
 
 fn remove_all_but(folder: &Path, current: &Path) -> Result<(), Error> {
-    for found in files::list(folder)? {
-        if found != current {
-            files::remove_tree(&found)?;
+    for entry in files::list(folder)? {
+        if entry != current {
+            files::remove_tree(&entry)?;
         }
     }
     Ok(())
 }
 
 fn is_incoming(path: &Path) -> bool {
-    let (begins, ends) = INCOMING;
+    let (prefix, suffix) = INCOMING;
     let name = path.file_name().and_then(|name| name.to_str());
-    name.is_some_and(|name| name.starts_with(begins) && name.ends_with(ends))
+    name.is_some_and(|name| name.starts_with(prefix) && name.ends_with(suffix))
 }
 
 fn generation_path(folder: &Path, generation: u64) -> PathBuf {
@@ -241,7 +242,7 @@ fn generation_path(folder: &Path, generation: u64) -> PathBuf {
 }
 
 fn write_pointer(pointer: &DurableFile, generation: u64) -> Result<(), Error> {
-    pointer.replace_sealed(&format!("{HEAD}\ngeneration {generation}\n"))
+    pointer.replace_sealed(&format!("{HEADER}\ngeneration {generation}\n"))
 }
 
 fn read_pointer(pointer: &DurableFile) -> Result<Option<u64>, Error> {
@@ -249,7 +250,7 @@ fn read_pointer(pointer: &DurableFile) -> Result<Option<u64>, Error> {
         return Ok(None);
     };
     let generation = text
-        .strip_prefix(HEAD)
+        .strip_prefix(HEADER)
         .and_then(|rest| rest.strip_prefix("\ngeneration "))
         .and_then(|rest| number(rest.strip_suffix('\n')?));
     generation.map(Some).ok_or_else(|| {

@@ -195,11 +195,11 @@ impl<T: Tables> Warnings<'_, T> {
     }
 
     fn add_count(&mut self, code: Code, count: u64, text: String) {
-        let warnings = Warning {
+        let entry = Warning {
             count,
             ..warning(code, text)
         };
-        self.warnings.extend((count > 0).then_some(warnings));
+        self.warnings.extend((count > 0).then_some(entry));
     }
 
     /// Adds a warning that counts these names and lists the first.
@@ -209,11 +209,11 @@ impl<T: Tables> Warnings<'_, T> {
         let more = number.saturating_sub(MAX_NAMED);
         let more = (more > 0).then(|| format!(" and {more} more"));
         let text = format!("{text}: {}{}", names.join(", "), more.unwrap_or_default());
-        let warnings = Warning {
+        let entry = Warning {
             count: count(number),
             names,
             ..warning(code, text)
         };
-        self.warnings.extend((number > 0).then_some(warnings));
+        self.warnings.extend((number > 0).then_some(entry));
     }
 }

@@ -32,7 +32,7 @@ fn at(term: u64, index: u64) -> LogId {
 async fn a_node_that_sends_its_snapshot_anew_takes_the_place_of_what_it_gave_up() {
     let receiving = IncomingSnapshots::default();
     let first = receiving.begin(1).unwrap();
-    let alone = receiving.place.lock().await;
+    let alone = receiving.slot.lock().await;
     assert!(receiving.begin(2).is_none(), "another is under way");
     let _second = receiving.begin(1).unwrap();
     first.notified().await;
@@ -72,7 +72,9 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     assert!(broken_off.is_err(), "{broken_off:?}");
     let answer = send(Duration::from_millis(10)).await.unwrap();
     assert_eq!(wire::vote_in(answer.vote).unwrap(), vote);
-    replica.reached(|status| status.applied == Some(9)).await;
+    replica
+        .wait_for_status(|status| status.applied == Some(9))
+        .await;
     assert_eq!(replica.status().failure, None);
     replica.shutdown().await;
 }
@@ -98,7 +100,9 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
     });
     let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let appending = tokio::spawn(replica.inbound().append(1, requests).collect::<Vec<_>>());
-    replica.reached(|status| status.committed == Some(1)).await;
+    replica
+        .wait_for_status(|status| status.committed == Some(1))
+        .await;
     assert_eq!(disk.durable_index(), None, "nothing is written yet");
     let theirs = SimDisk::new(2, 0..1).state();
     let frames = snapshot_up_to(&theirs, Some(&vote), at(2, 1)).map(Ok::<_, RefusedMessage>);
