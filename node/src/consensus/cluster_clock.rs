@@ -45,11 +45,11 @@ impl Core {
 
     /// The cluster's time since the Unix epoch; `None` while no other node has confirmed or outvoted this node's clock.
     pub(crate) fn cluster_time(&self) -> Option<Duration> {
-        let (own_time, uptime) = (self.clock.since_epoch(), self.uptime());
-        let cluster_time = self.observations().clocks.cluster_time(own_time, uptime);
+        let (own, uptime) = (self.clock.since_epoch(), self.uptime());
+        let cluster_time = self.observed().clocks.cluster_time(own, uptime);
         cluster_time.or_else(|| {
             let members = self.replica.read_status(|it| it.members.nodes.len());
-            (members == 1).then_some(own_time)
+            (members == 1).then_some(own)
         })
     }
 }
@@ -84,18 +84,18 @@ impl ClockSample {
 }
 
 impl PeerClocks {
-    /// Records the time that a peer has sent while this node's clock showed `own_time`.
+    /// Records the time that a peer has sent while this node's clock showed `own`.
     pub(crate) fn record(
         &mut self,
         peer: u64,
         peer_time: UnixSeconds,
-        own_time: Duration,
+        own: Duration,
         uptime: Duration,
     ) {
         let time = Duration::from_secs(peer_time.get());
         self.readings.insert(peer, ClockSample { time, uptime });
-        if time.abs_diff(own_time).as_secs() <= MAX_LEAD_SECONDS {
-            let time = time.min(own_time);
+        if time.abs_diff(own).as_secs() <= MAX_LEAD_SECONDS {
+            let time = time.min(own);
             self.agreement = Some(ClockSample { time, uptime });
         }
     }
@@ -113,8 +113,8 @@ impl PeerClocks {
     }
 
     /// The cluster's time, by the table at the head of this file.
-    fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
-        let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
+    fn cluster_time(&self, own: Duration, uptime: Duration) -> Option<Duration> {
+        let mut times: Vec<Duration> = self.times(uptime).chain([own]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
             times.extend(self.agreement.map(|reading| reading.time_at(uptime)));
         }
@@ -123,8 +123,8 @@ impl PeerClocks {
         }
         times.sort_unstable();
         let median = *times.get(times.len().saturating_sub(1) >> 1)?;
-        let is_accurate = own_time.abs_diff(median) <= PRECISION;
-        Some(if is_accurate { own_time } else { median })
+        let is_accurate = own.abs_diff(median) <= PRECISION;
+        Some(if is_accurate { own } else { median })
     }
 }
 
@@ -141,21 +141,21 @@ mod tests {
     }
 
     /// Each message is the second in which it arrives, the peer, the peer's error and this node's error. `expected` is
-    /// the error of the cluster's time in second 100, when this node's error is `own_time`.
+    /// the error of the cluster's time in second 100, when this node's error is `own`.
     #[track_caller]
-    fn check(messages: &[(u64, u64, i64, i64)], own_time: i64, expected: Option<i64>) {
+    fn check(messages: &[(u64, u64, i64, i64)], own: i64, expected: Option<i64>) {
         let mut clocks = PeerClocks::default();
-        for &(second, peer, error, own_time) in messages {
+        for &(second, peer, error, own) in messages {
             let peer_time = UnixSeconds::new(clock(second, error).as_secs());
             clocks.record(
                 peer,
                 peer_time,
-                clock(second, own_time),
+                clock(second, own),
                 Duration::from_secs(second),
             );
         }
         assert_eq!(
-            clocks.cluster_time(clock(100, own_time), Duration::from_secs(100)),
+            clocks.cluster_time(clock(100, own), Duration::from_secs(100)),
             expected.map(|error| clock(100, error))
         );
     }
@@ -217,13 +217,10 @@ mod tests {
 
     #[test]
     fn agreed_keeps_the_milliseconds_of_a_right_clock() {
-        let (mut clocks, own_time) = (PeerClocks::default(), Duration::from_millis(9_750));
+        let (mut clocks, own) = (PeerClocks::default(), Duration::from_millis(9_750));
         for peer in [2, 3] {
-            clocks.record(peer, UnixSeconds::new(9), own_time, Duration::ZERO);
+            clocks.record(peer, UnixSeconds::new(9), own, Duration::ZERO);
         }
-        assert_eq!(
-            clocks.cluster_time(own_time, Duration::ZERO),
-            Some(own_time)
-        );
+        assert_eq!(clocks.cluster_time(own, Duration::ZERO), Some(own));
     }
 }

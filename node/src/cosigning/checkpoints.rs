@@ -293,10 +293,7 @@ impl Checkpoints {
     }
 
     /// The newest checkpoint that the strong quorum has cosigned, if it is larger than `size`.
-    pub(crate) fn newest_strong_above(
-        &self,
-        size: TreeSize,
-    ) -> io::Result<Option<SignedCheckpoint>> {
+    pub(crate) fn strong_above(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         let store = lock(&self.store);
         if store.strong > size {
             store.read(store.strong)

@@ -286,11 +286,7 @@ impl<F: SealedFile> Cosigner<F> {
 
     /// The signature line for `state`. It is computed only once.
     fn line(&self, memory: &mut CosignerMemory, state: &LastSigned) -> SignatureLine {
-        if let Some((_, line)) = memory
-            .line
-            .as_ref()
-            .filter(|(line_state, _)| line_state == state)
-        {
+        if let Some((_, line)) = memory.line.as_ref().filter(|(cached, _)| cached == state) {
             return line.clone();
         }
         let line = self.key.cosign(&self.checkpoint(state), state.time);

@@ -73,9 +73,9 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
         calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
                 Ok(peer_report) => {
-                    core.observations().record_answer(core.uptime());
+                    core.observed().record_answer(core.uptime());
                     record_presence(&core, peer, &peer_report);
-                    let is_new = !core.observations().was_confirmed();
+                    let is_new = !core.observed().was_confirmed();
                     let disk = &core.disk;
                     if is_new
                         && let Some(reason) =
@@ -153,7 +153,7 @@ pub(crate) fn answer(
     let is_starting = peer_report.digests.is_none();
     core.replica
         .read_status(|it| core.peer_records.record_stored(it));
-    core.observations().record_call(core.uptime());
+    core.observed().record_call(core.uptime());
     record_presence(core, from, &peer_report);
     core.read_tables(ReadFor::Node, move |core, tables| {
         compare(core, tables, from, peer_report)?;
@@ -187,10 +187,8 @@ fn is_excluded(core: &Core) -> bool {
 
 /// Records a peer's build, capabilities and clock as soon as they arrive.
 fn record_presence(core: &Core, from: u64, peer_report: &GossipResponse) {
-    core.observations()
-        .record_work_support(from, peer_report.work);
-    core.observations()
-        .record_excluded(from, peer_report.excluded);
+    core.observed().record_work_support(from, peer_report.work);
+    core.observed().record_excluded(from, peer_report.excluded);
     core.record_rule_level(from, peer_report.rule_level);
     core.record_clock(from, UnixSeconds::new(peer_report.clock_unix_seconds));
 }
@@ -336,7 +334,7 @@ fn store_checkpoint<T: Tables>(
     let checkpoints = &core.disk.checkpoints;
     match checkpoints.insert(signed.clone(), |merged| active.grade(merged)) {
         Ok(InsertResult::Added) => {
-            core.observations().published = Some(core.uptime());
+            core.observed().published = Some(core.uptime());
             Ok(true)
         }
         Ok(InsertResult::Known) => Ok(false),

@@ -12,7 +12,7 @@ use witness::gossip::{Place, Stand};
 use crate::Core;
 use crate::cosigning::gossip;
 use crate::cosigning::state_digests::DigestMatches;
-use crate::front::CallRejection;
+use crate::front::CallError;
 use crate::orders::{OrderError, OrderRefusal};
 use crate::process::blocking;
 
@@ -72,7 +72,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
     let deadline = Instant::now() + TIMEOUT;
     loop {
         let Some(active) = core.active_manifest_now()? else {
-            return Err(CallRejection::NoElection.into());
+            return Err(CallError::NoElection.into());
         };
         let nodes = active.nodes();
         let compared = gossip::round(core).await;

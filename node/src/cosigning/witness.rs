@@ -42,7 +42,7 @@ pub(crate) struct WitnessClient {
     url: String,
     client: reqwest::Client,
     /// The size that the witness reported last. The next proof starts there.
-    witness_size: TreeSize,
+    old_size: TreeSize,
     /// The largest size for which this node has verified the witness's signature.
     signed: TreeSize,
     /// Published leaves that wait for its signature.
@@ -53,7 +53,7 @@ pub(crate) struct WitnessClient {
 
 /// Why a witness did not sign.
 #[derive(Debug, thiserror::Error)]
-enum WitnessError {
+enum Failure {
     #[error("the request failed: {0}")]
     Unreachable(#[from] reqwest::Error),
     #[error("answered {0}")]
@@ -69,18 +69,15 @@ enum WitnessError {
          history of this log, a split view"
     )]
     OtherHistory(StatusCode),
-    #[error("it reports {witness_size} leaves, but only {published} are published")]
-    Ahead {
-        witness_size: u64,
-        published: TreeSize,
-    },
+    #[error("it reports {old_size} leaves, but only {published} are published")]
+    Ahead { old_size: u64, published: TreeSize },
     #[error("it repeatedly reports another size")]
     BehindAgain,
     #[error(
-        "it says that it saw {witness_size} leaves, but has signed {signed}: its memory is an older copy"
+        "it says that it saw {old_size} leaves, but has signed {signed}: its memory is an older copy"
     )]
     RolledBack {
-        witness_size: TreeSize,
+        old_size: TreeSize,
         signed: TreeSize,
     },
     #[error("its answer is too long")]
@@ -117,7 +114,7 @@ impl WitnessClient {
             client: client
                 .build()
                 .map_err(|error| unusable(error.to_string()))?,
-            witness_size: TreeSize::ZERO,
+            old_size: TreeSize::ZERO,
             signed: TreeSize::ZERO,
             backlog: Backlog::default(),
             conflict: false,
@@ -153,9 +150,7 @@ impl WitnessClient {
                             Some(PERIOD)
                         }
                         not_signed => {
-                            self.log_failure(
-                                &not_signed.err().unwrap_or(WitnessError::BehindAgain),
-                            );
+                            self.log_failure(&not_signed.err().unwrap_or(Failure::BehindAgain));
                             let delay = pause;
                             pause = pause.saturating_mul(2).min(LONGEST_PAUSE);
                             Some(delay)
@@ -183,8 +178,8 @@ impl WitnessClient {
 
     /// Logs why a request failed. A possible split view stays reported until the witness signs: if the witness is
     /// unreachable afterwards, the contradiction remains.
-    fn log_failure(&mut self, error: &WitnessError) {
-        let contradicts = matches!(error, WitnessError::OtherHistory(_));
+    fn log_failure(&mut self, error: &Failure) {
+        let contradicts = matches!(error, Failure::OtherHistory(_));
         if contradicts && !self.conflict {
             self.conflict = true;
             tracing::error!(witness = self.id, trouble = %error, "an outside witness contradicts this log");
@@ -211,9 +206,7 @@ impl WitnessClient {
             waiting_seconds: waited.unwrap_or_default().as_secs(),
             conflict: self.conflict,
         };
-        core.observations()
-            .witnesses
-            .insert(self.id.clone(), witness);
+        core.observed().witnesses.insert(self.id.clone(), witness);
         let to_gauge = |value| i64::try_from(value).unwrap_or(i64::MAX);
         let metrics = &core.metrics;
         metrics.witness_lag.set(&self.id, to_gauge(lag));
@@ -227,12 +220,8 @@ impl WitnessClient {
     /// final level needs.
     fn next_checkpoint(&self, core: &Core, newest: Arc<SignedCheckpoint>) -> Arc<SignedCheckpoint> {
         // The witness may have signed a larger tree for the previous leader, and signs no smaller one.
-        let floor = TreeSize::new(self.witness_size.get().saturating_sub(1));
-        match core
-            .disk
-            .checkpoints
-            .newest_strong_above(self.signed.max(floor))
-        {
+        let floor = TreeSize::new(self.old_size.get().saturating_sub(1));
+        match core.disk.checkpoints.strong_above(self.signed.max(floor)) {
             Ok(Some(strong)) => Arc::new(strong),
             Ok(None) => newest,
             Err(error) => {
@@ -246,51 +235,48 @@ impl WitnessClient {
         &mut self,
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
-    ) -> Result<RequestResult, WitnessError> {
+    ) -> Result<RequestResult, Failure> {
         let size = signed.checkpoint().size;
-        let active = core
-            .active_manifest(size)
-            .await?
-            .ok_or(WitnessError::NotNamed)?;
-        let key = active.witness(&self.id).ok_or(WitnessError::NotNamed)?;
+        let active = core.active_manifest(size).await?.ok_or(Failure::NotNamed)?;
+        let key = active.witness(&self.id).ok_or(Failure::NotNamed)?;
         if signed.line_of(key).is_some() {
             self.signed = self.signed.max(size);
-            self.witness_size = self.witness_size.max(size);
+            self.old_size = self.old_size.max(size);
             return Ok(RequestResult::Nothing);
         }
         let Some(request) = self.request(core, signed).await? else {
-            let witness_size = std::mem::replace(&mut self.witness_size, TreeSize::ZERO).get();
+            let old_size = std::mem::replace(&mut self.old_size, TreeSize::ZERO).get();
             let published = size;
-            return Err(WitnessError::Ahead {
-                witness_size,
+            return Err(Failure::Ahead {
+                old_size,
                 published,
             });
         };
         let (status, body) = self.post(&request).await?;
         match status {
             StatusCode::OK => {
-                let line = line_of(key, signed, &body).ok_or(WitnessError::NoLine)?;
+                let line = line_of(key, signed, &body).ok_or(Failure::NoLine)?;
                 let extended = signed.clone().with_line(line);
-                (self.witness_size, self.signed) = (size, size);
+                (self.old_size, self.signed) = (size, size);
                 gossip::publish(core, &active, extended);
                 Ok(RequestResult::Signed)
             }
             declined => {
-                self.witness_size = conflict_size(declined, &body, request.old)?;
+                self.old_size = conflict_size(declined, &body, request.old)?;
                 self.detect_rollback(core, key).await?;
                 Ok(RequestResult::Behind)
             }
         }
     }
 
-    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), WitnessError> {
+    async fn post(&self, request: &AddCheckpoint) -> Result<(StatusCode, Vec<u8>), Failure> {
         let builder = self.client.post(&self.url).body(request.to_bytes());
         let mut response = builder.send().await?;
         let status = response.status();
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await? {
             if body.len().saturating_add(chunk.len()) > MAX_RESPONSE_BYTES {
-                return Err(WitnessError::TooLong);
+                return Err(Failure::TooLong);
             }
             body.extend_from_slice(&chunk);
         }
@@ -301,11 +287,7 @@ impl WitnessClient {
     /// restored from a backup could sign another history, and stops when it sees this signature. The tree that it
     /// signed last may lack a node's line and never become final. After a change of leader, this node knows only the
     /// final ones.
-    async fn detect_rollback(
-        &self,
-        core: &Arc<Core>,
-        key: &VerifierKey,
-    ) -> Result<(), WitnessError> {
+    async fn detect_rollback(&self, core: &Arc<Core>, key: &VerifierKey) -> Result<(), Failure> {
         let checkpoints = &core.disk.checkpoints;
         let known = [checkpoints.at_size(self.signed), checkpoints.newest_final()];
         let known = known.into_iter().filter_map(Result::ok).flatten();
@@ -313,15 +295,15 @@ impl WitnessClient {
             .filter(|known| known.line_of(key).is_some())
             .max_by_key(|known| known.checkpoint().size);
         let Some(signed_head) =
-            signed_head.filter(|signed_head| signed_head.checkpoint().size > self.witness_size)
+            signed_head.filter(|signed_head| signed_head.checkpoint().size > self.old_size)
         else {
             return Ok(());
         };
         if let Some(request) = self.request(core, &signed_head).await? {
             self.post(&request).await?;
         }
-        Err(WitnessError::RolledBack {
-            witness_size: self.witness_size,
+        Err(Failure::RolledBack {
+            old_size: self.old_size,
             signed: signed_head.checkpoint().size,
         })
     }
@@ -332,7 +314,7 @@ impl WitnessClient {
         core: &Arc<Core>,
         signed: &SignedCheckpoint,
     ) -> Result<Option<AddCheckpoint>, ReadError> {
-        let (old, size) = (self.witness_size, signed.checkpoint().size);
+        let (old, size) = (self.old_size, signed.checkpoint().size);
         if old > size {
             return Ok(None);
         }
@@ -352,20 +334,17 @@ impl WitnessClient {
 }
 
 /// The size that a witness saw last, if it refused a tree that continues one of size `old` for that reason.
-fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, WitnessError> {
+fn conflict_size(status: StatusCode, body: &[u8], old: TreeSize) -> Result<TreeSize, Failure> {
     match status {
         StatusCode::CONFLICT => {
-            let witness_size = std::str::from_utf8(body).ok().map(str::trim);
-            let witness_size = witness_size
-                .and_then(note::parse_decimal)
-                .map(TreeSize::new);
+            let old_size = std::str::from_utf8(body).ok().map(str::trim);
+            let old_size = old_size.and_then(note::parse_decimal).map(TreeSize::new);
             // The size from the request itself is no valid reason.
-            let witness_size =
-                witness_size.filter(|witness_size| *witness_size != old || old == TreeSize::ZERO);
-            witness_size.ok_or(WitnessError::OtherHistory(status))
+            let old_size = old_size.filter(|old_size| *old_size != old || old == TreeSize::ZERO);
+            old_size.ok_or(Failure::OtherHistory(status))
         }
-        StatusCode::UNPROCESSABLE_ENTITY => Err(WitnessError::OtherHistory(status)),
-        other => Err(WitnessError::Declined(other)),
+        StatusCode::UNPROCESSABLE_ENTITY => Err(Failure::OtherHistory(status)),
+        other => Err(Failure::Declined(other)),
     }
 }
 
@@ -390,7 +369,7 @@ mod tests {
         let old = TreeSize::new(12);
         let asked = |status, body: &str| conflict_size(status, body.as_bytes(), old);
         let (conflict, proof) = (StatusCode::CONFLICT, StatusCode::UNPROCESSABLE_ENTITY);
-        assert!(matches!(asked(conflict, "40\n"), Ok(witness_size) if witness_size.get() == 40));
+        assert!(matches!(asked(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
         for (status, body) in [
             (conflict, ""),
             (conflict, "checkpoint does not match"),
@@ -399,14 +378,11 @@ mod tests {
         ] {
             let answer = asked(status, body);
             assert!(
-                matches!(answer, Err(WitnessError::OtherHistory(_))),
+                matches!(answer, Err(Failure::OtherHistory(_))),
                 "{status} `{body}`: {answer:?}"
             );
         }
         let unknown = asked(StatusCode::NOT_FOUND, "");
-        assert!(
-            matches!(unknown, Err(WitnessError::Declined(_))),
-            "{unknown:?}"
-        );
+        assert!(matches!(unknown, Err(Failure::Declined(_))), "{unknown:?}");
     }
 }

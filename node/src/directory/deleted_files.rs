@@ -21,7 +21,7 @@ pub(crate) async fn watch(core: Arc<Core>) {
         let missing = blocking::run(move || missing_file(&task_core.disk)).await;
         let missing = missing.ok().flatten();
         if let Some(file) = missing.as_ref().filter(|_| missing == before) {
-            core.observations().has_deleted_files = true;
+            core.observed().has_deleted_files = true;
             let reason = format!("`{file}` was deleted from its data directory");
             core.stop_cosigning(StopKind::FilesDeleted, &reason);
         }

@@ -48,7 +48,7 @@ where
 
 fn contest_param(parts: &Parts) -> Result<String, Problem> {
     let query = Query::<BTreeMap<String, String>>::try_from_uri(&parts.uri);
-    let Query(mut query) = query.map_err(|error| Problem::bad_request(error.body_text()))?;
+    let Query(mut query) = query.map_err(|error| Problem::invalid(error.body_text()))?;
     Ok(query.remove("contest").unwrap_or_default())
 }
 

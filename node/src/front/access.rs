@@ -15,7 +15,7 @@ use note::SignedNote;
 use proto::embargo::EmbargoNotice;
 
 use super::source::Source;
-use super::{CallRejection, claim, networks};
+use super::{CallError, claim, networks};
 use crate::Core;
 
 /// The figures that one call may read. Admission adds it to every request whose response can contain any.
@@ -48,7 +48,7 @@ impl Access {
         core: &Core,
         source: Source,
         request: &Parts,
-    ) -> Result<Self, CallRejection> {
+    ) -> Result<Self, CallError> {
         if core.is_public.load(Ordering::Acquire) {
             let (credential, phase) = (None, Phase::Open);
             return Ok(Self { credential, phase });
@@ -59,16 +59,16 @@ impl Access {
     }
 
     /// The access that admission has given a gRPC call.
-    pub(crate) fn from_grpc<T>(request: &tonic::Request<T>) -> Result<Self, CallRejection> {
+    pub(crate) fn from_grpc<T>(request: &tonic::Request<T>) -> Result<Self, CallError> {
         request
             .extensions()
             .get()
             .cloned()
-            .ok_or(CallRejection::Unreadable)
+            .ok_or(CallError::Unreadable)
     }
 
     /// The same caller's access now.
-    fn refresh(&self, core: &Core) -> Result<Self, CallRejection> {
+    fn refresh(&self, core: &Core) -> Result<Self, CallError> {
         if matches!(self.phase, Phase::Open) {
             return Ok(self.clone());
         }
@@ -79,7 +79,7 @@ impl Access {
             core.admission.allow_check(*source, line.id)?;
         }
         let phase = core.read_here(|core, tables| phase(core, tables, credential.as_deref()));
-        let phase = phase.map_err(|_fault| CallRejection::Unreadable)?;
+        let phase = phase.map_err(|_fault| CallError::Unreadable)?;
         Ok(Self { credential, phase })
     }
 
@@ -104,12 +104,12 @@ impl Access {
     }
 
     /// Refuses a caller who may not read all figures.
-    pub(crate) fn check_all(&self) -> Result<(), CallRejection> {
+    pub(crate) fn check_all(&self) -> Result<(), CallError> {
         self.refuse_unless(*self.reach() == Reach::Everything, None)
     }
 
     /// The reports that results include, if the caller may read them.
-    pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallRejection> {
+    pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallError> {
         if unreleased {
             self.check_all().map(|()| Shown::Everything)
         } else {
@@ -118,7 +118,7 @@ impl Access {
     }
 
     /// Streams call this between making and sending each message: sessions end, requests expire, and keys are revoked.
-    pub(crate) fn check_again(&self, core: &Core, visibility: Shown) -> Result<(), CallRejection> {
+    pub(crate) fn check_again(&self, core: &Core, visibility: Shown) -> Result<(), CallError> {
         match visibility {
             Shown::Released => Ok(()),
             Shown::Everything => self.refresh(core)?.check_all(),
@@ -126,30 +126,26 @@ impl Access {
     }
 
     /// Refuses a caller who may not read this unit's records.
-    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), CallRejection> {
+    pub(crate) fn check_unit(&self, unit: &UnitId) -> Result<(), CallError> {
         self.refuse_unless(self.reach().has_unit(unit), None)
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
-    pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallRejection> {
+    pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
         let is_readable =
             core.read_here(|_, tables| View::new(tables).may_read(self.reach(), index));
         self.refuse_unless(
-            is_readable.map_err(|_fault| CallRejection::Unreadable)?,
+            is_readable.map_err(|_fault| CallError::Unreadable)?,
             Some(index),
         )
     }
 
-    fn refuse_unless(
-        &self,
-        is_allowed: bool,
-        leaf: Option<LeafIndex>,
-    ) -> Result<(), CallRejection> {
+    fn refuse_unless(&self, is_allowed: bool, leaf: Option<LeafIndex>) -> Result<(), CallError> {
         match &self.phase {
             Phase::Embargo(notice, _) if !is_allowed => {
                 let mut notice = notice.clone();
                 notice.leaf = leaf;
-                Err(CallRejection::Embargoed(notice))
+                Err(CallError::Embargoed(notice))
             }
             Phase::Embargo(..) | Phase::Unknown | Phase::Open => Ok(()),
         }

@@ -114,14 +114,14 @@ pub(crate) fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
 
 /// The requested form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ReceiptFormat {
+pub(crate) enum Format {
     /// The `.tlog-proof` file.
     File,
     /// JSON with the same content.
     Json,
 }
 
-impl ReceiptFormat {
+impl Format {
     /// The form of a receipt that the caller prefers. If it prefers both equally, the first one in the header wins.
     pub(crate) fn from_accept(headers: &HeaderMap) -> Self {
         headers
@@ -164,36 +164,30 @@ mod tests {
     #[test]
     fn a_receipt_is_the_file_unless_json_is_named() {
         for (accept, form) in [
-            (None, ReceiptFormat::File),
-            (Some("*/*"), ReceiptFormat::File),
-            (Some("text/html, */*;q=0.8"), ReceiptFormat::File),
-            (Some("application/json"), ReceiptFormat::Json),
-            (Some("Application/JSON; charset=utf-8"), ReceiptFormat::Json),
-            (
-                Some("application/json, text/plain, */*"),
-                ReceiptFormat::Json,
-            ),
-            (Some("text/plain, application/json"), ReceiptFormat::File),
-            (Some("application/jsonlines"), ReceiptFormat::File),
-            (
-                Some("application/json;q=0.1, text/plain"),
-                ReceiptFormat::File,
-            ),
+            (None, Format::File),
+            (Some("*/*"), Format::File),
+            (Some("text/html, */*;q=0.8"), Format::File),
+            (Some("application/json"), Format::Json),
+            (Some("Application/JSON; charset=utf-8"), Format::Json),
+            (Some("application/json, text/plain, */*"), Format::Json),
+            (Some("text/plain, application/json"), Format::File),
+            (Some("application/jsonlines"), Format::File),
+            (Some("application/json;q=0.1, text/plain"), Format::File),
             (
                 Some("text/plain;q=0.25, application/json; Q=0.3"),
-                ReceiptFormat::Json,
+                Format::Json,
             ),
-            (Some("application/json;q=0"), ReceiptFormat::File),
+            (Some("application/json;q=0"), Format::File),
             (
                 Some("text/plain;q=0.8, application/json;q=0.8"),
-                ReceiptFormat::File,
+                Format::File,
             ),
         ] {
             let mut headers = HeaderMap::new();
             if let Some(accept) = accept {
                 headers.insert(header::ACCEPT, accept.parse().unwrap());
             }
-            assert_eq!(ReceiptFormat::from_accept(&headers), form, "{accept:?}");
+            assert_eq!(Format::from_accept(&headers), form, "{accept:?}");
         }
     }
 }

@@ -121,7 +121,7 @@ pub(crate) struct NoteJson {
 
 fn note_from_json(body: &[u8]) -> Result<Bytes, Problem> {
     let wrapped: NoteJson = serde_json::from_slice(body).map_err(|error| {
-        Problem::bad_request(format!(
+        Problem::invalid(format!(
             "send the note itself, or JSON {{\"note\": \"…\"}}: {error}"
         ))
     })?;

@@ -28,7 +28,7 @@ use super::problem::Problem;
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
 use super::source::Source;
-use super::{CallRejection, Claim, Permit, claim, cross_origin};
+use super::{CallError, Claim, Permit, claim, cross_origin};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
 
@@ -70,7 +70,7 @@ async fn answer(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     let admitted = if page.is_some() || port.is_open_to_page(&policy, &request) {
         port.core().admit(&policy, source, request).await
     } else {
-        Err(CallRejection::ForeignPage)
+        Err(CallError::ForeignPage)
     };
     let result = match admitted {
         Ok((request, permit)) => {
@@ -112,14 +112,14 @@ async fn run(
     policy: &Policy,
     request: Request,
     next: Next,
-) -> Result<Response, CallRejection> {
+) -> Result<Response, CallError> {
     let access = request.extensions().get::<Access>().cloned();
     let answer = next.run(request);
     let mut response = match policy.response_timeout {
         None => answer.await,
         Some(limit) => timeout(limit, answer)
             .await
-            .map_err(|_elapsed| CallRejection::Late)?,
+            .map_err(|_elapsed| CallError::Late)?,
     };
     if access.as_ref().is_some_and(|it| it.is_outdated(core)) {
         return Err(RejectReason::Backlog.into());
@@ -195,7 +195,7 @@ impl Core {
         policy: &Policy,
         source: Source,
         request: Request,
-    ) -> Result<(Request, Permit), CallRejection> {
+    ) -> Result<(Request, Permit), CallError> {
         let (mut parts, body) = request.into_parts();
         let (body, claim) = match policy.request {
             RequestBody::Stream => (body, Claim::Nothing),
@@ -221,7 +221,7 @@ impl Core {
             }
         })?;
         if policy.needs_election && !self.initialized() {
-            return Err(CallRejection::NoElection);
+            return Err(CallError::NoElection);
         }
         if policy.disclosure != Disclosure::NoFigures {
             let access = Access::from_request(self, source, &parts)?;
@@ -270,22 +270,18 @@ impl Core {
 }
 
 /// Reads the whole request within the deadline.
-async fn read_body(
-    headers: &HeaderMap,
-    body: Body,
-    max_bytes: usize,
-) -> Result<Bytes, CallRejection> {
+async fn read_body(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<Bytes, CallError> {
     let max_bytes = max_bytes.saturating_add(FRAME_BYTES);
     let content_length = headers.get(header::CONTENT_LENGTH);
     let content_length =
         content_length.and_then(|length| length.to_str().ok()?.parse::<usize>().ok());
     if content_length.is_some_and(|length| length > max_bytes) {
-        return Err(CallRejection::TooLarge);
+        return Err(CallError::TooLarge);
     }
     match timeout(ARRIVAL_TIMEOUT, axum::body::to_bytes(body, max_bytes)).await {
         Ok(Ok(body)) => Ok(body),
-        Ok(Err(_too_large)) => Err(CallRejection::TooLarge),
-        Err(_elapsed) => Err(CallRejection::Late),
+        Ok(Err(_too_large)) => Err(CallError::TooLarge),
+        Err(_elapsed) => Err(CallError::Late),
     }
 }
 
@@ -301,7 +297,7 @@ mod tests {
 
     use super::*;
 
-    async fn taken(body: Body) -> Result<usize, CallRejection> {
+    async fn taken(body: Body) -> Result<usize, CallError> {
         let body = read_body(&HeaderMap::new(), body, 100).await;
         body.map(|body| body.len())
     }
@@ -310,18 +306,18 @@ mod tests {
     async fn a_request_that_does_not_come_is_not_waited_for() {
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
         let silent = taken(Body::from_stream(silence)).await;
-        assert_eq!(silent, Err(CallRejection::Late));
+        assert_eq!(silent, Err(CallError::Late));
     }
 
     #[tokio::test]
     async fn a_request_that_comes_goes_on_unless_it_is_too_large() {
         assert_eq!(taken(Body::from(vec![0; 105])).await, Ok(105));
         let larger = taken(Body::from(vec![0; 106])).await;
-        assert_eq!(larger, Err(CallRejection::TooLarge));
+        assert_eq!(larger, Err(CallError::TooLarge));
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_LENGTH, HeaderValue::from_static("4194304"));
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
         let result = read_body(&headers, Body::from_stream(silence), 100).await;
-        assert_eq!(result, Err(CallRejection::TooLarge));
+        assert_eq!(result, Err(CallError::TooLarge));
     }
 }

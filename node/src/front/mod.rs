@@ -86,7 +86,7 @@ pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
 
 /// Why a call was rejected before it reached its service.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::From)]
-pub(crate) enum CallRejection {
+pub(crate) enum CallError {
     /// A limit is reached.
     #[from]
     Rejected(RejectReason),

@@ -17,7 +17,7 @@ use axum::response::{IntoResponse, Response};
 use proto::embargo::{self, EmbargoNotice};
 use telemetry::RejectReason;
 
-use super::CallRejection;
+use super::CallError;
 use crate::ReadError;
 
 /// For data that can change at any moment. Caches must check it for every request.
@@ -55,7 +55,7 @@ impl Problem {
         Self::new(StatusCode::NOT_FOUND, message)
     }
 
-    pub(crate) fn bad_request(message: impl Into<String>) -> Self {
+    pub(crate) fn invalid(message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, message)
     }
 
@@ -136,30 +136,30 @@ impl From<RejectReason> for Problem {
     }
 }
 
-impl From<CallRejection> for Problem {
-    fn from(reason: CallRejection) -> Self {
+impl From<CallError> for Problem {
+    fn from(reason: CallError) -> Self {
         match reason {
-            CallRejection::Rejected(reason) => reason.into(),
-            CallRejection::Embargoed(notice) => {
+            CallError::Rejected(reason) => reason.into(),
+            CallError::Embargoed(notice) => {
                 let refused = Self::new(StatusCode::FORBIDDEN, notice.to_string());
                 let embargo = Some(notice);
                 Self { embargo, ..refused }
             }
-            CallRejection::Unreadable => {
+            CallError::Unreadable => {
                 Self::internal("this node's state cannot be read; use another node")
             }
-            CallRejection::NoElection => {
+            CallError::NoElection => {
                 Self::unavailable("this node has no election yet; run `tally cluster init`")
             }
-            CallRejection::Late => Self::new(
+            CallError::Late => Self::new(
                 StatusCode::REQUEST_TIMEOUT,
                 "the request did not arrive in time",
             ),
-            CallRejection::TooLarge => Self::new(
+            CallError::TooLarge => Self::new(
                 StatusCode::PAYLOAD_TOO_LARGE,
                 "the request is too large or was interrupted",
             ),
-            CallRejection::ForeignPage => Self::new(
+            CallError::ForeignPage => Self::new(
                 StatusCode::FORBIDDEN,
                 "this request comes from a web page that is not this election's",
             ),
@@ -170,7 +170,7 @@ impl From<CallRejection> for Problem {
 impl From<ReadError> for Problem {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => CallRejection::Unreadable.into(),
+            ReadError::Fault(_) => CallError::Unreadable.into(),
             ReadError::Interrupted => {
                 Self::unavailable("this node is shutting down; use another node")
             }

@@ -19,7 +19,7 @@ use crate::cluster::bootstrap::InitialMembers;
 use crate::cluster::bundles;
 use crate::cluster::recovery;
 use crate::cosigning::stop::StopKind;
-use crate::front::CallRejection;
+use crate::front::CallError;
 use crate::front::policy::ARRIVAL_TIMEOUT;
 use crate::grpc::status;
 use crate::identity::whoami;
@@ -41,7 +41,7 @@ impl Service {
     ) -> Result<InitResponse, OrderError> {
         // The first message has the same time limit as a whole request.
         let first = timeout(ARRIVAL_TIMEOUT, stream.message()).await;
-        let first = first.map_err(|_elapsed| CallRejection::Late)??;
+        let first = first.map_err(|_elapsed| CallError::Late)??;
         let Some(recover_request::Part::Start(start)) = first.and_then(|first| first.part) else {
             return Err(Status::invalid_argument(
                 "the first message of a recovery must be its start",

@@ -20,7 +20,7 @@ use tonic::metadata::MetadataValue;
 use crate::ReadError;
 use crate::figures::contest::ContestError;
 use crate::figures::export_cache::ExportError;
-use crate::front::{CallRejection, SHORT_RETRY, retry_after};
+use crate::front::{CallError, SHORT_RETRY, retry_after};
 use crate::headquarters::images::ImageError;
 use crate::submission::RecordError;
 
@@ -72,18 +72,18 @@ pub(crate) fn one_or_all(contest: &str, all_contests: bool) -> Result<(), Status
     Ok(())
 }
 
-impl From<CallRejection> for Status {
-    fn from(reason: CallRejection) -> Self {
+impl From<CallError> for Status {
+    fn from(reason: CallError) -> Self {
         match reason {
-            CallRejection::Rejected(reason) => rejected(reason),
-            CallRejection::Embargoed(notice) => notice.to_status(),
-            CallRejection::Unreadable => Self::data_loss("this node's state cannot be read"),
-            CallRejection::NoElection => not_initialized(),
-            CallRejection::Late => Self::deadline_exceeded("the call did not arrive in time"),
-            CallRejection::TooLarge => {
+            CallError::Rejected(reason) => rejected(reason),
+            CallError::Embargoed(notice) => notice.to_status(),
+            CallError::Unreadable => Self::data_loss("this node's state cannot be read"),
+            CallError::NoElection => not_initialized(),
+            CallError::Late => Self::deadline_exceeded("the call did not arrive in time"),
+            CallError::TooLarge => {
                 Self::invalid_argument("the request is too large or was interrupted")
             }
-            CallRejection::ForeignPage => Self::permission_denied(
+            CallError::ForeignPage => Self::permission_denied(
                 "the request comes from a web page that is not this election's",
             ),
         }
@@ -129,7 +129,7 @@ impl From<RecordError> for Status {
 impl From<ReadError> for Status {
     fn from(error: ReadError) -> Self {
         match error {
-            ReadError::Fault(_) => CallRejection::Unreadable.into(),
+            ReadError::Fault(_) => CallError::Unreadable.into(),
             ReadError::Interrupted => Self::unavailable("this node is shutting down"),
         }
     }

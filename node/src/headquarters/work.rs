@@ -82,9 +82,9 @@ pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, 
 /// continues even if some of them are unreachable.
 async fn check_support(core: &Arc<Core>) -> Result<(), String> {
     let unsupported: Vec<String> = {
-        let observations = core.observations();
+        let observed = core.observed();
         let others = core.other_members().into_iter();
-        let unsupported = others.filter(|(peer, _)| !observations.supports_work(*peer));
+        let unsupported = others.filter(|(peer, _)| !observed.supports_work(*peer));
         unsupported.map(|(_, node)| node.name).collect()
     };
     if unsupported.is_empty() {
@@ -137,9 +137,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
         let units = View::new(tables).counts()?.held;
         review.waiting = review.waiting.max(units.saturating_sub(review.held));
         let unattended = units > 0 && review.held == 0;
-        let since = core
-            .observations()
-            .record_reviews(unattended, core.uptime());
+        let since = core.observed().record_reviews(unattended, core.uptime());
         let since = since.map(|since| since.as_secs());
         review.oldest_seconds = review.oldest_seconds.max(since);
     }

@@ -43,7 +43,7 @@ pub(crate) async fn findings(
     State(shared): State<Arc<Mutex<SharedFindings>>>,
     body: Bytes,
 ) -> Result<Response, Problem> {
-    let malformed = || Problem::bad_request("this is not a signed note with findings");
+    let malformed = || Problem::invalid("this is not a signed note with findings");
     let note = SignedNote::parse(&body).ok().ok_or_else(malformed)?;
     let findings: Findings = parse_signed_text(note.text()).ok_or_else(malformed)?;
     let signed = core.read_for_caller(move |_, view| administrators::have_signed(view, &note));
@@ -56,7 +56,7 @@ pub(crate) async fn findings(
         core.clock.seconds().get(),
     );
     let result = lock(&shared).keep(findings, &genesis, now);
-    result.map_err(|error| Problem::bad_request(error.to_string()))?;
+    result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &waiting).await?;
     let list = list.with(lock(&shared).current(now));
     Ok(answer::json(&list))

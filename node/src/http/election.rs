@@ -57,7 +57,7 @@ pub(super) async fn manifest(
     Path(version): Path<String>,
 ) -> Result<Response, Problem> {
     let number = note::parse_decimal(&version)
-        .ok_or_else(|| Problem::bad_request("a manifest's version is a number, from 1"))?;
+        .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
     let note = core
         .read_as(ReadFor::Chair, move |_, view| {
             let versions = view.manifests()?;
@@ -75,7 +75,7 @@ pub(super) async fn file(
     Path(hash): Path<String>,
 ) -> Result<Response, Problem> {
     let hash = Hash::from_hex(&hash).ok_or_else(|| {
-        Problem::bad_request("a file is named by its SHA-256: 64 lower-case hex digits")
+        Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
     let file = core
         .read_as(ReadFor::Chair, move |_, view| view.file(&hash))

@@ -29,7 +29,7 @@ pub(super) async fn page(
     let number = |name: &str| match query.get(name) {
         None => Ok(0),
         Some(text) => note::parse_decimal(text)
-            .ok_or_else(|| Problem::bad_request(format!("`{name}` is a number, from 0"))),
+            .ok_or_else(|| Problem::invalid(format!("`{name}` is a number, from 0"))),
     };
     let page = exports
         .page(contest, number("cursor")?, number("limit")?)
@@ -73,7 +73,7 @@ impl From<ExportError> for Problem {
             ExportError::Read(error) => error.into(),
             ExportError::Undated => Self::unavailable(format!("{message}; use another node")),
             ExportError::Invalid(_) | ExportError::WriteFailed => Self::internal(message),
-            ExportError::BeyondLog => Self::bad_request(message),
+            ExportError::BeyondLog => Self::invalid(message),
         }
     }
 }

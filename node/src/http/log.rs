@@ -130,9 +130,8 @@ pub(super) async fn consistency(
     let proof = core
         .read_for_caller(move |_, view| receipts::consistency(view, from, to))
         .await?;
-    let proof = proof.ok_or_else(|| {
-        Problem::bad_request(format!("`from` is {from}, which is beyond `to`, {to}"))
-    })?;
+    let proof = proof
+        .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
     let body = AddCheckpoint {
         old: from,
         proof,
@@ -147,12 +146,12 @@ fn sizes(query: &BTreeMap<String, String>) -> Result<(TreeSize, Option<TreeSize>
         let value = query.get(name).map(|text| {
             note::parse_decimal(text)
                 .map(TreeSize::new)
-                .ok_or_else(|| Problem::bad_request(format!("`{name}` is a number of leaves")))
+                .ok_or_else(|| Problem::invalid(format!("`{name}` is a number of leaves")))
         });
         value.transpose()
     };
     let from = size("from")?.ok_or_else(|| {
-        Problem::bad_request("`from` is missing: the number of leaves of the smaller tree")
+        Problem::invalid("`from` is missing: the number of leaves of the smaller tree")
     })?;
     Ok((from, size("to")?))
 }

@@ -135,7 +135,7 @@ fn directories(core: &Core) -> Vec<String> {
 }
 
 /// Security keys work only at domain names, so numeric addresses and wildcards are left out.
-fn page_hosts(certificate_hosts: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
+fn page_hosts(tls_hosts: &[String], pages: &[String], nodes: &[String]) -> Vec<String> {
     let domain = |address: &str| Some(Url::parse(address).ok()?.domain()?.to_owned());
     let domains = |hosts: &[String]| -> BTreeSet<String> {
         let hosts = hosts.iter();
@@ -143,7 +143,7 @@ fn page_hosts(certificate_hosts: &[String], pages: &[String], nodes: &[String]) 
             .filter_map(|host| domain(&format!("https://{host}")))
             .collect()
     };
-    let mut hosts = &domains(certificate_hosts) - &domains(nodes);
+    let mut hosts = &domains(tls_hosts) - &domains(nodes);
     hosts.extend(pages.iter().filter_map(|page| domain(page)));
     hosts.retain(|host| host.contains('.') && !host.contains('*'));
     hosts.into_iter().collect()
@@ -156,13 +156,9 @@ mod tests {
     #[test]
     fn page_hosts_are_the_names_that_no_node_owns() {
         let list = |text: &str| text.split(' ').map(str::to_owned).collect::<Vec<_>>();
-        let certificate_hosts = list("n1.example report.example *.example localhost 10.0.0.1 ::1");
+        let tls_hosts = list("n1.example report.example *.example localhost 10.0.0.1 ::1");
         let pages = list("https://report2.example/ http://127.0.0.1:7104");
-        let hosts = page_hosts(
-            &certificate_hosts,
-            &pages,
-            &list("n1.example:7100 n2.example:7100"),
-        );
+        let hosts = page_hosts(&tls_hosts, &pages, &list("n1.example:7100 n2.example:7100"));
         assert_eq!(hosts, ["report.example", "report2.example"]);
     }
 }

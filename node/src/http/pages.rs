@@ -43,11 +43,7 @@ pub(super) async fn desk(
 }
 
 /// Serves a page or a part of one.
-pub(super) async fn page(
-    State(core): State<Arc<Core>>,
-    uri: Uri,
-    request_headers: HeaderMap,
-) -> Response {
+pub(super) async fn page(State(core): State<Arc<Core>>, uri: Uri, request: HeaderMap) -> Response {
     let path = match uri.path() {
         "/" => "board.html",
         "/report" => "report.html",
@@ -57,7 +53,7 @@ pub(super) async fn page(
         path => path.trim_start_matches('/'),
     };
     let Some(file) = PageFiles::get(path) else {
-        if is_script_of_page(path, &request_headers) {
+        if is_script_of_page(path, &request) {
             let headers = [
                 (header::CONTENT_TYPE, media_type(path)),
                 (header::CACHE_CONTROL, "no-store"),
@@ -73,7 +69,7 @@ pub(super) async fn page(
         return (StatusCode::NOT_FOUND, kind, message).into_response();
     };
     let policy = is_page(path).then(|| content_policy(&core.api_addresses(), &core.plain_pages));
-    let response = file_response(path, file, policy.as_deref(), &request_headers);
+    let response = file_response(path, file, policy.as_deref(), &request);
     let Some(policy) = policy else {
         return response;
     };
@@ -86,14 +82,14 @@ pub(super) async fn page(
         ("cross-origin-opener-policy", "same-origin"),
     ];
     let hsts = [(header::STRICT_TRANSPORT_SECURITY, "max-age=31536000")];
-    let hsts = is_public(&uri, &request_headers).then_some(hsts);
+    let hsts = is_public(&uri, &request).then_some(hsts);
     (policy, isolated, hsts, response).into_response()
 }
 
 /// Whether a page requests a script that this node does not have, in order to run it. A service worker requests the
 /// same files to cache them, and must learn that they are missing.
-fn is_script_of_page(path: &str, request_headers: &HeaderMap) -> bool {
-    let destination = request_headers.get("sec-fetch-dest");
+fn is_script_of_page(path: &str, request: &HeaderMap) -> bool {
+    let destination = request.get("sec-fetch-dest");
     path.starts_with("assets/")
         && Path::new(path).extension().is_some_and(|kind| kind == "js")
         && destination.is_some_and(|destination| destination == "script")
@@ -105,7 +101,7 @@ fn file_response(
     path: &str,
     file: PageFile,
     policy: Option<&str>,
-    request_headers: &HeaderMap,
+    request: &HeaderMap,
 ) -> Response {
     let mut hash = file.hash;
     if let Some(policy) = policy {
@@ -122,9 +118,9 @@ fn file_response(
         cache_control,
         content_type: media_type(path),
     };
-    tagged.answer(request_headers, || {
+    tagged.answer(request, || {
         let mut compressed = ENCODINGS.iter().filter_map(|(encoding, suffix)| {
-            let compressed = accepts_encoding(request_headers, encoding)
+            let compressed = accepts_encoding(request, encoding)
                 .then(|| PageFiles::get(&format!("{path}{suffix}")));
             Some((Some(*encoding), compressed??))
         });
@@ -136,8 +132,8 @@ fn file_response(
 /// Whether the page was requested at a public address, which has no port. Browsers that have visited such an address do
 /// not let people ignore certificate warnings for it. At an address with a port, this would also block operators'
 /// services on the same host that do not use TLS.
-fn is_public(uri: &Uri, request_headers: &HeaderMap) -> bool {
-    let host = request_headers
+fn is_public(uri: &Uri, request: &HeaderMap) -> bool {
+    let host = request
         .get(header::HOST)
         .and_then(|host| host.to_str().ok());
     let authority = uri.authority().map(Authority::as_str);
@@ -184,13 +180,10 @@ mod tests {
             ("n1.example:7100", false),
             ("[::1]", false),
         ] {
-            let mut request_headers = HeaderMap::new();
-            assert!(!is_public(&Uri::from_static("/report"), &request_headers));
-            request_headers.insert(header::HOST, HeaderValue::from_static(address));
-            assert_eq!(
-                is_public(&Uri::from_static("/report"), &request_headers),
-                expected
-            );
+            let mut request = HeaderMap::new();
+            assert!(!is_public(&Uri::from_static("/report"), &request));
+            request.insert(header::HOST, HeaderValue::from_static(address));
+            assert_eq!(is_public(&Uri::from_static("/report"), &request), expected);
         }
     }
 
@@ -207,16 +200,16 @@ mod tests {
 
     #[test]
     fn only_a_page_gets_another_script_than_it_asks_for() {
-        let request_headers = |destination: &'static str| {
+        let request = |destination: &'static str| {
             let value = HeaderValue::from_static(destination);
             HeaderMap::from_iter([(HeaderName::from_static("sec-fetch-dest"), value)])
         };
         for (path, headers, expected) in [
-            ("assets/main-0123.js", request_headers("script"), true),
-            ("assets/main-0123.js", request_headers("empty"), false),
+            ("assets/main-0123.js", request("script"), true),
+            ("assets/main-0123.js", request("empty"), false),
             ("assets/main-0123.js", HeaderMap::new(), false),
-            ("assets/tally-0123.css", request_headers("style"), false),
-            ("worker.js", request_headers("script"), false),
+            ("assets/tally-0123.css", request("style"), false),
+            ("worker.js", request("script"), false),
         ] {
             assert_eq!(is_script_of_page(path, &headers), expected, "{path}");
         }

@@ -19,7 +19,7 @@ use crate::cosigning::checkpoints::Grade;
 use crate::cosigning::receipts::{self, LeafLocation, ReceiptLookup};
 use crate::figures::trace;
 use crate::front::access::Access;
-use crate::front::answer::{self, ReceiptFormat};
+use crate::front::answer::{self, Format};
 use crate::front::path::unit_id;
 use crate::front::problem::Problem;
 use crate::{Core, ReadFor};
@@ -37,11 +37,11 @@ pub(super) async fn receipt(
     let level = match query.get("level") {
         None => ReceiptLevel::Receipt,
         Some(text) => ReceiptLevel::parse(text)
-            .ok_or_else(|| Problem::bad_request("a level is `receipt` or `final`"))?,
+            .ok_or_else(|| Problem::invalid("a level is `receipt` or `final`"))?,
     };
-    let leaf = match LeafName::parse(&handle)? {
-        LeafName::Code(code) => find(&core, code).await?,
-        LeafName::Hash(hash) => match receipts::locate(&core, hash).await? {
+    let leaf = match LeafId::parse(&handle)? {
+        LeafId::Code(code) => find(&core, code).await?,
+        LeafId::Hash(hash) => match receipts::locate(&core, hash).await? {
             LeafLocation::At(index) => LeafRef { index, hash },
             LeafLocation::NotHere => return Err(Problem::not_found(NOT_HERE)),
             LeafLocation::Absent => {
@@ -53,7 +53,7 @@ pub(super) async fn receipt(
     access.check_leaf(&core, leaf.index)?;
     match receipts::find(&core, leaf.index, level, ReadFor::Chair).await? {
         ReceiptLookup::Receipt(receipt) => {
-            receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await
+            receipt_response(&core, receipt, Format::from_accept(&headers)).await
         }
         ReceiptLookup::Pending => Ok(pending(leaf)),
         ReceiptLookup::Unknown => Err(Problem::not_found("this node has no such leaf")),
@@ -64,11 +64,11 @@ pub(super) async fn receipt(
 pub(super) async fn receipt_response(
     core: &Arc<Core>,
     receipt: Bytes,
-    format: ReceiptFormat,
+    format: Format,
 ) -> Result<Response, Problem> {
     let mut response = match format {
-        ReceiptFormat::File => answer::text(receipt),
-        ReceiptFormat::Json => {
+        Format::File => answer::text(receipt),
+        Format::Json => {
             let receipt = UnverifiedReceipt::parse(&receipt).map_err(|error| {
                 Problem::internal(format!("request the file instead of JSON: {error}"))
             })?;
@@ -114,18 +114,18 @@ pub(super) fn pending(leaf: LeafRef) -> Response {
 
 /// The ways to name a leaf.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum LeafName {
+enum LeafId {
     Hash(LeafHash),
     Code(ShortCode),
 }
 
-impl LeafName {
+impl LeafId {
     fn parse(text: &str) -> Result<Self, Problem> {
         if let Some(hash) = Hash::from_hex(text) {
             return Ok(Self::Hash(LeafHash::from_hash(hash)));
         }
         ShortCode::parse(text).map(Self::Code).map_err(|error| {
-            Problem::bad_request(format!(
+            Problem::invalid(format!(
                 "name a receipt by a leaf hash of 64 lower-case hex digits or by a spoken \
                  code: {error}"
             ))
@@ -263,10 +263,7 @@ mod tests {
     #[test]
     fn a_leaf_is_asked_for_by_its_hash_or_its_code() {
         let hash = merkle::leaf_hash(b"a report");
-        assert_eq!(
-            LeafName::parse(&hash.to_hex()).unwrap(),
-            LeafName::Hash(hash)
-        );
+        assert_eq!(LeafId::parse(&hash.to_hex()).unwrap(), LeafId::Hash(hash));
         let code = ShortCode::of_leaf(&hash);
         let spoken = code.to_string();
         for text in [
@@ -275,11 +272,7 @@ mod tests {
             spoken.replace('-', " "),
             spoken.replace('-', ""),
         ] {
-            assert_eq!(
-                LeafName::parse(&text).unwrap(),
-                LeafName::Code(code),
-                "{text}"
-            );
+            assert_eq!(LeafId::parse(&text).unwrap(), LeafId::Code(code), "{text}");
         }
     }
 
@@ -295,7 +288,7 @@ mod tests {
             ("12", "18 letters"),
             ("", "18 letters"),
         ] {
-            let problem = LeafName::parse(text).unwrap_err();
+            let problem = LeafId::parse(text).unwrap_err();
             assert!(format!("{problem:?}").contains(message), "{problem:?}");
             let answer = problem.into_response();
             assert_eq!(answer.status(), StatusCode::BAD_REQUEST, "{text}");

@@ -100,7 +100,7 @@ pub(super) async fn outlook(
         Some("held") => (Shown::Everything, QuestionFilter::Held, HELD_UNITS),
         Some(other) => {
             let message = format!("`question` is held or left out, not `{other}`");
-            return Err(Problem::bad_request(message));
+            return Err(Problem::invalid(message));
         }
     };
     let compute = CompressedJson::read(&core, move |_, view| {
@@ -165,9 +165,7 @@ fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     match query.get(name).map(String::as_str) {
         None | Some("false") => Ok(false),
         Some("true") => Ok(true),
-        Some(_) => Err(Problem::bad_request(format!(
-            "`{name}` is `true` or `false`"
-        ))),
+        Some(_) => Err(Problem::invalid(format!("`{name}` is `true` or `false`"))),
     }
 }
 

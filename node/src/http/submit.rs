@@ -21,7 +21,7 @@ use serde::Serialize;
 use super::receipts::{self, HeadJson};
 use crate::Core;
 use crate::front::Caller;
-use crate::front::answer::{self, ReceiptFormat};
+use crate::front::answer::{self, Format};
 use crate::front::claim::submitted_note;
 use crate::front::problem::Problem;
 use crate::submission::{self, DEFAULT_WAIT, RecordError};
@@ -43,7 +43,7 @@ pub(super) async fn submit(
     let mut response = match (&outcome, receipt) {
         (Outcome::Refused { refusal, head }, _) => refused(refusal, *head),
         (Outcome::Recorded { .. }, Some(receipt)) => {
-            receipts::receipt_response(&core, receipt, ReceiptFormat::from_accept(&headers)).await?
+            receipts::receipt_response(&core, receipt, Format::from_accept(&headers)).await?
         }
         (Outcome::Recorded { leaf, .. }, None) => receipts::pending(*leaf),
     };

@@ -37,7 +37,7 @@ pub(super) async fn list(
     let wanted = query.get("county").cloned();
     let search = query.get("search").map(|text| UnitSearch::new(text));
     let standing = query.get("standing").map(|word| {
-        let message = || Problem::bad_request("`standing` is silent, received, verified or held");
+        let message = || Problem::invalid("`standing` is silent, received, verified or held");
         Standing::parse(word).ok_or_else(message)
     });
     let standing = standing.transpose()?;
@@ -231,7 +231,7 @@ pub(super) async fn card(
     Path(key): Path<String>,
 ) -> Result<Response, Problem> {
     let public = merkle::Hash::from_hex(&key)
-        .ok_or_else(|| Problem::bad_request("a public key has 64 hexadecimal digits"))?;
+        .ok_or_else(|| Problem::invalid("a public key has 64 hexadecimal digits"))?;
     let found = core.read_as(ReadFor::Chair, move |_, view| {
         view.key_on_card(public.as_bytes())
     });

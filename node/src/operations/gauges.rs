@@ -44,7 +44,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
         .receipts_pending_since
         .set(core.timestamp(pending_since));
     core.metrics.clock.set(core.clock.seconds().get());
-    let published = core.observations().published;
+    let published = core.observed().published;
     let age = published.map(|at| core.uptime().saturating_sub(at));
     core.metrics.checkpoint_age.set(age.unwrap_or_default());
     core.metrics
@@ -161,8 +161,8 @@ async fn measure_units(core: &Arc<Core>) {
 /// Checks whether reports wait for their receipts. Returns since when they have waited without any progress.
 fn observe_receipts(core: &Core) -> Option<Duration> {
     let (applied, published) = (core.applied_size(), core.disk.checkpoints.newest_size());
-    let mut observations = core.observations();
-    let receipts = &mut observations.receipts;
+    let mut observed = core.observed();
+    let receipts = &mut observed.receipts;
     receipts.update(applied.get(), published.get(), core.uptime())
 }
 
@@ -228,8 +228,8 @@ fn lag(status: &ReplicaStatus, peer: u64) -> u64 {
 fn present_voters(core: &Core, status: &ReplicaStatus) -> Option<usize> {
     let reachable = || {
         let voters = &status.members.voters;
-        let observations = core.observations();
-        observations.present(voters, status.ordinal, core.uptime())
+        let observed = core.observed();
+        observed.present(voters, status.ordinal, core.uptime())
     };
     core.has_leader().then(reachable)
 }

@@ -247,45 +247,44 @@ mod tests {
 
     #[test]
     fn present_counts_nodes_that_answered_lately() {
-        let (mut observations, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
-        assert_eq!(observations.present(&voters, 1, at(9)), 1);
+        let (mut observed, voters) = (Observations::default(), BTreeSet::from([1, 2, 3]));
+        assert_eq!(observed.present(&voters, 1, at(9)), 1);
         for peer in [2, 4] {
             let sent = note::UnixSeconds::new(0);
-            observations.clocks.record(peer, sent, at(0), at(9));
+            observed.clocks.record(peer, sent, at(0), at(9));
         }
-        assert_eq!(observations.present(&voters, 1, at(11)), 2);
-        assert_eq!(observations.present(&voters, 1, at(12)), 1);
+        assert_eq!(observed.present(&voters, 1, at(11)), 2);
+        assert_eq!(observed.present(&voters, 1, at(12)), 1);
     }
 
     #[test]
     fn a_rule_level_is_common_once_every_node_has_said_so_lately() {
-        let mut observations = Observations::default();
+        let mut observed = Observations::default();
         let newest = RuleLevel::NEWEST;
-        observations.record_rule_level(2, newest, at(1));
-        let common = |observations: &mut Observations, now| {
-            observations.common_level([2, 3].into_iter(), now)
-        };
-        assert_eq!(common(&mut observations, at(1)).0, RuleLevel::FIRST);
-        observations.record_rule_level(3, newest, at(2));
-        assert_eq!(common(&mut observations, at(2)), (newest, at(0)));
-        assert_eq!(common(&mut observations, at(6)), (newest, at(4)));
-        observations.record_rule_level(2, newest, at(6));
+        observed.record_rule_level(2, newest, at(1));
+        let common =
+            |observed: &mut Observations, now| observed.common_level([2, 3].into_iter(), now);
+        assert_eq!(common(&mut observed, at(1)).0, RuleLevel::FIRST);
+        observed.record_rule_level(3, newest, at(2));
+        assert_eq!(common(&mut observed, at(2)), (newest, at(0)));
+        assert_eq!(common(&mut observed, at(6)), (newest, at(4)));
+        observed.record_rule_level(2, newest, at(6));
         assert_eq!(
-            common(&mut observations, at(8)).0,
+            common(&mut observed, at(8)).0,
             RuleLevel::FIRST,
             "3 is silent"
         );
-        observations.record_rule_level(3, newest, at(9));
+        observed.record_rule_level(3, newest, at(9));
         assert_eq!(
-            common(&mut observations, at(9)),
+            common(&mut observed, at(9)),
             (newest, at(0)),
             "counted anew"
         );
-        assert!(!observations.has_fresh_levels([2, 3].into_iter(), at(9)));
-        assert!(observations.has_fresh_levels([3].into_iter(), at(10)));
-        observations.record_rule_level(3, RuleLevel::FIRST, at(10));
+        assert!(!observed.has_fresh_levels([2, 3].into_iter(), at(9)));
+        assert!(observed.has_fresh_levels([3].into_iter(), at(10)));
+        observed.record_rule_level(3, RuleLevel::FIRST, at(10));
         assert_eq!(
-            common(&mut observations, at(10)).0,
+            common(&mut observed, at(10)).0,
             RuleLevel::FIRST,
             "it went back"
         );
@@ -294,31 +293,28 @@ mod tests {
     /// Nodes that have just become reachable again may not have called yet. That is no fault.
     #[test]
     fn a_node_that_others_answer_and_never_call_is_unreached() {
-        let mut observations = Observations::default();
-        observations.record_answer(at(1));
-        assert!(!observations.is_unreachable(at(2)));
-        assert!(observations.is_unreachable(at(6)));
-        observations.record_call(at(7));
-        assert!(!observations.is_unreachable(at(7)));
-        observations.record_answer(at(12));
-        assert!(!observations.is_unreachable(at(100)), "called until then");
-        observations.record_answer(at(100));
-        assert!(!observations.is_unreachable(at(101)));
-        assert!(observations.is_unreachable(at(105)));
+        let mut observed = Observations::default();
+        observed.record_answer(at(1));
+        assert!(!observed.is_unreachable(at(2)));
+        assert!(observed.is_unreachable(at(6)));
+        observed.record_call(at(7));
+        assert!(!observed.is_unreachable(at(7)));
+        observed.record_answer(at(12));
+        assert!(!observed.is_unreachable(at(100)), "called until then");
+        observed.record_answer(at(100));
+        assert!(!observed.is_unreachable(at(101)));
+        assert!(observed.is_unreachable(at(105)));
     }
 
     #[test]
     fn one_signature_ends_a_refusal_and_one_refusal_is_none_yet() {
-        let mut observations = Observations::default();
-        observations.record_cosigning(Some(Refusal::NotYet), at(10));
-        assert_eq!(observations.refusal_streak(), None);
-        observations.record_cosigning(Some(Refusal::NotYet), at(16));
-        assert_eq!(
-            observations.refusal_streak(),
-            Some((Refusal::NotYet, at(6)))
-        );
-        observations.record_cosigning(None, at(17));
-        observations.record_cosigning(Some(Refusal::NotYet), at(18));
-        assert_eq!(observations.refusal_streak(), None);
+        let mut observed = Observations::default();
+        observed.record_cosigning(Some(Refusal::NotYet), at(10));
+        assert_eq!(observed.refusal_streak(), None);
+        observed.record_cosigning(Some(Refusal::NotYet), at(16));
+        assert_eq!(observed.refusal_streak(), Some((Refusal::NotYet, at(6))));
+        observed.record_cosigning(None, at(17));
+        observed.record_cosigning(Some(Refusal::NotYet), at(18));
+        assert_eq!(observed.refusal_streak(), None);
     }
 }

@@ -97,7 +97,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
         let result = barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
-    core.observations().set_unconfirmed(unconfirmed);
+    core.observed().set_unconfirmed(unconfirmed);
     checks(core)
 }
 
@@ -226,7 +226,7 @@ fn has_begun(initialized: bool, lost_directory: bool, id: &str) -> Readiness {
 /// A node with a full, slow or stalled disk still serves reads, so it stays ready.
 fn store(core: &Core) -> Readiness {
     let (stall, flush) = (core.disk_stall(), core.replica.flush_time());
-    if core.observations().has_deleted_files {
+    if core.observed().has_deleted_files {
         let why = "files were deleted, so the node cannot start again; do not restart it, but save a backup and replace it";
         Readiness::Failed(Cause::FilesDeleted, why.to_owned())
     } else if core.disk.log.stopped().is_some() {
@@ -255,13 +255,13 @@ fn store(core: &Core) -> Readiness {
 
 fn caught_up(core: &Core, status: &ReplicaStatus) -> Readiness {
     let applied = status.applied.unwrap_or_default();
-    let observations = core.observations();
+    let observed = core.observed();
     let known = status
         .committed
         .unwrap_or_default()
-        .max(observations.committed());
+        .max(observed.committed());
     // Under load, some entries are always in progress. If a leader has confirmed this node's state, none is missing.
-    let stuck = observations.has_leader(core.uptime()) && observations.unconfirmed().is_some();
+    let stuck = observed.has_leader(core.uptime()) && observed.unconfirmed().is_some();
     check_lag(known.saturating_sub(applied), stuck)
 }
 
@@ -294,7 +294,7 @@ fn cosigning(core: &Core) -> Readiness {
             "signs nothing while its clock leads the others'".to_owned(),
         );
     }
-    let refusal_streak = core.observations().refusal_streak();
+    let refusal_streak = core.observed().refusal_streak();
     refusal_streak.map_or(Readiness::Passed, |(reason, duration)| {
         check_refusals(reason, duration.as_secs())
     })
@@ -345,7 +345,7 @@ fn build(core: &Core, status: &ReplicaStatus) -> Readiness {
 fn own_address(core: &Core, status: &ReplicaStatus) -> Readiness {
     // If it leads nevertheless, no other node can, and it is the only one that records.
     let is_recording = core.leads() && core.has_leader();
-    let is_unreachable = !is_recording && core.observations().is_unreachable(core.uptime());
+    let is_unreachable = !is_recording && core.observed().is_unreachable(core.uptime());
     let member = status.members.nodes.get(&status.ordinal);
     member.map_or(Readiness::Passed, |member| {
         address(&core.whoami, member, is_unreachable)
@@ -407,11 +407,11 @@ fn certificates(core: &Core) -> Readiness {
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
     let (logged, now) = (status.last_log.unwrap_or_default(), core.uptime());
-    let mut observations = core.observations();
-    let committed = observations
+    let mut observed = core.observed();
+    let committed = observed
         .committed()
         .max(status.committed.unwrap_or_default());
-    let since = observations.uncommitted.update(logged, committed, now);
+    let since = observed.uncommitted.update(logged, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
     let (waiting, seconds) = (logged.saturating_sub(committed), waited.as_secs());
     Readiness::failed_if(
@@ -425,7 +425,7 @@ fn commits(core: &Core, status: &ReplicaStatus) -> Readiness {
 
 /// Warns about recorded reports that get no receipt. The node continues to accept others.
 fn receipts(core: &Core) -> Readiness {
-    let since = core.observations().receipts.since();
+    let since = core.observed().receipts.since();
     let waited = since.map_or(Duration::ZERO, |since| core.uptime().saturating_sub(since));
     if waited <= MAX_RECEIPT_WAIT {
         return Readiness::Passed;
@@ -443,14 +443,14 @@ fn receipts(core: &Core) -> Readiness {
 
 fn leader(core: &Core, status: &ReplicaStatus) -> Readiness {
     let now = core.uptime();
-    let observations = core.observations();
+    let observed = core.observed();
     let known = match status.leader {
         None => LeaderStatus::Unknown,
-        Some(_) if observations.has_leader(now) => LeaderStatus::Proven,
+        Some(_) if observed.has_leader(now) => LeaderStatus::Proven,
         Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
-    let present = observations.present(voters, status.ordinal, now);
+    let present = observed.present(voters, status.ordinal, now);
     check_leader_status(known, present, voters.len())
 }
 
@@ -484,8 +484,8 @@ fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> R
 }
 
 fn read(core: &Core) -> Readiness {
-    let observations = core.observations();
-    let unconfirmed = observations.unconfirmed();
+    let observed = core.observed();
+    let unconfirmed = observed.unconfirmed();
     unconfirmed.map_or(Readiness::Passed, |why| {
         Readiness::Failed(Cause::Unconfirmed, why.to_owned())
     })

@@ -118,7 +118,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
             ..Member::default()
         }];
     }
-    let (observations, links) = (core.observations(), core.replica.links());
+    let (observed, links) = (core.observed(), core.replica.links());
     let member = |(ordinal, node): (&u64, &PeerNode)| Member {
         ordinal: *ordinal,
         name: node.name.clone(),
@@ -130,7 +130,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         line: manifest
             .map_or("", |manifest| manifest.line_kind(*ordinal))
             .to_owned(),
-        excluded: observations.is_excluded(*ordinal),
+        excluded: observed.is_excluded(*ordinal),
         unreached: links.fails(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)
             && links.is_ignored(*ordinal)

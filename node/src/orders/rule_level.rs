@@ -28,8 +28,8 @@ pub(crate) enum NextLevel {
 pub(crate) fn next(core: &Core, current: RuleLevel) -> NextLevel {
     let others = core.other_members();
     let (level, since) = {
-        let mut observations = core.observations();
-        observations.common_level(others.iter().map(|(peer, _)| *peer), core.uptime())
+        let mut observed = core.observed();
+        observed.common_level(others.iter().map(|(peer, _)| *peer), core.uptime())
     };
     if level <= current {
         NextLevel::Unknown
@@ -56,7 +56,7 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         return Ok(());
     };
     let others = core.other_members().into_iter().map(|(peer, _)| peer);
-    if !core.observations().has_fresh_levels(others, core.uptime()) {
+    if !core.observed().has_fresh_levels(others, core.uptime()) {
         return Ok(());
     }
     let own = Some(core.whoami.ordinal);

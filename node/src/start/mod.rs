@@ -374,15 +374,11 @@ impl Ports {
             let port = Port::pages(listener, core, &routes.policies);
             side_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
         }
-        let side_connections = side_ports
+        let lists = side_ports
             .iter()
             .map(|(_, port, _)| port.connections())
             .collect();
-        let sweeping = sweep(
-            api.connections(),
-            side_connections,
-            Arc::clone(&core.metrics),
-        );
+        let sweeping = sweep(api.connections(), lists, Arc::clone(&core.metrics));
         tasks.spawn("connections", sweeping);
 
         let (api_handle, side_handle, stopping) =

@@ -53,7 +53,7 @@ pub(crate) async fn act(
     body: Bytes,
 ) -> Result<Response, Problem> {
     let request: DeskRequest = serde_json::from_slice(&body)
-        .map_err(|error| Problem::bad_request(format!("the request must be JSON: {error}")))?;
+        .map_err(|error| Problem::invalid(format!("the request must be JSON: {error}")))?;
     if !is_signed(&request) {
         networks::check(&core.desks, &extensions)?;
     }
@@ -234,9 +234,7 @@ async fn command(
         | DeskRequest::Card { .. }
         | DeskRequest::FindCode { .. }
         | DeskRequest::Challenge { .. } => {
-            return Err(Problem::bad_request(
-                "a security key is added by touching it",
-            ));
+            return Err(Problem::invalid("a security key is added by touching it"));
         }
         DeskRequest::Act(act) => session_command(session, act)?,
         DeskRequest::ProvenAct { note } => (Command::ProvenAct { note }, session),
@@ -311,7 +309,7 @@ fn session_command(
 fn new_session(text: &str) -> Result<SecretHash, Problem> {
     let is_long_enough = text.len() >= MIN_SESSION_CHARS;
     let session = is_long_enough.then(|| SecretHash::of_session(text));
-    session.ok_or_else(|| Problem::bad_request("a session is at least 22 random characters"))
+    session.ok_or_else(|| Problem::invalid("a session is at least 22 random characters"))
 }
 
 /// The command for signing in with the code of a card and a PIN.
@@ -322,12 +320,10 @@ fn pin_sign_in(
     station: String,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let card = VoucherCode::parse(card)
-        .map_err(|error| {
-            Problem::bad_request(format!("the code of the card was misread: {error}"))
-        })?
+        .map_err(|error| Problem::invalid(format!("the code of the card was misread: {error}")))?
         .to_string();
     if pin.len() < MIN_PIN_DIGITS || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
-        return Err(Problem::bad_request("a PIN has at least four digits"));
+        return Err(Problem::invalid("a PIN has at least four digits"));
     }
     let session = new_session(session)?;
     let command = Command::SignIn {

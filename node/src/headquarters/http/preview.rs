@@ -82,15 +82,15 @@ impl Decision {
         let release = match query.get("act").map(String::as_str) {
             Some("publish") => Release::Released,
             Some("hold") => Release::Withheld,
-            Some(_) | None => return Err(Problem::bad_request("`act` is publish or hold")),
+            Some(_) | None => return Err(Problem::invalid("`act` is publish or hold")),
         };
         let scope = match (query.get("county"), query.get("unit")) {
             (Some(county), _) => CountyId::parse(county).map(Scope::County),
             (None, Some(unit)) => UnitId::parse(unit).map(Scope::Unit),
             (None, None) => Ok(Scope::All),
         };
-        let scope = scope
-            .map_err(|_| Problem::bad_request("this cannot be the id of a county or a unit"))?;
+        let scope =
+            scope.map_err(|_| Problem::invalid("this cannot be the id of a county or a unit"))?;
         Ok(Self {
             release,
             scope,
@@ -110,7 +110,7 @@ impl Decision {
 
 fn flag(query: &BTreeMap<String, String>, name: &str) -> Result<bool, Problem> {
     let flag = query.get(name).map_or(Ok(false), |value| value.parse());
-    flag.map_err(|_| Problem::bad_request(format!("`{name}` is true or false")))
+    flag.map_err(|_| Problem::invalid(format!("`{name}` is true or false")))
 }
 
 /// `GET /v1/headquarters/effect?text=&named=&new=`
@@ -123,7 +123,7 @@ pub(crate) async fn effect(
         with_named: flag(&query, "named")?,
         is_new: flag(&query, "new")?,
     };
-    let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::bad_request)?;
+    let effect_query = effect::EffectQuery::parse(&request).map_err(Problem::invalid)?;
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
     let _ = barrier::wait(&core).await;
     let effect = effect::read(&core, ReadFor::Chair, effect_query).await?;

@@ -66,7 +66,7 @@ pub(crate) fn machines(core: &Core) -> Machines {
     let voters = &status.members.voters;
     let now = core.uptime();
     // `has_leader` locks the same observations, so it is called later.
-    let answer = core.observations().present(voters, status.ordinal, now);
+    let answer = core.observed().present(voters, status.ordinal, now);
     Machines {
         nodes: voters.len(),
         answer,

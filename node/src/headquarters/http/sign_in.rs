@@ -23,10 +23,10 @@ pub(super) async fn with_card(
     card: SecretHash,
 ) -> Result<(Command, Option<SecretHash>), Problem> {
     let text = SignedNote::parse(note.as_bytes());
-    let text = text.map_err(|error| Problem::bad_request(error.to_string()))?;
+    let text = text.map_err(|error| Problem::invalid(error.to_string()))?;
     let new = parse_signed_text::<NewSession>(text.text()).ok_or(Refusal::BadSignature)?;
     let SignInWith::Card { key, pin } = new.with else {
-        return Err(Problem::bad_request("this sign-in names no card"));
+        return Err(Problem::invalid("this sign-in names no card"));
     };
     let session = new.session;
     let command = if is_listed(core, &key).await? {
