@@ -81,18 +81,18 @@ pub(super) fn suggest(tally: &Command, arguments: &[OsString], error: &mut clap:
     let Some(word) = first.filter(|word| tally.find_subcommand(word).is_none()) else {
         return;
     };
-    let synonyms = SYNONYMS.iter().filter(|(tried, _)| *tried == word);
+    let synonyms = SYNONYMS.iter().filter(|(synonym, _)| *synonym == word);
     let parents = tally
         .get_subcommands()
         .filter(|it| it.find_subcommand(word).is_some());
-    let meant: Vec<String> = synonyms
+    let suggestions: Vec<String> = synonyms
         .map(|(_, command)| (*command).to_owned())
         .chain(parents.map(|parent| format!("{parent} {word}")))
         .collect();
-    if !meant.is_empty() {
+    if !suggestions.is_empty() {
         error.insert(
             ContextKind::SuggestedSubcommand,
-            ContextValue::Strings(meant),
+            ContextValue::Strings(suggestions),
         );
     }
 }

@@ -45,13 +45,13 @@ pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
 pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
     std::fs::create_dir_all(folder)?;
     let mut names: BTreeMap<Hash, String> = BTreeMap::new();
-    let mut taken = BTreeSet::new();
+    let mut versions = BTreeSet::new();
     for (note, manifest) in manifests(bundle) {
         // Successors that are not in force yet, and a version that was lost, can have the number of
         // another version.
-        let shared =
-            (!taken.insert(manifest.version)).then(|| ShortCode::of(&note.note.text_hash()));
-        let name = match &shared {
+        let code_suffix =
+            (!versions.insert(manifest.version)).then(|| ShortCode::of(&note.note.text_hash()));
+        let name = match &code_suffix {
             None => format!("manifest-{}", manifest.version),
             Some(code) => format!("manifest-{}-{code}", manifest.version),
         };
@@ -59,10 +59,10 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
         if let Some(receipt) = &note.receipt {
             replace(&folder.join(format!("{name}.receipt")), receipt)?;
         }
-        for (place, hash) in places(&manifest) {
-            names.entry(hash).or_insert_with(|| match &shared {
-                None => file_name(place, manifest.version),
-                Some(code) => format!("{place}-{}-{code}.txt", manifest.version),
+        for (role, hash) in places(&manifest) {
+            names.entry(hash).or_insert_with(|| match &code_suffix {
+                None => file_name(role, manifest.version),
+                Some(code) => format!("{role}-{}-{code}.txt", manifest.version),
             });
         }
     }
@@ -82,9 +82,9 @@ fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
     if std::fs::read(file).is_ok_and(|old| old == bytes) {
         return Ok(());
     }
-    let beside = file.with_added_extension("new");
-    std::fs::write(&beside, bytes)?;
-    std::fs::rename(beside, file)
+    let temporary = file.with_added_extension("new");
+    std::fs::write(&temporary, bytes)?;
+    std::fs::rename(temporary, file)
 }
 
 /// The manifests of a bundle, ascending by version. Other notes are left out.
@@ -103,10 +103,10 @@ fn manifests(bundle: &Bundle) -> Vec<(&BundledManifest, Manifest)> {
 }
 
 /// The name for a file that this version is the first to use.
-pub fn file_name(place: &str, version: u64) -> String {
+pub fn file_name(role: &str, version: u64) -> String {
     match version {
-        1 => format!("{place}.txt"),
-        later => format!("{place}-{later}.txt"),
+        1 => format!("{role}.txt"),
+        later => format!("{role}-{later}.txt"),
     }
 }
 
@@ -150,7 +150,7 @@ pub async fn closes(connections: &Connections) -> Option<UnixSeconds> {
 }
 
 /// How long nodes may take to look up a receipt.
-const RECEIPT: Duration = Duration::from_secs(2);
+const RECEIPT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Fetches the bundle from the first node whose bundle is valid for the fingerprint. If a node sends
 /// another one, the next node is asked.
@@ -158,7 +158,7 @@ pub async fn fetch(
     connections: &Connections,
     fingerprint: Fingerprint,
 ) -> Result<(Bundle, Election), FetchError> {
-    fetch_that(connections, fingerprint, |_| true).await
+    fetch_matching(connections, fingerprint, |_| true).await
 }
 
 /// The same as [`fetch`], for callers that store the bundle as files. Every bundle includes the receipts
@@ -178,19 +178,19 @@ pub async fn fetch_newer(
 ) -> Result<Option<(Bundle, Election)>, FetchError> {
     let is_newer = |election: &Election| election.in_force_count() > known.in_force_count();
     let pin = Fingerprint::of(*known.genesis());
-    let found = fetch_that(connections, pin, is_newer).await?;
+    let found = fetch_matching(connections, pin, is_newer).await?;
     Ok(Some(found).filter(|(_, election)| is_newer(election)))
 }
 
 /// The first valid bundle that satisfies `is_enough`. If there is none, the valid one with the most
 /// versions.
-async fn fetch_that(
+async fn fetch_matching(
     connections: &Connections,
     fingerprint: Fingerprint,
     is_enough: impl Fn(&Election) -> bool,
 ) -> Result<(Bundle, Election), FetchError> {
     let mut best: Option<(Bundle, Election)> = None;
-    let mut refused = None;
+    let mut rejection = None;
     let judge = |wire| match open(wire, fingerprint) {
         Ok(found) if is_enough(&found.1) => Ok(found),
         Ok(found) => {
@@ -205,14 +205,14 @@ async fn fetch_that(
         }
         Err(error) => {
             let what = error.to_string();
-            refused.get_or_insert(error);
+            rejection.get_or_insert(error);
             Err(Trouble::Misbehaved(what))
         }
     };
     let found = connections.any_that(connection::get_bundle, judge).await;
-    match (found.map_or_else(|error| best.ok_or(error), Ok), refused) {
+    match (found.map_or_else(|error| best.ok_or(error), Ok), rejection) {
         (Ok((bundle, election)), _) => Ok(shown(connections, bundle, election).await),
-        (Err(_), Some(refused)) => Err(refused),
+        (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),
     }
 }
@@ -232,21 +232,21 @@ pub async fn shown(
     mut election: Election,
 ) -> (Bundle, Election) {
     let pin = Fingerprint::of(*election.genesis());
-    let waiting = election.versions().iter();
-    let waiting = waiting.filter(|version| version.leaf().is_none());
-    let waiting: Vec<Hash> = waiting.map(|version| *version.hash()).collect();
-    for hash in waiting {
-        for (index, receipt) in receipts_of(connections, hash).await {
-            let mut wider = bundle.clone();
-            let mut manifests = wider.manifests.iter_mut();
+    let unproven = election.versions().iter();
+    let unproven = unproven.filter(|version| version.leaf().is_none());
+    let unproven: Vec<Hash> = unproven.map(|version| *version.hash()).collect();
+    for hash in unproven {
+        for (index, receipt) in fetch_receipts(connections, hash).await {
+            let mut extended = bundle.clone();
+            let mut manifests = extended.manifests.iter_mut();
             if let Some(bundled) = manifests.find(|it| it.note.text_hash() == hash) {
                 bundled.leaf = Some(index);
                 bundled.receipt = Some(receipt);
             }
-            if let Ok(newer) = Election::open(&wider, pin)
+            if let Ok(newer) = Election::open(&extended, pin)
                 && newer.in_force_count() > election.in_force_count()
             {
-                (bundle, election) = (wider, newer);
+                (bundle, election) = (extended, newer);
                 break;
             }
         }
@@ -255,14 +255,14 @@ pub async fn shown(
 }
 
 /// The nodes' receipts for a manifest version, found by the hash of its text.
-async fn receipts_of(connections: &Connections, text: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
+async fn fetch_receipts(connections: &Connections, text: Hash) -> Vec<(LeafIndex, Vec<u8>)> {
     let request = v1::GetReceiptRequest {
         leaf: Some(v1::get_receipt_request::Leaf::TextHash(
             text.as_bytes().to_vec().into(),
         )),
         level: v1::Level::Receipt.into(),
     };
-    let answers = connections.all(RECEIPT, |channel| async {
+    let answers = connections.all(RECEIPT_TIMEOUT, |channel| async {
         v1::receipts_client::ReceiptsClient::new(channel)
             .get_receipt(request.clone())
             .await

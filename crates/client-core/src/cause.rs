@@ -13,15 +13,15 @@ use rustls::pki_types::UnixTime;
 use crate::clock::timestamp;
 
 /// The most characters of a node's text that are shown.
-const LONGEST: usize = 500;
+const MAX_CHARS: usize = 500;
 
 /// A node's text, made safe to show: on one line, and not longer than the nodes' own sentences are.
 pub fn said(text: &str) -> String {
     let line = printable::line(text);
-    if line.chars().count() <= LONGEST {
+    if line.chars().count() <= MAX_CHARS {
         return line;
     }
-    line.chars().take(LONGEST).chain(['\u{2026}']).collect()
+    line.chars().take(MAX_CHARS).chain(['\u{2026}']).collect()
 }
 
 /// An error and all its sources, each once.
@@ -40,7 +40,7 @@ pub fn causes(error: &dyn Error) -> Vec<String> {
 pub fn of(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     loop {
-        if let Some(sentence) = certificate(innermost).and_then(out_of_time) {
+        if let Some(sentence) = certificate_error(innermost).and_then(explain_validity) {
             return sentence;
         }
         match innermost.source() {
@@ -51,7 +51,7 @@ pub fn of(error: &(dyn Error + 'static)) -> String {
 }
 
 /// The fault of a certificate, if that is the error. An I/O error has it inside, not among its sources.
-fn certificate<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e CertificateError> {
+fn certificate_error<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e CertificateError> {
     let inner = error
         .downcast_ref::<io::Error>()
         .and_then(io::Error::get_ref);
@@ -59,33 +59,33 @@ fn certificate<'e>(error: &'e (dyn Error + 'static)) -> Option<&'e CertificateEr
         Some(inner) => inner.downcast_ref::<rustls::Error>(),
         None => error.downcast_ref::<rustls::Error>(),
     };
-    let rustls::Error::InvalidCertificate(wrong) = tls? else {
+    let rustls::Error::InvalidCertificate(fault) = tls? else {
         return None;
     };
-    Some(wrong)
+    Some(fault)
 }
 
 /// The sentence for a certificate outside its time.
-fn out_of_time(wrong: &CertificateError) -> Option<String> {
-    if let CertificateError::NotValidYetContext { time, not_before } = wrong {
+fn explain_validity(fault: &CertificateError) -> Option<String> {
+    if let CertificateError::NotValidYetContext { time, not_before } = fault {
         return Some(format!(
             "this machine's clock says {}, and the node's certificate begins on {}: set the clock",
-            moment(*time),
-            moment(*not_before)
+            format_time(*time),
+            format_time(*not_before)
         ));
     }
-    let CertificateError::ExpiredContext { time, not_after } = wrong else {
+    let CertificateError::ExpiredContext { time, not_after } = fault else {
         return None;
     };
     Some(format!(
         "this machine's clock says {}, and the node's certificate ended on {}: set the clock, or have \
          the certificate renewed if the clock is right",
-        moment(*time),
-        moment(*not_after)
+        format_time(*time),
+        format_time(*not_after)
     ))
 }
 
-fn moment(time: UnixTime) -> String {
+fn format_time(time: UnixTime) -> String {
     let time = timestamp(UnixSeconds::new(time.as_secs()));
     time.strftime("%Y-%m-%d %H:%M UTC").to_string()
 }
@@ -101,8 +101,8 @@ mod tests {
     #[error("transport error")]
     struct Wrapped(#[source] io::Error);
 
-    fn wrapped(wrong: CertificateError) -> Wrapped {
-        Wrapped(io::Error::other(rustls::Error::InvalidCertificate(wrong)))
+    fn wrapped(fault: CertificateError) -> Wrapped {
+        Wrapped(io::Error::other(rustls::Error::InvalidCertificate(fault)))
     }
 
     fn at(seconds: u64) -> UnixTime {
@@ -134,6 +134,6 @@ mod tests {
         let words = format!("no\u{1b}[2J\nReceived. {}", "a".repeat(9_000));
         let shown = said(&words);
         assert!(shown.starts_with("no\\u{1b}[2J Received. aaa"), "{shown}");
-        assert!(shown.chars().count() <= LONGEST + 1);
+        assert!(shown.chars().count() <= MAX_CHARS + 1);
     }
 }

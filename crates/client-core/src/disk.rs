@@ -64,12 +64,12 @@ impl Directory {
     /// durable, because a note is not safe in a directory that a power cut removes.
     pub fn open(path: &Path) -> io::Result<Directory> {
         let path = std::path::absolute(path)?;
-        let made: Vec<&Path> = path
+        let missing: Vec<&Path> = path
             .ancestors()
             .take_while(|folder| !folder.exists())
             .collect();
         std::fs::create_dir_all(&path)?;
-        for parent in made.iter().filter_map(|folder| folder.parent()) {
+        for parent in missing.iter().filter_map(|folder| folder.parent()) {
             File::open(parent)?.sync_all()?;
         }
         Ok(Directory { path })

@@ -16,14 +16,14 @@ use crate::answer::Trouble;
 use crate::connection::{Connections, NodeAddress};
 
 /// How long a node may take. It first waits a second for a leader if it lacks the leaf.
-const PATIENCE: Duration = Duration::from_secs(4);
+const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Each node's number of the leaf; `None` if a leader has confirmed that the log lacks it. No answer is a proof.
 pub async fn ask_all(
     connections: &Connections,
     leaf: LeafHash,
 ) -> Vec<(NodeAddress, Result<Option<u64>, Trouble>)> {
-    let answers = connections.all(PATIENCE, |channel| ask(channel, leaf));
+    let answers = connections.all(NODE_TIMEOUT, |channel| ask(channel, leaf));
     answers.await
 }
 

@@ -39,22 +39,22 @@ pub use session::Session;
 pub use staff::{Card, enrolment_leaf, notes_of, notes_with_keys};
 
 /// How long the nodes are asked, one after the other: longer than a change of leader takes.
-const PATIENCE: Duration = Duration::from_secs(15);
+const RETRY_BUDGET: Duration = Duration::from_secs(15);
 
 /// The pause between two rounds.
-const PAUSE: Duration = Duration::from_millis(200);
+const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
 /// How long one node may take.
-const ANSWER: Duration = Duration::from_secs(8);
+const NODE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Bytes of an image that are sent at a time.
-const PART: usize = 60 * 1024;
+const IMAGE_PART_BYTES: usize = 60 * 1024;
 
 /// The code with which headquarters refuses malformed input.
 pub const MALFORMED: &str = "malformed";
 
 /// Part of the answer to a request that a node's release does not know. Another node may know it.
-const UNKNOWN: &str = "JSON: unknown variant";
+const UNKNOWN_REQUEST: &str = "JSON: unknown variant";
 
 /// The desks of a cluster.
 #[derive(Debug, Clone)]
@@ -110,39 +110,39 @@ impl Desks {
         let client = reqwest::Client::builder()
             .tls_certs_only([authority])
             .https_only(true)
-            .timeout(ANSWER)
+            .timeout(NODE_TIMEOUT)
             .no_proxy()
             .build()?;
         // Ask a node that is named twice only once, because answers are compared between nodes.
-        let mut once: Vec<String> = Vec::with_capacity(nodes.len());
+        let mut unique: Vec<String> = Vec::with_capacity(nodes.len());
         for node in nodes.iter().map(|node| format!("https://{node}")) {
-            if !once.contains(&node) {
-                once.push(node);
+            if !unique.contains(&node) {
+                unique.push(node);
             }
         }
         Ok(Self {
             client,
-            nodes: once,
+            nodes: unique,
             last_answered: Arc::default(),
         })
     }
 
     /// The desk as this session sees it; without a session, only the queues.
     pub async fn desk(&self, session: Option<&str>) -> Result<Desk, NotDone> {
-        let answer = self.ask_all(|client, node| {
-            let asked = client.get(format!("{node}/v1/headquarters"));
-            signed_in(asked, session)
+        let answer = self.ask_any(|client, node| {
+            let builder = client.get(format!("{node}/v1/headquarters"));
+            with_session(builder, session)
         });
-        read(&answer.await?)
+        parse_answer(&answer.await?)
     }
 
     /// The desk without a session, from each node that answers.
     pub async fn each(&self) -> Vec<Desk> {
-        let asked = self.nodes.iter().map(|node| {
+        let calls = self.nodes.iter().map(|node| {
             let request = self.client.get(format!("{node}/v1/headquarters"));
-            async move { read(&answer(request).await?) }
+            async move { parse_answer(&send_request(request).await?) }
         });
-        let answers: Vec<Result<Desk, NotDone>> = futures::future::join_all(asked).await;
+        let answers: Vec<Result<Desk, NotDone>> = futures::future::join_all(calls).await;
         answers.into_iter().flatten().collect()
     }
 
@@ -152,11 +152,11 @@ impl Desks {
         struct Status {
             time_zone: String,
         }
-        let asked = self.nodes.iter().map(|node| {
+        let calls = self.nodes.iter().map(|node| {
             let request = self.client.get(format!("{node}/v1/status"));
-            Box::pin(async move { read::<Status>(&answer(request).await?) })
+            Box::pin(async move { parse_answer::<Status>(&send_request(request).await?) })
         });
-        let mut answers: FuturesUnordered<_> = asked.collect();
+        let mut answers: FuturesUnordered<_> = calls.collect();
         while let Some(answer) = answers.next().await {
             if let Ok(status) = answer {
                 return Some(status.time_zone);
@@ -166,50 +166,50 @@ impl Desks {
     }
 
     /// Sends the same request to every node, and returns each answer.
-    pub async fn ask_each(&self, asked: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
-        let body = serde_json::to_vec(asked).unwrap_or_default();
-        let asked = self.nodes.iter().map(|node| {
-            let request = self.client.post(format!("{node}/v1/headquarters/acts"));
-            let request = request.body(body.clone());
-            async move { read(&answer(request).await?) }
+    pub async fn ask_each(&self, request: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
+        let body = serde_json::to_vec(request).unwrap_or_default();
+        let calls = self.nodes.iter().map(|node| {
+            let builder = self.client.post(format!("{node}/v1/headquarters/acts"));
+            let builder = builder.body(body.clone());
+            async move { parse_answer(&send_request(builder).await?) }
         });
-        futures::future::join_all(asked).await
+        futures::future::join_all(calls).await
     }
 
     /// Sends a request for the person who is signed in with this session.
-    pub async fn ask(&self, session: Option<&str>, asked: &DeskRequest) -> Result<Desk, NotDone> {
-        let body = serde_json::to_vec(asked).unwrap_or_default();
-        let answer = self.ask_all(|client, node| {
-            let asked = client.post(format!("{node}/v1/headquarters/acts"));
-            signed_in(asked, session).body(body.clone())
+    pub async fn ask(&self, session: Option<&str>, request: &DeskRequest) -> Result<Desk, NotDone> {
+        let body = serde_json::to_vec(request).unwrap_or_default();
+        let answer = self.ask_any(|client, node| {
+            let builder = client.post(format!("{node}/v1/headquarters/acts"));
+            with_session(builder, session).body(body.clone())
         });
-        read(&answer.await?)
+        parse_answer(&answer.await?)
     }
 
     /// Sends an image that was announced, until a majority of the nodes has it.
     pub async fn send_image(&self, bytes: &[u8]) -> Result<Hash, NotDone> {
         let hash = sha256(bytes);
-        let mut at = 0;
+        let mut offset = 0;
         loop {
-            let rest = bytes.get(at..).unwrap_or_default();
-            let part = rest.get(..PART).unwrap_or(rest).to_vec();
-            let path = format!("/v1/images/{}/from/{at}", hash.to_hex());
+            let rest = bytes.get(offset..).unwrap_or_default();
+            let part = rest.get(..IMAGE_PART_BYTES).unwrap_or(rest).to_vec();
+            let path = format!("/v1/images/{}/from/{offset}", hash.to_hex());
             let answer = self
-                .ask_all(|client, node| client.post(format!("{node}{path}")).body(part.clone()));
-            let received: UploadProgress = read(&answer.await?)?;
+                .ask_any(|client, node| client.post(format!("{node}{path}")).body(part.clone()));
+            let received: UploadProgress = parse_answer(&answer.await?)?;
             if received.stored {
                 return Ok(hash);
             }
-            at = received.bytes;
+            offset = received.bytes;
         }
     }
 
     /// Whether headquarters has this image: an item names it, and a majority of the nodes stores it.
     pub async fn has_image(&self, hash: &Hash) -> Result<bool, NotDone> {
         let path = format!("/v1/images/{}/from/0", hash.to_hex());
-        let asked = self.ask_all(|client, node| client.post(format!("{node}{path}")));
-        match asked.await {
-            Ok(answer) => Ok(read::<UploadProgress>(&answer)?.stored),
+        let call = self.ask_any(|client, node| client.post(format!("{node}{path}")));
+        match call.await {
+            Ok(answer) => Ok(parse_answer::<UploadProgress>(&answer)?.stored),
             Err(NotDone::Refused { .. }) => Ok(false),
             Err(error) => Err(error),
         }
@@ -218,13 +218,15 @@ impl Desks {
     /// An image, for a person who is signed in.
     pub async fn image(&self, session: &str, hash: &Hash) -> Result<Vec<u8>, NotDone> {
         let path = format!("/v1/images/{}", hash.to_hex());
-        self.ask_all(|client, node| signed_in(client.get(format!("{node}{path}")), Some(session)))
-            .await
+        self.ask_any(|client, node| {
+            with_session(client.get(format!("{node}{path}")), Some(session))
+        })
+        .await
     }
 
     /// Every stored photograph. `request` is a registrar's signed request to read.
     pub async fn photographs(&self, request: &SignedNote) -> Result<Vec<Photograph>, NotDone> {
-        read(
+        parse_answer(
             &self
                 .read_signed(request, "/v1/headquarters/photographs")
                 .await?,
@@ -238,83 +240,83 @@ impl Desks {
     }
 
     async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, NotDone> {
-        let signed = format!("Note {}", note::b64::encode(request.bytes()));
-        self.ask_all(|client, node| {
+        let authorization = format!("Note {}", note::b64::encode(request.bytes()));
+        self.ask_any(|client, node| {
             client
                 .get(format!("{node}{path}"))
-                .header("authorization", &signed)
+                .header("authorization", &authorization)
         })
         .await
     }
 
     /// Asks one node after the other until one has an answer.
-    async fn ask_all(
+    async fn ask_any(
         &self,
         request: impl Fn(&reqwest::Client, &str) -> RequestBuilder,
     ) -> Result<Vec<u8>, NotDone> {
-        let begun = Instant::now();
+        let start = Instant::now();
         let mut why = "there are no nodes".to_owned();
         loop {
             let first = self.last_answered.load(Ordering::Relaxed);
             let nodes = self.nodes.iter().enumerate().cycle().skip(first);
-            for (place, node) in nodes.take(self.nodes.len()) {
-                match answer(request(&self.client, node)).await {
+            for (index, node) in nodes.take(self.nodes.len()) {
+                match send_request(request(&self.client, node)).await {
                     Err(NotDone::Unavailable(reason)) => why = format!("{node}: {reason}"),
-                    settled => {
-                        self.last_answered.store(place, Ordering::Relaxed);
-                        return settled;
+                    result => {
+                        self.last_answered.store(index, Ordering::Relaxed);
+                        return result;
                     }
                 }
             }
-            if begun.elapsed() > PATIENCE {
+            if start.elapsed() > RETRY_BUDGET {
                 return Err(NotDone::Unavailable(why));
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
         }
     }
 }
 
-fn signed_in(request: RequestBuilder, session: Option<&str>) -> RequestBuilder {
+fn with_session(request: RequestBuilder, session: Option<&str>) -> RequestBuilder {
     match session {
         Some(session) => request.bearer_auth(session),
         None => request,
     }
 }
 
-async fn answer(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
-    let lost = |error: reqwest::Error| NotDone::Unavailable(client_core::cause::of(&error));
-    let answer = request.send().await.map_err(lost)?;
+async fn send_request(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
+    let unavailable = |error: reqwest::Error| NotDone::Unavailable(client_core::cause::of(&error));
+    let answer = request.send().await.map_err(unavailable)?;
     let status = answer.status();
-    let body = answer.bytes().await.map_err(lost)?.to_vec();
+    let body = answer.bytes().await.map_err(unavailable)?.to_vec();
     if status == StatusCode::OK {
         return Ok(body);
     }
-    let said = || String::from_utf8_lossy(&body).trim().to_owned();
+    let body_text = || String::from_utf8_lossy(&body).trim().to_owned();
     if status.is_server_error()
         || status == StatusCode::TOO_MANY_REQUESTS
         || status == StatusCode::REQUEST_TIMEOUT
-        || said().contains(UNKNOWN)
+        || body_text().contains(UNKNOWN_REQUEST)
     {
-        return Err(NotDone::Unavailable(said()));
+        return Err(NotDone::Unavailable(body_text()));
     }
     Err(match serde_json::from_slice::<RefusalBody>(&body) {
         Ok(RefusalBody { code, message }) => NotDone::Refused { code, message },
         Err(_) => NotDone::Refused {
             code: status.as_str().to_owned(),
-            message: said(),
+            message: body_text(),
         },
     })
 }
 
-/// Signs the text of `says` with `key`.
-fn signed(says: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
-    let text = signed_text(says);
+/// Signs the text of `request` with `key`.
+fn sign_note(request: &impl Signable, key: &SignerKey) -> Result<String, NoteError> {
+    let text = signed_text(request);
     let note = SignedNote::assemble(&text, vec![key.sign(&text)])?;
     Ok(String::from_utf8_lossy(note.bytes()).into_owned())
 }
 
 /// The most bytes of text in one list, so that it fits into a note with its signature.
-const LONGEST_LIST: usize = 7_500;
+const MAX_LIST_BYTES: usize = 7_500;
 
 /// Signs items as lists that each fit into a note. Without items there is one empty list.
 fn signed_in_parts<T: Clone, S: Signable>(
@@ -325,17 +327,17 @@ fn signed_in_parts<T: Clone, S: Signable>(
     let (mut notes, mut part) = (Vec::new(), Vec::new());
     for item in items {
         part.push(item);
-        if part.len() > 1 && signed_text(&list(part.clone())).len() > LONGEST_LIST {
+        if part.len() > 1 && signed_text(&list(part.clone())).len() > MAX_LIST_BYTES {
             let rest = part.split_off(part.len().saturating_sub(1));
-            notes.push(signed(&list(part), key)?);
+            notes.push(sign_note(&list(part), key)?);
             part = rest;
         }
     }
-    notes.push(signed(&list(part), key)?);
+    notes.push(sign_note(&list(part), key)?);
     Ok(notes)
 }
 
-fn read<T: for<'de> Deserialize<'de>>(body: &[u8]) -> Result<T, NotDone> {
+fn parse_answer<T: for<'de> Deserialize<'de>>(body: &[u8]) -> Result<T, NotDone> {
     serde_json::from_slice(body)
         .map_err(|error| NotDone::Unavailable(format!("an answer that makes no sense: {error}")))
 }

@@ -6,15 +6,18 @@ use headquarters::Offer;
 /// Sorts the offers of the nodes, one list for each node. Returns first the offers that at least
 /// `majority` nodes make alike, then the rest, with the number of nodes that make them. A node counts
 /// once, however often it names a key.
-pub fn compare(told: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<(Offer, usize)>) {
-    let mut seen: Vec<&Offer> = Vec::new();
+pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<(Offer, usize)>) {
+    let mut visited: Vec<&Offer> = Vec::new();
     let (mut agreed, mut disputed) = (Vec::new(), Vec::new());
-    for offer in told.iter().flatten() {
-        if seen.contains(&offer) {
+    for offer in node_offers.iter().flatten() {
+        if visited.contains(&offer) {
             continue;
         }
-        seen.push(offer);
-        let nodes = told.iter().filter(|offers| offers.contains(offer)).count();
+        visited.push(offer);
+        let nodes = node_offers
+            .iter()
+            .filter(|offers| offers.contains(offer))
+            .count();
         if nodes >= majority {
             agreed.push(offer.clone());
         } else {
@@ -51,8 +54,11 @@ mod tests {
             offer("Ana", Role::Operator, "k2"),
         ] {
             let lies = vec![lie.clone(), lie.clone(), lie.clone()];
-            let told = [vec![truth.clone()], lies, vec![truth.clone()]];
-            assert_eq!(compare(&told, 2), (vec![truth.clone()], vec![(lie, 1)]));
+            let node_offers = [vec![truth.clone()], lies, vec![truth.clone()]];
+            assert_eq!(
+                compare(&node_offers, 2),
+                (vec![truth.clone()], vec![(lie, 1)])
+            );
         }
     }
 }

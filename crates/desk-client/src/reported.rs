@@ -12,16 +12,16 @@ use receipt::{Election, Leaf};
 /// can hide no photograph.
 pub async fn reported_images(connections: &Connections, election: &Election) -> BTreeSet<String> {
     let nodes = election.latest().manifest().nodes.len();
-    let mut named: BTreeMap<String, usize> = BTreeMap::new();
-    for (place, _) in connections.addresses().enumerate() {
-        let leaves = fetch_log(connections, place).await.unwrap_or_default();
+    let mut counts: BTreeMap<String, usize> = BTreeMap::new();
+    for (node, _) in connections.addresses().enumerate() {
+        let leaves = fetch_log(connections, node).await.unwrap_or_default();
         for hash in images_of(&leaves) {
-            let count = named.entry(hash).or_default();
+            let count = counts.entry(hash).or_default();
             *count = count.saturating_add(1);
         }
     }
-    named.retain(|_, count| *count > nodes / 2);
-    named.into_keys().collect()
+    counts.retain(|_, count| *count > nodes / 2);
+    counts.into_keys().collect()
 }
 
 /// The hashes, in base64, of the photographs that the reports among these leaves name.

@@ -6,7 +6,7 @@ use receipt::Election;
 
 use caucus::UnitId;
 
-use super::signed;
+use super::sign_note;
 
 /// A request, signed with the chair's key.
 pub fn request(
@@ -23,7 +23,7 @@ pub fn request(
         time: now.get(),
         wish,
     };
-    let note = signed(&request, key)?;
+    let note = sign_note(&request, key)?;
     Ok(DeskRequest::Chair { note })
 }
 
@@ -38,5 +38,5 @@ pub fn call_question(
         genesis: b64::encode_hash(election.genesis()),
         unit: unit.to_string(),
     };
-    Ok(format!("Note {}", b64::encode(signed(&question, key)?)))
+    Ok(format!("Note {}", b64::encode(sign_note(&question, key)?)))
 }

@@ -13,7 +13,7 @@ use headquarters::{
 use note::{SignerKey, b64};
 use receipt::{Election, VoucherCode};
 
-use super::{Desks, NotDone, signed};
+use super::{Desks, NotDone, sign_note};
 
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]
@@ -31,7 +31,7 @@ struct Proof {
     session: SecretHash,
     key: SignerKey,
     /// The number of the last act.
-    last: AtomicU64,
+    last_number: AtomicU64,
 }
 
 impl Session {
@@ -45,10 +45,10 @@ impl Session {
     ) -> Result<Self, NotDone> {
         let time = desks.desk(None).await?.time;
         let time = time.unwrap_or_else(|| SystemClock::start().unix().get().saturating_mul(1_000));
-        let (own, key) = (card_key(card), session_key(SystemRandom.seed()));
+        let (card_signer, key) = (card_key(card), session_key(SystemRandom.seed()));
         let token = b64::encode(SystemRandom.seed());
         let code = card.to_string();
-        let new = NewSession {
+        let new_session = NewSession {
             election: election.id().to_string(),
             genesis: b64::encode_hash(election.genesis()),
             time,
@@ -56,22 +56,22 @@ impl Session {
             key: key.verifier().to_string(),
             station: station.to_owned(),
             with: SignInWith::Card {
-                key: own.verifier().to_string(),
+                key: card_signer.verifier().to_string(),
                 pin: SecretHash::of_pin(&code, pin),
             },
         };
-        let asked = DeskRequest::ProvenSignIn {
-            note: sign(&new, &own)?,
+        let request = DeskRequest::ProvenSignIn {
+            note: sign(&new_session, &card_signer)?,
             card: SecretHash::of_card(&code),
         };
-        let desk = desks.ask(None, &asked).await?;
+        let desk = desks.ask(None, &request).await?;
         let proof = desk.me.is_some_and(|me| me.proven).then(|| {
             Arc::new(Proof {
-                election: new.election,
-                genesis: new.genesis,
-                session: new.session,
+                election: new_session.election,
+                genesis: new_session.genesis,
+                session: new_session.session,
                 key,
-                last: AtomicU64::new(0),
+                last_number: AtomicU64::new(0),
             })
         });
         Ok(Self {
@@ -94,11 +94,11 @@ impl Session {
 
     /// Does an act. If an answer is lost, the request is sent again, but a proven act is still done only once.
     pub async fn act(&self, act: Act) -> Result<Desk, NotDone> {
-        let asked = match &self.proof {
+        let request = match &self.proof {
             Some(proof) => proof.sign(act)?,
             None => DeskRequest::Act(act),
         };
-        self.desks.ask(Some(&self.token), &asked).await
+        self.desks.ask(Some(&self.token), &request).await
     }
 
     /// The desk as this session sees it.
@@ -113,7 +113,7 @@ impl Proof {
             election: self.election.clone(),
             genesis: self.genesis.clone(),
             session: self.session.clone(),
-            number: self.last.fetch_add(1, Ordering::Relaxed),
+            number: self.last_number.fetch_add(1, Ordering::Relaxed),
             act,
         };
         let note = sign(&act, &self.key)?;
@@ -121,6 +121,6 @@ impl Proof {
     }
 }
 
-fn sign(says: &impl Signable, key: &SignerKey) -> Result<String, NotDone> {
-    signed(says, key).map_err(|error| NotDone::malformed(error.to_string()))
+fn sign(request: &impl Signable, key: &SignerKey) -> Result<String, NotDone> {
+    sign_note(request, key).map_err(|error| NotDone::malformed(error.to_string()))
 }

@@ -10,7 +10,7 @@ use note::{NoteError, SignerKey, VerifierKey, b64};
 use receipt::leaf::{Enrol, Place, StatedReason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 
-use super::{signed, signed_in_parts};
+use super::{sign_note, signed_in_parts};
 
 /// A person's card. Its code is a secret until the person has signed in with it and chosen a PIN.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -48,7 +48,7 @@ impl Card {
         }
     }
 
-    fn listed(&self, card: ListedCard) -> ListedPerson {
+    fn entry(&self, card: ListedCard) -> ListedPerson {
         ListedPerson {
             number: self.number,
             name: self.name.clone(),
@@ -59,20 +59,20 @@ impl Card {
     }
 
     /// The card's entry, with its keys. The card's own key signs the one that signs for the person.
-    fn listed_with_keys(&self, election: &Election) -> Result<ListedPerson, NoteError> {
+    fn entry_with_keys(&self, election: &Election) -> Result<ListedPerson, NoteError> {
         let card = card_key(&self.code);
         let vouch = |key: SignerKey| {
-            let says = DeskKey {
+            let desk_key = DeskKey {
                 election: election.id().to_string(),
                 genesis: b64::encode_hash(election.genesis()),
                 vkey: key.verifier().to_string(),
             };
-            signed(&says, &card)
+            sign_note(&desk_key, &card)
         };
         let signing = self.signing_key(election).map(vouch).transpose()?;
         Ok(ListedPerson {
             signing,
-            ..self.listed(ListedCard::Key(card.verifier().to_string()))
+            ..self.entry(ListedCard::Key(card.verifier().to_string()))
         })
     }
 }
@@ -85,11 +85,11 @@ pub fn notes_of(
     cards: &[Card],
     registrar: &SignerKey,
 ) -> Result<Vec<DeskRequest>, NoteError> {
-    let listed = cards.iter().map(|card| {
+    let entries = cards.iter().map(|card| {
         let hash = SecretHash::of_card(&card.code.to_string());
-        card.listed(ListedCard::Code(hash))
+        card.entry(ListedCard::Code(hash))
     });
-    lists(election, listed.collect(), None, registrar)
+    signed_lists(election, entries.collect(), None, registrar)
 }
 
 /// The same for cards that their holders prove without sending the code. `time` is the nodes' time in
@@ -101,9 +101,9 @@ pub fn notes_with_keys(
     time: u64,
     registrar: &SignerKey,
 ) -> Result<Vec<DeskRequest>, NoteError> {
-    let listed = cards.iter().map(|card| card.listed_with_keys(election));
-    let listed = listed.collect::<Result<_, _>>()?;
-    lists(election, listed, Some(time), registrar)
+    let entries = cards.iter().map(|card| card.entry_with_keys(election));
+    let entries = entries.collect::<Result<_, _>>()?;
+    signed_lists(election, entries, Some(time), registrar)
 }
 
 /// The act with which two registrars admit the signing key of a person with this role.
@@ -119,7 +119,7 @@ pub fn enrolment_leaf(header: Header, role: Role, key: VerifierKey) -> Leaf {
     })
 }
 
-fn lists(
+fn signed_lists(
     election: &Election,
     people: Vec<ListedPerson>,
     time: Option<u64>,

@@ -83,15 +83,15 @@ impl Audit {
             .ok_or_else(|| Failure::new(Exit::Usage, "there is no release to audit"))?;
         let report = self.report(&audited, &rules);
         output.result("tally.audit/v1", &report, || {
-            words(&audited, &rules, self.units)
+            report_text(&audited, &rules, self.units)
         })
     }
 
     /// Reads the release and the earlier ones.
     fn read(&self, rules: &Rules) -> Result<(Places, Series), ReleaseError> {
         let folder = folder_of(&self.release);
-        let above = || folder.join("..");
-        let places = Places::read(&self.roster.clone().unwrap_or_else(above), rules)?;
+        let parent = || folder.join("..");
+        let places = Places::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
         let mut earlier = numbered(folder).unwrap_or_default();
         earlier.retain(|file| file.file_name() < self.release.file_name());
         let earlier = earlier.iter().filter_map(|file| {
@@ -116,20 +116,20 @@ impl Audit {
         let codes = || {
             FindingCode::ALL
                 .into_iter()
-                .filter(|code| is_of_release(*code))
+                .filter(|code| occurs_in_release(*code))
         };
         let counts = codes().map(|code| (code.as_str(), audited.count(code)));
-        let beside = codes().map(|code| (code.as_str(), audited.satellites_beside(code)));
-        let beside = beside.filter(|(_, count)| *count > 0);
+        let satellites = codes().map(|code| (code.as_str(), audited.satellites_beside(code)));
+        let satellites = satellites.filter(|(_, count)| *count > 0);
         let unseen = audited.unseen.iter();
         let unseen = unseen.map(|(code, why)| (code.as_str(), *why));
-        let names = |(code, tripped): (&FindingCode, &Vec<PlacedFinding>)| {
-            let names = tripped.iter().map(|tripped| tripped.subject.as_str());
+        let names = |(code, hits): (&FindingCode, &Vec<PlacedFinding>)| {
+            let names = hits.iter().map(|hits| hits.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
         let findings = audited.findings.iter();
         let findings = findings
-            .filter(|(code, _)| is_of_release(**code))
+            .filter(|(code, _)| occurs_in_release(**code))
             .map(names);
         let share = |part: Part| json!({ "reproduced": part.are, "of": part.of, "percent": part.percent() });
         let exact = |part: Part| json!({ "exact": part.are, "of": part.of });
@@ -143,7 +143,7 @@ impl Audit {
             "units": audited.units.are,
             "units_of": audited.units.of,
             "findings": counts.collect::<Value>(),
-            "satellites_beside": beside.collect::<Value>(),
+            "satellites_beside": satellites.collect::<Value>(),
             "not_seen": unseen.collect::<Value>(),
             "any_error": audited.any_error().len(),
             "any_error_with_satellites_beside": audited.any_error_at_all().len(),
@@ -158,7 +158,7 @@ impl Audit {
 
 /// Whether a release can have this finding. All releases are of Iowa 2020, whose rules elect delegates and have no form
 /// of their own.
-const fn is_of_release(code: FindingCode) -> bool {
+const fn occurs_in_release(code: FindingCode) -> bool {
     !matches!(
         code,
         FindingCode::Must
@@ -186,10 +186,10 @@ fn totals(rules: &Rules, audited: &Audited) -> Value {
     };
     let sum: Sde = rows.iter().map(|row| row.sde.clone()).sum();
     let published = audited.equivalents == Equivalents::Published;
-    let worth = |shown: fn(&Sde) -> String| {
-        let groups = rows.iter().map(|row| (name(row), shown(&row.sde)));
+    let equivalents = |format: fn(&Sde) -> String| {
+        let groups = rows.iter().map(|row| (name(row), format(&row.sde)));
         published
-            .then(|| (groups.collect::<Value>(), shown(&sum)))
+            .then(|| (groups.collect::<Value>(), format(&sum)))
             .unzip()
     };
     let Some(reads) = rules.award().map(AwardRules::reads) else {
@@ -197,8 +197,8 @@ fn totals(rules: &Rules, audited: &Audited) -> Value {
     };
     let (first, first_sum) = people(&reads.first);
     let (last, last_sum) = people(&reads.last);
-    let (sde, sde_sum) = worth(|sde| sde.decimal(4));
-    let (exact, exact_sum) = worth(Sde::exact);
+    let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
+    let (exact, exact_sum) = equivalents(Sde::exact);
     let sums = json!({
         "first_alignment": first_sum,
         "final_alignment": last_sum,
@@ -223,17 +223,17 @@ fn national(rules: &Rules, audited: &Audited) -> Vec<(String, u64)> {
         return Vec::new();
     };
     let groups = rules.groups().iter();
-    let mut given: Vec<(String, u64)> = groups
+    let mut delegates: Vec<(String, u64)> = groups
         .map(|group| (group.id.to_string(), national.of(&group.id).get()))
         .filter(|(_, seats)| *seats > 0)
         .collect();
-    given.sort_by(|one, other| other.1.cmp(&one.1).then_with(|| one.0.cmp(&other.0)));
-    given
+    delegates.sort_by(|one, other| other.1.cmp(&one.1).then_with(|| one.0.cmp(&other.0)));
+    delegates
 }
 
 /// The report for people: the totals, how well the rules explain the awards, and every contradiction, the most serious
 /// first.
-fn words(audited: &Audited, rules: &Rules, all: bool) -> String {
+fn report_text(audited: &Audited, rules: &Rules, show_all: bool) -> String {
     let share = |part: Part| match part.percent() {
         Some(percent) => format!("{part} ({percent} %)"),
         None => part.to_string(),
@@ -242,7 +242,7 @@ fn words(audited: &Audited, rules: &Rules, all: bool) -> String {
         are: u64::try_from(audited.any_error().len()).unwrap_or(u64::MAX),
         of: audited.units.are,
     };
-    let mut head = vec![
+    let mut heading = vec![
         format!("{}: {} units", audited.name, audited.units),
         format!("  with an error           {}", share(errors)),
     ];
@@ -253,7 +253,7 @@ fn words(audited: &Audited, rules: &Rules, all: bool) -> String {
                 .iter()
                 .map(|(group, seats)| format!("{group} {seats}"));
             let seats: Vec<String> = seats.collect();
-            head.extend([
+            heading.extend([
                 format!(
                     "  awards by the rules     {} of clean precincts, {} of all",
                     share(audited.reproduction.clean),
@@ -267,17 +267,17 @@ fn words(audited: &Audited, rules: &Rules, all: bool) -> String {
             ]);
         }
         Equivalents::Absent => {
-            head.push(
+            heading.push(
                 "  equivalents             none published, so awards were not checked".to_owned(),
             );
         }
     }
     let mut parts = vec![
-        head.join("\n"),
+        heading.join("\n"),
         totals_table(audited, rules),
         findings_table(audited),
     ];
-    parts.extend(sentences(audited, all));
+    parts.extend(sentences(audited, show_all));
     parts.join("\n\n")
 }
 
@@ -290,21 +290,21 @@ fn totals_table(audited: &Audited, rules: &Rules) -> String {
 }
 
 /// The codes with findings, the most serious first, then the most frequent.
-fn worst_first(audited: &Audited) -> Vec<(FindingCode, &[PlacedFinding])> {
+fn by_severity(audited: &Audited) -> Vec<(FindingCode, &[PlacedFinding])> {
     let mut codes: Vec<(FindingCode, &[PlacedFinding])> = audited
         .findings
         .iter()
-        .filter(|(_, tripped)| !tripped.is_empty())
-        .map(|(code, tripped)| (*code, tripped.as_slice()))
+        .filter(|(_, hits)| !hits.is_empty())
+        .map(|(code, hits)| (*code, hits.as_slice()))
         .collect();
-    codes.sort_by_key(|(code, tripped)| (code.severity(), usize::MAX - tripped.len()));
+    codes.sort_by_key(|(code, hits)| (code.severity(), usize::MAX - hits.len()));
     codes
 }
 
 fn findings_table(audited: &Audited) -> String {
-    let row = |(code, tripped): (FindingCode, &[PlacedFinding])| {
-        let count = |is: fn(&Subject) -> bool| {
-            let subjects = tripped.iter().filter(|tripped| is(&tripped.subject));
+    let row = |(code, hits): (FindingCode, &[PlacedFinding])| {
+        let count = |has_kind: fn(&Subject) -> bool| {
+            let subjects = hits.iter().filter(|hits| has_kind(&hits.subject));
             subjects.count().to_string()
         };
         [
@@ -315,24 +315,24 @@ fn findings_table(audited: &Audited) -> String {
         ]
     };
     let header = ["finding", "precincts", "satellites", "pools"];
-    table(header, worst_first(audited).into_iter().map(row))
+    table(header, by_severity(audited).into_iter().map(row))
 }
 
-/// Headquarters' sentence for each error; with `all` also for warnings and evidence.
-fn sentences(audited: &Audited, all: bool) -> Option<String> {
-    let shown = |code: FindingCode| match code.severity() {
+/// Headquarters' sentence for each error; with `show_all` also for warnings and evidence.
+fn sentences(audited: &Audited, show_all: bool) -> Option<String> {
+    let is_shown = |code: FindingCode| match code.severity() {
         Severity::Error => true,
-        Severity::Warning | Severity::Evidence => all,
+        Severity::Warning | Severity::Evidence => show_all,
     };
-    let codes = worst_first(audited).into_iter();
-    let tripped = codes
-        .filter(|(code, _)| shown(*code))
-        .flat_map(|(_, tripped)| tripped);
-    let mut rows = tripped
-        .map(|tripped| {
+    let codes = by_severity(audited).into_iter();
+    let hits = codes
+        .filter(|(code, _)| is_shown(*code))
+        .flat_map(|(_, hits)| hits);
+    let mut rows = hits
+        .map(|hits| {
             [
-                tripped.subject.as_str().to_owned(),
-                tripped.finding.for_headquarters(),
+                hits.subject.as_str().to_owned(),
+                hits.finding.for_headquarters(),
             ]
         })
         .peekable();

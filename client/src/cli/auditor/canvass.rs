@@ -6,7 +6,7 @@ use export::canvass::{Canvass, CanvassArea, CanvassUnit};
 use ledger::PaperState;
 use proto::v1;
 
-use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
 };
@@ -34,7 +34,7 @@ Examples:
   tally canvass --json | jq .counts")]
 pub(crate) struct ShowCanvass {
     /// List the precincts in these states. By default: all states but `agrees`.
-    #[arg(long, value_name = "STATE", value_delimiter = ',', value_parser = state)]
+    #[arg(long, value_name = "STATE", value_delimiter = ',', value_parser = parse_state)]
     state: Vec<PaperState>,
     /// Print the list as CSV, for a spreadsheet.
     #[arg(long)]
@@ -77,7 +77,7 @@ impl ShowCanvass {
             output.say(&two_lines(&canvass));
             return print(&canvass.to_csv().or_fail(Exit::Failed, "cannot write CSV")?);
         }
-        output.result("tally.canvass/v1", &canvass, || words(&canvass))
+        output.result("tally.canvass/v1", &canvass, || canvass_text(&canvass))
     }
 }
 
@@ -89,7 +89,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
     };
     let answer = connections.any_file(|channel| async move {
         v1::canvass_client::CanvassClient::new(channel)
-            .max_decoding_message_size(LARGEST)
+            .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_canvass(connections.request(request))
             .await
     });
@@ -111,7 +111,7 @@ pub(crate) fn two_lines(canvass: &Canvass) -> String {
     lines.join("\n")
 }
 
-fn words(canvass: &Canvass) -> String {
+fn canvass_text(canvass: &Canvass) -> String {
     let mut parts = vec![counties_table(&canvass.counties)];
     if !canvass.units.is_empty() {
         parts.push(units_table(&canvass.units));
@@ -158,7 +158,7 @@ fn units_table(units: &[CanvassUnit]) -> String {
     table(header, units.iter().map(row))
 }
 
-fn state(word: &str) -> Result<PaperState, String> {
+fn parse_state(text: &str) -> Result<PaperState, String> {
     let all = PaperState::ALL.map(PaperState::as_str).join(", ");
-    PaperState::parse(word).ok_or_else(|| format!("the states are {all}"))
+    PaperState::parse(text).ok_or_else(|| format!("the states are {all}"))
 }

@@ -22,8 +22,8 @@ impl ContestFlag {
     }
 
     /// Names the contest that is shown and lists the others. `None` if the user has chosen it or there are no others.
-    pub(crate) fn hint(&self, shown: &str, others: &[ContestName]) -> Option<String> {
-        if self.contest.is_some() || shown.is_empty() {
+    pub(crate) fn hint(&self, shown_id: &str, others: &[ContestName]) -> Option<String> {
+        if self.contest.is_some() || shown_id.is_empty() {
             return None;
         }
         let width = others.iter().map(|it| it.id.len()).max()?;
@@ -32,16 +32,16 @@ impl ContestFlag {
             .map(|ContestName { id, name }| format!("  {id:width$}  {name}"))
             .collect();
         Some(format!(
-            "This is the contest `{shown}`. For another one, add --contest ID:\n{}",
+            "This is the contest `{shown_id}`. For another one, add --contest ID:\n{}",
             others.join("\n")
         ))
     }
 
-    /// `words`, followed by the [hint](Self::hint).
-    pub(crate) fn with_hint(&self, words: String, shown: &str, others: &[ContestName]) -> String {
-        match self.hint(shown, others) {
-            Some(hint) => format!("{words}\n\n{hint}"),
-            None => words,
+    /// `text`, followed by the [hint](Self::hint).
+    pub(crate) fn with_hint(&self, text: String, shown_id: &str, others: &[ContestName]) -> String {
+        match self.hint(shown_id, others) {
+            Some(hint) => format!("{text}\n\n{hint}"),
+            None => text,
         }
     }
 }
@@ -50,18 +50,18 @@ impl ContestFlag {
 const REFUSALS: [&str; 2] = ["the election has no contest `", "the contest `"];
 
 /// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
-pub(crate) fn no_answer(doing: &str, error: &Error) -> Failure {
-    let Error::AllFailed(troubles) = error else {
-        return trust::no_answer(doing, error);
+pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
+    let Error::AllFailed(errors) = error else {
+        return trust::no_answer(action, error);
     };
-    for (_, trouble) in troubles {
-        if let Trouble::Misbehaved(why) = trouble
+    for (_, node_error) in errors {
+        if let Trouble::Misbehaved(why) = node_error
             && REFUSALS.iter().any(|start| why.starts_with(start))
         {
-            return Failure::new(Exit::Usage, format!("cannot {doing}"))
+            return Failure::new(Exit::Usage, format!("cannot {action}"))
                 .why(why)
                 .now("give another id or name with --contest, or leave the option out");
         }
     }
-    trust::no_answer(doing, error)
+    trust::no_answer(action, error)
 }

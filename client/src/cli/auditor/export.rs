@@ -104,7 +104,7 @@ pub(crate) struct Feed {
 }
 
 impl Format {
-    const fn of_export(self) -> Download {
+    const fn to_download(self) -> Download {
         match self {
             Self::Press => Download::Press,
             Self::Csv => Download::Data(export::Format::CsvTidy),
@@ -116,19 +116,19 @@ impl Format {
 }
 
 /// A file as a node has sent it.
-pub(in crate::cli) type Downloaded = (v1::ExportHead, Vec<u8>);
+pub(in crate::cli) type ExportFile = (v1::ExportHead, Vec<u8>);
 
 impl ExportResults {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetExportRequest {
-            format: self.format.of_export().as_str().to_owned(),
+            format: self.format.to_download().as_str().to_owned(),
             local: self.local,
             contest: self.contest.id(),
             all_contests: self.all_contests,
         };
-        let all = download_all(&connections, request).await?;
-        for file in &all {
+        let downloads = download_all(&connections, request).await?;
+        for file in &downloads {
             self.check(file)?;
         }
         if self.reader.reads_secrets(&self.network).await {
@@ -137,9 +137,9 @@ impl ExportResults {
             );
         }
         if let (true, Some(folder)) = (self.all_contests, &self.out) {
-            return save_all(output, folder, &all);
+            return save_all(output, folder, &downloads);
         }
-        let (head, bytes) = only(all)?;
+        let (head, bytes) = single_file(downloads)?;
         if let Some(hint) = self.contest.hint(&head.contest, &head.other_contests) {
             output.say(&format!("{hint}\nFor all, add --all-contests --out DIR."));
         }
@@ -150,19 +150,19 @@ impl ExportResults {
             return print_bytes(&bytes);
         };
         files::write_new(path, &bytes)?;
-        output.result("tally.exported/v1", &described(path, &head), || {
-            format!("{}\n{}", file_words(path, &head), log_words(&head))
+        output.result("tally.exported/v1", &file_json(path, &head), || {
+            format!("{}\n{}", file_text(path, &head), log_text(&head))
         })
     }
 
-    fn check(&self, (head, bytes): &Downloaded) -> Outcome<()> {
-        let found = merkle::sha256(bytes);
-        if found.as_bytes().as_slice() != head.sha256.as_ref() {
+    fn check(&self, (head, bytes): &ExportFile) -> Outcome<()> {
+        let hash = merkle::sha256(bytes);
+        if hash.as_bytes().as_slice() != head.sha256.as_ref() {
             return Err(Failure::new(
                 Exit::Invalid,
                 "the file does not have the hash that the node sent",
             )
-            .why(format!("its hash is {}", found.to_hex()))
+            .why(format!("its hash is {}", hash.to_hex()))
             .now("try again, or ask another node with --nodes"));
         }
         if self.format == Format::Nist
@@ -178,9 +178,9 @@ impl ExportResults {
 }
 
 /// Writes the files under the names that the node gave them. It writes none if one of them exists.
-fn save_all(output: Output, folder: &Path, all: &[Downloaded]) -> Outcome {
-    let mut named = Vec::new();
-    for (head, bytes) in all {
+fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome {
+    let mut targets = Vec::new();
+    for (head, bytes) in downloads {
         // A name must not lead out of the folder.
         let name = Path::new(&head.file_name);
         if name.file_name() != Some(name.as_os_str()) {
@@ -189,23 +189,23 @@ fn save_all(output: Output, folder: &Path, all: &[Downloaded]) -> Outcome {
         }
         let path = folder.join(name);
         files::expect_absent(&path, "give another folder with --out")?;
-        named.push((path, head, bytes));
+        targets.push((path, head, bytes));
     }
     files::make_folder(folder)?;
-    for (path, _, bytes) in &named {
+    for (path, _, bytes) in &targets {
         files::write_new(path, bytes)?;
     }
-    let listed = named.iter().map(|(path, head, _)| described(path, head));
-    let listed = json!({ "files": listed.collect::<Vec<_>>() });
-    output.result("tally.exported-all/v1", &listed, || {
-        let lines = named.iter().map(|(path, head, _)| file_words(path, head));
-        let log = all.first().map(|(head, _)| log_words(head));
+    let value = targets.iter().map(|(path, head, _)| file_json(path, head));
+    let value = json!({ "files": value.collect::<Vec<_>>() });
+    output.result("tally.exported-all/v1", &value, || {
+        let lines = targets.iter().map(|(path, head, _)| file_text(path, head));
+        let log = downloads.first().map(|(head, _)| log_text(head));
         lines.chain(log).collect::<Vec<_>>().join("\n")
     })
 }
 
-fn described(path: &Path, head: &v1::ExportHead) -> Value {
-    let mut described = json!({
+fn file_json(path: &Path, head: &v1::ExportHead) -> Value {
+    let mut value = json!({
         "file": path.display().to_string(),
         "media_type": head.media_type,
         "bytes": head.bytes,
@@ -214,17 +214,14 @@ fn described(path: &Path, head: &v1::ExportHead) -> Value {
         "root": hex(&head.root),
         "confirmed_by_majority": head.linearizable,
     });
-    if let Some(fields) = described
-        .as_object_mut()
-        .filter(|_| !head.contest.is_empty())
-    {
+    if let Some(fields) = value.as_object_mut().filter(|_| !head.contest.is_empty()) {
         fields.insert("contest".to_owned(), json!(head.contest));
         fields.insert("contest_name".to_owned(), json!(head.contest_name));
     }
-    described
+    value
 }
 
-fn file_words(path: &Path, head: &v1::ExportHead) -> String {
+fn file_text(path: &Path, head: &v1::ExportHead) -> String {
     let contest = match head.contest_name.as_str() {
         "" => String::new(),
         name => format!(" ({name})"),
@@ -233,17 +230,17 @@ fn file_words(path: &Path, head: &v1::ExportHead) -> String {
     format!("{file}{contest}: {bytes} bytes, SHA-256 {hash}")
 }
 
-fn log_words(head: &v1::ExportHead) -> String {
-    let sure = if head.linearizable {
+fn log_text(head: &v1::ExportHead) -> String {
+    let confirmation = if head.linearizable {
         "confirmed by a majority"
     } else {
         "from one node, not confirmed"
     };
-    format!("results at {} leaves, {sure}", head.tree_size)
+    format!("results at {} leaves, {confirmation}", head.tree_size)
 }
 
-fn only(all: Vec<Downloaded>) -> Outcome<Downloaded> {
-    let [file] = <[Downloaded; 1]>::try_from(all)
+fn single_file(downloads: Vec<ExportFile>) -> Outcome<ExportFile> {
+    let [file] = <[ExportFile; 1]>::try_from(downloads)
         .map_err(|_| incomplete("the node sent several files instead of one"))?;
     Ok(file)
 }
@@ -252,7 +249,7 @@ fn only(all: Vec<Downloaded>) -> Outcome<Downloaded> {
 pub(in crate::cli) async fn download_all(
     connections: &Connections,
     request: v1::GetExportRequest,
-) -> Outcome<Vec<Downloaded>> {
+) -> Outcome<Vec<ExportFile>> {
     let mut stream = connections
         .any_file(|channel| async {
             v1::exports_client::ExportsClient::new(channel)
@@ -261,21 +258,21 @@ pub(in crate::cli) async fn download_all(
         })
         .await
         .map_err(|error| contest::no_answer("fetch the export", &error))?;
-    let mut all: Vec<Downloaded> = Vec::new();
+    let mut downloads: Vec<ExportFile> = Vec::new();
     while let Some(chunk) = stream
         .message()
         .await
         .map_err(|status| incomplete(status.message()))?
     {
-        all.extend(chunk.head.map(|head| (head, Vec::new())));
-        if let Some((_, bytes)) = all.last_mut() {
+        downloads.extend(chunk.head.map(|head| (head, Vec::new())));
+        if let Some((_, bytes)) = downloads.last_mut() {
             bytes.extend_from_slice(&chunk.data);
         }
     }
-    if all.is_empty() {
+    if downloads.is_empty() {
         return Err(incomplete("the node sent no file"));
     }
-    Ok(all)
+    Ok(downloads)
 }
 
 fn incomplete(why: &str) -> Failure {
@@ -287,16 +284,16 @@ impl CheckExport {
         let bytes = files::read(&self.file)?;
         let problems = export::check_nist(&bytes);
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-        let (file, holds) = (self.file.display().to_string(), problems.is_empty());
-        let judged = json!({ "file": file, "holds": holds, "problems": problems });
-        output.result("tally.export-checked/v1", &judged, || {
-            if holds {
+        let (file, is_valid) = (self.file.display().to_string(), problems.is_empty());
+        let value = json!({ "file": file, "holds": is_valid, "problems": problems });
+        output.result("tally.export-checked/v1", &value, || {
+            if is_valid {
                 return format!("{file}: no problems found");
             }
             let (number, list) = (problems.len(), problems.join("\n  "));
             format!("{file}: {number} problems\n  {list}")
         })?;
-        Ok(Exit::Invalid.unless(holds))
+        Ok(Exit::Invalid.unless(is_valid))
     }
 }
 
@@ -313,7 +310,7 @@ impl Feed {
             let page = connections
                 .any_file(|channel| async {
                     v1::exports_client::ExportsClient::new(channel)
-                        .max_decoding_message_size(LARGEST)
+                        .max_decoding_message_size(MAX_PAGE_BYTES)
                         .get_feed(connections.request(request.clone()))
                         .await
                 })
@@ -330,4 +327,4 @@ impl Feed {
 }
 
 /// The largest page that the client reads. A page may list every unit.
-const LARGEST: usize = 64 * 1024 * 1024;
+const MAX_PAGE_BYTES: usize = 64 * 1024 * 1024;

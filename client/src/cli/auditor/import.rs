@@ -24,7 +24,7 @@ use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one
 /// by one.
-const AT_ONCE: usize = 32;
+const MAX_IN_FLIGHT: usize = 32;
 /// The time in an election that is made for a replay in memory: the evening of 3 February 2020.
 const EVENING: u64 = 1_580_776_200;
 
@@ -83,40 +83,43 @@ struct SendSummary {
 impl ImportReleases {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let rules = Rules::iowa_2020_published();
-        let unread = "the releases cannot be read";
-        let places = Places::read(&self.folder, &rules).or_fail(Exit::Usage, unread)?;
-        let series = Series::read(&self.folder, &places, &rules).or_fail(Exit::Usage, unread)?;
-        let read = series
+        let unreadable = "the releases cannot be read";
+        let places = Places::read(&self.folder, &rules).or_fail(Exit::Usage, unreadable)?;
+        let series =
+            Series::read(&self.folder, &places, &rules).or_fail(Exit::Usage, unreadable)?;
+        let skipped_rows = series
             .steps
             .iter()
             .filter_map(|step| step.snapshot.skipped.as_ref());
-        for skipped in places.skipped.iter().chain(read) {
+        for skipped in places.skipped.iter().chain(skipped_rows) {
             warn(&skipped.to_string());
         }
-        let (series, counts_alone) = series.with_equivalents();
-        for release in counts_alone {
+        let (series, counts_only) = series.with_equivalents();
+        for release in counts_only {
             warn(&format!(
                 "`{release}` was skipped: it has no state delegate equivalents, so its sheets cannot be made"
             ));
         }
         let (keys, bundle) = self.keys(&places, &rules)?;
-        let time = time_of(&bundle);
-        let mut desk = Desk::open(&keys, &bundle, self.seed, time)?;
-        let played = self.play(output, &mut desk, &series, &places, &rules);
-        let (releases, reported, generated) = played?;
-        let notes = desk.notes().split_at_checked(reported);
+        let time = note_time(&bundle);
+        let mut replayer = Desk::open(&keys, &bundle, self.seed, time)?;
+        let replay_result = self.replay_all(output, &mut replayer, &series, &places, &rules);
+        let (releases, report_count, generated) = replay_result?;
+        let notes = replayer.notes().split_at_checked(report_count);
         let (reports, acts) = notes.unwrap_or_default();
-        let sent = match &self.election {
-            Some(night) => Some(on_network(self.send(output, night, &desk, reports, acts))?),
+        let summary = match &self.election {
+            Some(night) => Some(on_network(
+                self.send(output, night, &replayer, reports, acts),
+            )?),
             None => None,
         };
-        let report = report(&rules, &releases, &generated, acts, sent.as_ref());
+        let report = report(&rules, &releases, &generated, acts, summary.as_ref());
         output.result("tally.import/v1", &report, || {
-            words(&rules, &releases, &generated, acts, sent.as_ref())
+            report_text(&rules, &releases, &generated, acts, summary.as_ref())
         })?;
         let mut replayed = releases.iter().chain([&generated]);
         let is_equal =
-            replayed.all(|release| release.is_equal) && sent.is_none_or(|it| it.is_equal);
+            replayed.all(|release| release.is_equal) && summary.is_none_or(|it| it.is_equal);
         Ok(Exit::Invalid.unless(is_equal))
     }
 
@@ -140,17 +143,17 @@ impl ImportReleases {
     }
 
     /// Replays the published releases, then the generated one. Returns how many notes the published releases have.
-    fn play(
+    fn replay_all(
         &self,
         output: Output,
-        desk: &mut Desk<'_>,
+        replayer: &mut Desk<'_>,
         series: &Series,
         places: &Places,
         rules: &Rules,
     ) -> Result<(Vec<ReplayedRelease>, usize, ReplayedRelease), replay::Error> {
         let mut releases = Vec::new();
         for step in &series.steps {
-            let differences = replay::release(desk, rules, &places.roster, step)?;
+            let differences = replay::release(replayer, rules, &places.roster, step)?;
             let (release, added) = (step.snapshot.name.clone(), step.added.len());
             output.say(&format!("{release}: {added} units"));
             releases.push(ReplayedRelease {
@@ -158,16 +161,16 @@ impl ImportReleases {
                 changed: step.changed.len(),
                 is_equal: differences.is_empty(),
                 differences: differences.iter().map(Mismatch::to_string).collect(),
-                ..ReplayedRelease::now(release, desk)?
+                ..ReplayedRelease::capture(release, replayer)?
             });
         }
-        let reported = desk.notes().len();
-        replay::seventh(desk, &places.roster, self.seed)?;
+        let report_count = replayer.notes().len();
+        replay::seventh(replayer, &places.roster, self.seed)?;
         let generated = ReplayedRelease {
-            is_equal: desk.results()? == desk.recomputed()?,
-            ..ReplayedRelease::now("generated".to_owned(), desk)?
+            is_equal: replayer.results()? == replayer.recomputed()?,
+            ..ReplayedRelease::capture("generated".to_owned(), replayer)?
         };
-        Ok((releases, reported, generated))
+        Ok((releases, report_count, generated))
     }
 
     /// Sends the notes that were applied in memory, and compares the cluster's results with those in memory.
@@ -175,7 +178,7 @@ impl ImportReleases {
         &self,
         output: Output,
         night: &std::path::Path,
-        desk: &Desk<'_>,
+        replayer: &Desk<'_>,
         reports: &[Noted],
         acts: &[Noted],
     ) -> Outcome<SendSummary> {
@@ -183,53 +186,54 @@ impl ImportReleases {
         let opened = trust::open_at(&night.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = Client::new(connections.clone(), opened.election);
-        let one = |noted: &Noted| {
+        let send_one = |noted: &Noted| {
             let (outbox, client, note) = (&outbox, &client, noted.note.clone());
             let what = noted.what;
             let patience = self.patience;
             async move {
-                let name = send::keep(outbox, &note)?;
-                let sent = send::deliver(outbox, client, &name, &note, patience).await?;
-                if sent.state == "receipted" {
+                let name = send::save(outbox, &note)?;
+                let result = send::deliver(outbox, client, &name, &note, patience).await?;
+                if result.state == "receipted" {
                     Ok(())
                 } else {
-                    Err(Failure::new(sent.exit, format!("{what} has no receipt")).why(sent.words))
+                    Err(Failure::new(result.exit, format!("{what} has no receipt"))
+                        .why(result.words))
                 }
             }
         };
-        output.say(&format!("sending {} notes", desk.notes().len()));
-        let mut under_way =
-            futures::stream::iter(reports.iter().map(one)).buffer_unordered(AT_ONCE);
-        while let Some(sent) = under_way.next().await {
-            sent?;
+        output.say(&format!("sending {} notes", replayer.notes().len()));
+        let mut in_flight =
+            futures::stream::iter(reports.iter().map(send_one)).buffer_unordered(MAX_IN_FLIGHT);
+        while let Some(result) = in_flight.next().await {
+            result?;
         }
         for noted in acts {
-            one(noted).await?;
+            send_one(noted).await?;
         }
-        let entries = fetch::fetch_log(&connections, 0).await.map_err(|trouble| {
-            Failure::new(Exit::NoAnswer, "cannot fetch the log").why(trouble.to_string())
+        let entries = fetch::fetch_log(&connections, 0).await.map_err(|error| {
+            Failure::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
         })?;
         let state = fetch::recompute(&opened.bundle, &entries)
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
-        let there = ledger::View::new(&state).results(caucus::Basis::Reported);
-        let here = desk.results()?;
+        let on_cluster = ledger::View::new(&state).results(caucus::Basis::Reported);
+        let in_memory = replayer.results()?;
         Ok(SendSummary {
-            receipts: desk.notes().len(),
-            is_equal: there.is_ok_and(|there| there == here),
+            receipts: replayer.notes().len(),
+            is_equal: on_cluster.is_ok_and(|on_cluster| on_cluster == in_memory),
         })
     }
 }
 
 /// The plan of an election with the releases' roster. It is never written to disk.
 fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
-    let wrong = || Failure::new(Exit::Failed, "cannot plan the election");
+    let failure = || Failure::new(Exit::Failed, "cannot plan the election");
     Ok(Plan {
-        election: ElectionId::parse("import").map_err(|_| wrong())?,
-        origin: Origin::parse_election("tally.example/import").map_err(|_| wrong())?,
+        election: ElectionId::parse("import").map_err(|_| failure())?,
+        origin: Origin::parse_election("tally.example/import").map_err(|_| failure())?,
         kind: ElectionKind::Rehearsal,
         roster: places.roster.clone(),
         rules: rules.clone(),
-        nodes: NodePlan::on_loopback(3, 7100).ok_or_else(wrong)?,
+        nodes: NodePlan::on_loopback(3, 7100).ok_or_else(failure)?,
         opens: UnixSeconds::new(EVENING),
         closes: UnixSeconds::new(EVENING.saturating_add(6 * 60 * 60)),
         vouchers_per_unit: 1,
@@ -238,7 +242,7 @@ fn plan(places: &Places, rules: &Rules) -> Outcome<Plan> {
 }
 
 /// The time in every note. It is fixed so that a second import signs the same notes.
-fn time_of(bundle: &Bundle) -> UnixSeconds {
+fn note_time(bundle: &Bundle) -> UnixSeconds {
     let first = bundle.manifests.first();
     first
         .and_then(|manifest| Leaf::parse(&manifest.note).ok())
@@ -254,15 +258,15 @@ impl From<replay::Error> for Failure {
 
 impl ReplayedRelease {
     /// The current results.
-    fn now(release: String, desk: &Desk<'_>) -> Result<Self, replay::Error> {
-        let results = desk.results()?;
+    fn capture(release: String, replayer: &Desk<'_>) -> Result<Self, replay::Error> {
+        let results = replayer.results()?;
         Ok(Self {
             release,
             added: 0,
             changed: 0,
             is_equal: true,
             differences: Vec::new(),
-            standings: desk.standings()?,
+            standings: replayer.standings()?,
             totals: results.map(|it| it.statewide).unwrap_or_default(),
         })
     }
@@ -308,7 +312,7 @@ fn report(
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
     acts: &[Noted],
-    sent: Option<&SendSummary>,
+    summary: Option<&SendSummary>,
 ) -> Value {
     let release = |it: &ReplayedRelease| {
         let differences = (!it.is_equal).then_some(&it.differences);
@@ -328,21 +332,22 @@ fn report(
         without_nulls(json!({ "what": it.what, "unit": unit, "outcome": outcome }))
     };
     let acts: Value = acts.iter().map(act).collect();
-    let sent = sent.map(|it| json!({ "receipts": it.receipts, "equal_to_memory": it.is_equal }));
+    let summary =
+        summary.map(|it| json!({ "receipts": it.receipts, "equal_to_memory": it.is_equal }));
     without_nulls(json!({
         "releases": releases.iter().map(release).collect::<Value>(),
         "generated": generated.json(rules, json!({ "acts": acts, "equal_to_recomputed": generated.is_equal })),
-        "cluster": sent,
+        "cluster": summary,
     }))
 }
 
 /// The report for people.
-fn words(
+fn report_text(
     rules: &Rules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
     acts: &[Noted],
-    sent: Option<&SendSummary>,
+    summary: Option<&SendSummary>,
 ) -> String {
     let header = [
         "release",
@@ -359,8 +364,8 @@ fn words(
         let unit = unit.unwrap_or_else(|| "the election".to_owned());
         format!("  {:<30} {:<18} {unit}", act.what, act.outcome.name())
     });
-    let held = generated.standings.held_for.iter();
-    let held = held.map(|(code, units)| format!("  {code:<30} {units}"));
+    let reasons = generated.standings.held_for.iter();
+    let reasons = reasons.map(|(code, units)| format!("  {code:<30} {units}"));
     let mut parts = vec![
         table(header, rows),
         format!(
@@ -369,7 +374,7 @@ fn words(
         ),
         format!(
             "under review at the end because of\n{}",
-            held.collect::<Vec<_>>().join("\n")
+            reasons.collect::<Vec<_>>().join("\n")
         ),
         contest_totals(
             rules,
@@ -386,7 +391,7 @@ fn words(
     if !differences.is_empty() {
         parts.push(format!("different\n  {}", differences.join("\n  ")));
     }
-    parts.extend(sent.map(|SendSummary { receipts, is_equal }| {
+    parts.extend(summary.map(|SendSummary { receipts, is_equal }| {
         let totals = if *is_equal {
             "the same totals as in memory"
         } else {

@@ -66,7 +66,7 @@ impl Outlook {
                 return all_contests(&outlook.outcomes);
             }
             self.contest.with_hint(
-                words(&outlook, &wording),
+                outlook_text(&outlook, &wording),
                 &outlook.contest,
                 &outlook.other_contests,
             )
@@ -87,7 +87,7 @@ impl Outlook {
     }
 }
 
-const RECORDED: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
+const UNPUBLISHED_NOTE: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
 
 fn all_contests(outcomes: &[v1::Outcome]) -> String {
     let lines = outcomes.iter();
@@ -96,18 +96,18 @@ fn all_contests(outcomes: &[v1::Outcome]) -> String {
         .collect();
     let open = outcomes.iter().filter(|it| it.can_change);
     let open: Vec<String> = open.map(|it| it.contest_name.clone()).collect();
-    let (count, all) = (open.len(), outcomes.len());
+    let (count, total) = (open.len(), outcomes.len());
     let verdict = match count {
-        0 => format!("No open precinct can change the outcome of any of the {all} contests."),
+        0 => format!("No open precinct can change the outcome of any of the {total} contests."),
         _ => format!(
-            "Open precincts can still change the outcome of {count} of {all} contests: {}. To list them, add --contest ID.",
+            "Open precincts can still change the outcome of {count} of {total} contests: {}. To list them, add --contest ID.",
             open.join("; ")
         ),
     };
-    format!("{}\n\n{RECORDED}\n{verdict}", lines.join("\n"))
+    format!("{}\n\n{UNPUBLISHED_NOTE}\n{verdict}", lines.join("\n"))
 }
 
-fn words(outlook: &v1::Outlook, wording: &Wording) -> String {
+fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
     if outlook.contests.is_empty() {
         return "nothing to compare yet: no precinct has reported".to_owned();
     }
@@ -115,7 +115,7 @@ fn words(outlook: &v1::Outlook, wording: &Wording) -> String {
     let outcome =
         |area: &v1::ContestOutlook| outlook.outcomes.first().filter(|_| area.id == "state");
     let mut parts: Vec<String> = contests
-        .map(|it| contest_words(it, outcome(it), wording))
+        .map(|it| contest_text(it, outcome(it), wording))
         .collect();
     if !outlook.contrary_records.is_empty() {
         let records = outlook.contrary_records.iter();
@@ -129,12 +129,12 @@ fn words(outlook: &v1::Outlook, wording: &Wording) -> String {
             "Signed records that differ from the figures that count, and are not settled:";
         parts.push(std::iter::once(heading.to_owned()).chain(lines).collect());
     }
-    parts.extend(outlook.unreleased.then(|| RECORDED.to_owned()));
+    parts.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTE.to_owned()));
     parts.join("\n\n")
 }
 
 /// `outcome` is absent for a district, and with nodes of earlier releases.
-fn contest_words(
+fn contest_text(
     contest: &v1::ContestOutlook,
     outcome: Option<&v1::Outcome>,
     wording: &Wording,
@@ -152,19 +152,19 @@ fn contest_words(
         ));
     }
     // Always the nearest group, and every other one that can still take the lead. Seats have their margin in the headline.
-    let behind = || {
+    let trailing = || {
         contest
             .rivals
             .iter()
             .filter(|rival| !tied.contains(&rival.group) && contest.outcome_decided.is_none())
     };
-    let nearest = behind().take(1);
-    let others = behind().skip(1).filter(|rival| !rival.decided);
+    let nearest = trailing().take(1);
+    let others = trailing().skip(1).filter(|rival| !rival.decided);
     let is_limited = contest.units_unbounded == 0;
     lines.extend(
         nearest
             .chain(others)
-            .map(|it| rival_words(it, is_limited, wording)),
+            .map(|it| rival_text(it, is_limited, wording)),
     );
     if !is_decided && !contest.units.is_empty() {
         lines.push(units_table(&contest.units));
@@ -198,7 +198,8 @@ fn first_line(
         (false, _) if contest.questions.is_empty() => "This can still change.".to_owned(),
         (false, _) => {
             let counts = contest.questions.iter();
-            let counts = counts.map(|(word, count)| format!("{count} {}", question_words(word)));
+            let counts =
+                counts.map(|(question, count)| format!("{count} {}", question_text(question)));
             let counts: Vec<String> = counts.collect();
             format!(
                 "This can still change. Open precincts: {}.",
@@ -213,7 +214,7 @@ fn first_line(
     }
 }
 
-fn question_words(question: &str) -> &str {
+fn question_text(question: &str) -> &str {
     match question {
         "unreleased" => "not published",
         "contradicted" => "with other signed figures",
@@ -224,7 +225,7 @@ fn question_words(question: &str) -> &str {
 
 fn units_table(units: &[v1::OpenUnit]) -> String {
     let row = |unit: &v1::OpenUnit| {
-        let question = question_words(&unit.question);
+        let question = question_text(&unit.question);
         let question = if unit.pool.is_empty() {
             question.to_owned()
         } else {
@@ -249,7 +250,7 @@ fn units_table(units: &[v1::OpenUnit]) -> String {
 
 /// A candidate's distance from the leader. The nodes' limits leave out precincts without one, so they are shown only if
 /// there is no such precinct.
-fn rival_words(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
+fn rival_text(rival: &v1::RivalOutlook, is_limited: bool, wording: &Wording) -> String {
     let behind = format!("  {} is {} behind", wording.row(&rival.group), rival.margin);
     let parts = [
         ("under review", &rival.open_held),
@@ -288,10 +289,10 @@ mod tests {
         };
         let wording = Wording::default().with_rows([(&rival.group, &"Peñaloza".to_owned())]);
         assert_eq!(
-            rival_words(&rival, true, &wording),
+            rival_text(&rival, true, &wording),
             "  Peñaloza is 20 behind. Open precincts can change that by at most 50 (under review 50)."
         );
-        let unlimited = rival_words(&rival, false, &wording);
+        let unlimited = rival_text(&rival, false, &wording);
         assert_eq!(unlimited, "  Peñaloza is 20 behind.");
     }
 }

@@ -12,7 +12,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
@@ -78,9 +78,9 @@ impl Results {
         let snapshot = Snapshot::from(fetch(&connections, request).await?);
         let wording = snapshot.wording(output, &self.network).await;
         output.result("tally.results/v1", &snapshot, || {
-            let (wire, words) = (&snapshot.wire, snapshot.words(self.areas, &wording));
+            let (wire, text) = (&snapshot.wire, snapshot.to_text(self.areas, &wording));
             self.contest
-                .with_hint(words, &wire.contest, &wire.other_contests)
+                .with_hint(text, &wire.contest, &wire.other_contests)
         })
     }
 }
@@ -93,7 +93,7 @@ pub(crate) async fn fetch(
     connections
         .any(|channel| async {
             v1::results_client::ResultsClient::new(channel)
-                .max_decoding_message_size(LARGEST)
+                .max_decoding_message_size(MAX_ANSWER_BYTES)
                 .get_results(connections.request(request.clone()))
                 .await
         })
@@ -103,9 +103,9 @@ pub(crate) async fn fetch(
 
 /// The precincts in each state. Nodes of earlier releases send only counts that include the test line.
 pub(crate) fn progress(results: &v1::ResultsSnapshot) -> v1::Progress {
-    let sent = results.summary.as_ref().and_then(|it| it.progress);
+    let reported = results.summary.as_ref().and_then(|it| it.progress);
     let checked = results.units_verified.saturating_add(results.units_held);
-    sent.unwrap_or_else(|| v1::Progress {
+    reported.unwrap_or_else(|| v1::Progress {
         precincts: results.units_total,
         not_reported: results.units_total.saturating_sub(results.units_reported),
         reported_once: results.units_reported.saturating_sub(checked),
@@ -125,8 +125,8 @@ impl From<v1::ResultsSnapshot> for Snapshot {
     }
 }
 
-fn area_words(area: &v1::AreaResult) -> String {
-    let impossible = impossible_words(area.units_impossible).map(|words| format!("\n{words}"));
+fn area_text(area: &v1::AreaResult) -> String {
+    let impossible = impossible_text(area.units_impossible).map(|text| format!("\n{text}"));
     format!(
         "{} ({}), {} of {} precincts reported, {} confirmed\n{}{}",
         area.name,
@@ -134,7 +134,7 @@ fn area_words(area: &v1::AreaResult) -> String {
         area.units_reported,
         area.units_total,
         area.units_verified,
-        ranked(
+        ranked_table(
             area.ranking.as_ref().map(|it| (it, &it.headline)),
             [&area.groups, &area.recomputed, &area.verified]
         ),
@@ -143,7 +143,7 @@ fn area_words(area: &v1::AreaResult) -> String {
 }
 
 /// The headline, and the table in the nodes' order.
-fn ranked(
+fn ranked_table(
     ranking: Option<(&v1::Ranking, &String)>,
     [reported, recomputed, verified]: [&[v1::GroupResult]; 3],
 ) -> String {
@@ -155,7 +155,7 @@ fn ranked(
     format!("{headline}\n{}", totals(&rows, recomputed, verified))
 }
 
-fn impossible_words(units: u64) -> Option<String> {
+fn impossible_text(units: u64) -> Option<String> {
     let precincts = counted(units, "precinct");
     (units > 0).then(|| format!("these sums include {precincts} whose figures cannot be right"))
 }
@@ -177,7 +177,7 @@ impl Snapshot {
         }
     }
 
-    pub(crate) fn words(&self, areas: bool, wording: &Wording) -> String {
+    pub(crate) fn to_text(&self, areas: bool, wording: &Wording) -> String {
         if self.wire.embargoed && !self.wire.unreleased {
             return self.heading(wording);
         }
@@ -186,21 +186,21 @@ impl Snapshot {
         let ranking = ranking.and_then(|it| it.ranking.as_ref().zip(headline(it)));
         let mut parts = vec![
             self.heading(wording),
-            ranked(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
+            ranked_table(ranking, [&wire.statewide, &wire.recomputed, &wire.verified]),
         ];
         let withdrawn = self.wire.statewide.iter();
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
         parts.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
-        parts.extend(self.wire.units_impossible.and_then(impossible_words));
+        parts.extend(self.wire.units_impossible.and_then(impossible_text));
         // The headline of a count has its delegates.
         parts.extend(
-            self.national_words(wording)
+            self.national_text(wording)
                 .filter(|_| wire.national_open.is_none()),
         );
         if areas {
             let all = self.wire.districts.iter().chain(&self.wire.counties);
             let all = all.chain(&self.wire.pools).filter(|it| !it.test_line);
-            parts.extend(all.map(area_words));
+            parts.extend(all.map(area_text));
         }
         if !self.wire.units.is_empty() {
             parts.push(self.units_table());
@@ -215,7 +215,7 @@ impl Snapshot {
         } else {
             ""
         };
-        let sure = if self.wire.linearizable {
+        let confirmation = if self.wire.linearizable {
             "confirmed by a majority".to_owned()
         } else {
             format!(
@@ -223,8 +223,8 @@ impl Snapshot {
                 self.wire.node, self.wire.leader_heard_ms_ago
             )
         };
-        let shown = if self.wire.embargoed {
-            let time = planned(&self.wire.first_results, wording);
+        let scope = if self.wire.embargoed {
+            let time = release_time(&self.wire.first_results, wording);
             let advice = if self.wire.unreleased {
                 "do not pass them on"
             } else {
@@ -255,43 +255,48 @@ impl Snapshot {
         format!(
             "{rehearsal}{}{contest}: {} of {precincts} precincts reported: {confirmed} confirmed, \
              {reported_once} reported once, {under_review} under review, {not_published} not published, \
-             {not_reported} not reported{disputed}\n{}{shown}; log of {} leaves, {sure}",
+             {not_reported} not reported{disputed}\n{}{scope}; log of {} leaves, {confirmation}",
             self.wire.election,
             precincts.saturating_sub(not_reported),
-            self.official_words(wording),
+            self.official_text(wording),
             self.wire.tree_size,
         )
     }
 
     /// How official the results are, and when two publishers certified them.
-    fn official_words(&self, wording: &Wording) -> String {
+    fn official_text(&self, wording: &Wording) -> String {
         let official = self.wire.summary.as_ref();
         let official = official.and_then(|it| Official::parse(&it.official));
-        let signed = self.wire.certification.map(|signed| {
-            let at = wording.time(UnixSeconds::new(signed.time));
+        let certification = self.wire.certification.map(|certification| {
+            let at = wording.time(UnixSeconds::new(certification.time));
             match official {
-                None if signed.corrected => format!("certification of {at}, corrected since"),
+                None if certification.corrected => {
+                    format!("certification of {at}, corrected since")
+                }
                 Some(_) | None => format!("certification of {at}"),
             }
         });
-        let words = official.map(|it| it.to_string()).into_iter().chain(signed);
-        words.map(|words| words + "; ").collect()
+        let text = official
+            .map(|it| it.to_string())
+            .into_iter()
+            .chain(certification);
+        text.map(|text| text + "; ").collect()
     }
 
     /// The groups with national delegates, the most first.
-    fn national_words(&self, wording: &Wording) -> Option<String> {
-        let mut some: Vec<&v1::NationalResult> = self
+    fn national_text(&self, wording: &Wording) -> Option<String> {
+        let mut winners: Vec<&v1::NationalResult> = self
             .wire
             .national
             .iter()
             .filter(|row| row.delegates > 0)
             .collect();
-        some.sort_by(|a, b| {
+        winners.sort_by(|a, b| {
             b.delegates
                 .cmp(&a.delegates)
                 .then_with(|| a.group.cmp(&b.group))
         });
-        let list: Vec<String> = some
+        let list: Vec<String> = winners
             .iter()
             .map(|row| format!("{} {}", wording.row(&row.group), row.delegates))
             .collect();
@@ -324,10 +329,10 @@ impl Snapshot {
 }
 
 /// The time of the release, which nodes send as the rule file has it.
-fn planned(written: &str, wording: &Wording) -> String {
-    let time = written.parse::<WrittenTime>().ok();
+fn release_time(text: &str, wording: &Wording) -> String {
+    let time = text.parse::<WrittenTime>().ok();
     let time = time.and_then(|it| it.resolve(&TimeZone::UTC).ok());
-    time.map_or_else(|| written.to_owned(), |time| wording.time(time))
+    time.map_or_else(|| text.to_owned(), |time| wording.time(time))
 }
 
 /// The number of people at a unit; if only votes are counted, the number of votes.
@@ -416,7 +421,7 @@ pub(crate) fn contest_totals<'r>(
     let header = columns.iter().map(|(_, column)| column.name.as_str());
     let header = std::iter::once("group").chain(header).chain([worth]);
     let rows = rows.into_iter().filter_map(|row| {
-        let number = |(place, _): &(usize, _)| row.numbers.get(*place).copied().unwrap_or(0);
+        let number = |(index, _): &(usize, _)| row.numbers.get(*index).copied().unwrap_or(0);
         let numbers = columns.iter().map(|column| number(column).to_string());
         let worth = match equivalents {
             Equivalents::Published => row.sde.decimal(rules.award().map_or(0, |_| 4)),
@@ -440,14 +445,16 @@ pub(crate) fn row_json(rules: &Rules, row: &ResultRow) -> Value {
             "delegates": row.of(rules, rules.form().result()),
             "sde": row.sde.decimal(4),
         }),
-        (None, of) => {
-            let columns = match of {
+        (None, group_id) => {
+            let columns = match group_id {
                 Some(_) => rules.form().columns(),
                 None => rules.form().room(),
             };
             let numbers = columns.iter().zip(&row.numbers);
             let numbers = numbers.map(|(column, number)| (column.id.as_str(), *number));
-            let result = of.as_ref().map(|_| row.of(rules, rules.form().result()));
+            let result = group_id
+                .as_ref()
+                .map(|_| row.of(rules, rules.form().result()));
             without_nulls(json!({
                 "group": group,
                 "numbers": numbers.collect::<Value>(),
@@ -471,7 +478,7 @@ mod tests {
             ..v1::GroupResult::default()
         };
         let table = count_totals(&[row], &[]);
-        let words: Vec<&str> = table.split_whitespace().collect();
-        assert_eq!(words.join(" "), "name votes confirmed only Ash 7 -");
+        let text: Vec<&str> = table.split_whitespace().collect();
+        assert_eq!(text.join(" "), "name votes confirmed only Ash 7 -");
     }
 }

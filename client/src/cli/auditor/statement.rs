@@ -92,13 +92,15 @@ impl Statement {
             let (status, canvass) = (status(official, &document), two_lines(&document.canvass));
             format!("{status}\n{canvass}\nwrote `{file}`, SHA-256 {hash}")
         })?;
-        if let Some(now) = extent.canvass.as_ref().filter(|now| {
-            let then = &document.canvass;
-            extent.has_later_records || now.lead != then.lead || now.contests != then.contests
+        if let Some(latest) = extent.canvass.as_ref().filter(|latest| {
+            let certified = &document.canvass;
+            extent.has_later_records
+                || latest.lead != certified.lead
+                || latest.contests != certified.contests
         }) {
             warn(&format!(
                 "the statement lacks what was recorded after the certification; `tally outlook` names it; certify again to include it. Now:\n{}",
-                two_lines(now)
+                two_lines(latest)
             ));
         }
         if extent.is_embargoed {
@@ -110,11 +112,11 @@ impl Statement {
     }
 
     fn write(&self, pdf: &[u8], extent: &Extent) -> Outcome<()> {
-        let there = std::fs::read(&self.out).ok();
-        if there.as_deref() == Some(pdf) {
+        let existing = std::fs::read(&self.out).ok();
+        if existing.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if there.is_some() && extent.official == Official::Corrected {
+        if existing.is_some() && extent.official == Official::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()
@@ -147,16 +149,16 @@ impl Statement {
 
 /// How official the results are at the end of the log, and what that means for the statement.
 fn status(official: Official, document: &Document<'_>) -> String {
-    let own = document.status();
+    let status = document.status();
     if official == Official::Certified {
-        return own;
+        return status;
     }
     let advice = if official == Official::Corrected {
         "\nA figure, a name, the roster, a withdrawal or an outcome has changed. For a current statement, close and certify again."
     } else {
         ""
     };
-    format!("{official}.{advice}\nThe statement says: {own}")
+    format!("{official}.{advice}\nThe statement says: {status}")
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.

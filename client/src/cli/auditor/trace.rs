@@ -1,7 +1,7 @@
 //! `tally trace`: shows the signed notes behind a unit's published figures, and their receipt.
 
+mod display;
 mod story;
-mod words;
 
 use std::path::{Path, PathBuf};
 
@@ -92,7 +92,7 @@ impl Trace {
             }
             None => FoundReceipt::Unknown,
         };
-        let checked = check(&found, election, wire.head.as_ref());
+        let receipt_state = check_receipt(&found, election, wire.head.as_ref());
         if let Some(folder) = &self.save {
             if self.reader.reads_secrets(&self.remote.network).await {
                 files::make_private_folder(folder)?;
@@ -100,7 +100,7 @@ impl Trace {
             save(folder, &wire, &found)?;
             output.say(&format!("saved in {}", folder.display()));
         }
-        let exit = match &checked {
+        let exit = match &receipt_state {
             ReceiptState::Invalid { .. } => Exit::Invalid,
             ReceiptState::NothingStands
             | ReceiptState::Pending
@@ -111,13 +111,13 @@ impl Trace {
             // Units without a report also have a row.
             unit: wire.result.take().unwrap_or_default(),
             wire,
-            receipt: checked,
+            receipt: receipt_state,
         };
         let rules = election.map(|it| it.latest().rules());
-        let wording = rules.map_or_else(Wording::default, Wording::of);
+        let wording = rules.map_or_else(Wording::default, Wording::from_rules);
         let wording = wording.with_zone_of(&self.remote.network).await;
         output.result("tally.trace/v1", &traced, || {
-            traced.words(election, wording)
+            traced.to_text(election, wording)
         })?;
         Ok(exit)
     }
@@ -127,53 +127,55 @@ impl Trace {
         connections: &Connections,
         election: Option<&Election>,
     ) -> Outcome<v1::UnitTrace> {
-        let named = election.and_then(|it| unit_called(it.latest().roster(), &self.unit));
+        let unit_id = election.and_then(|it| unit_by_name(it.latest().roster(), &self.unit));
         let request = v1::GetUnitRequest {
-            unit: named.map_or_else(|| self.unit.clone(), ToString::to_string),
+            unit: unit_id.map_or_else(|| self.unit.clone(), ToString::to_string),
             local: self.local,
             contest: self.contest.clone().unwrap_or_default(),
         };
         let answer = connections.any(|channel| async {
             v1::trace_client::TraceClient::new(channel)
-                .max_decoding_message_size(LARGEST)
+                .max_decoding_message_size(MAX_TRACE_BYTES)
                 .get_unit(connections.request(request.clone()))
                 .await
         });
-        answer.await.map_err(|error| no_trace(&self.unit, &error))
+        answer
+            .await
+            .map_err(|error| trace_failure(&self.unit, &error))
     }
 }
 
 /// The only precinct with this name, unless the name is also an id.
-fn unit_called<'r>(roster: &'r Roster, name: &str) -> Option<&'r UnitId> {
+fn unit_by_name<'r>(roster: &'r Roster, name: &str) -> Option<&'r UnitId> {
     if roster.units().any(|unit| unit.id.as_str() == name) {
         return None;
     }
     let words = text::words(name);
-    let mut called = roster.units().filter(|it| text::words(&it.name) == words);
-    let unit = called.next().filter(|_| called.next().is_none())?;
+    let mut matches = roster.units().filter(|it| text::words(&it.name) == words);
+    let unit = matches.next().filter(|_| matches.next().is_none())?;
     Some(&unit.id)
 }
 
-fn no_trace(unit: &str, error: &Error) -> Failure {
-    let doing = format!("fetch the trace of `{unit}`");
-    let is_unknown = |trouble: &Trouble| matches!(trouble, Trouble::Misbehaved(why) if why == "the roster has no such unit");
+fn trace_failure(unit: &str, error: &Error) -> Failure {
+    let action = format!("fetch the trace of `{unit}`");
+    let is_unknown = |node_error: &Trouble| matches!(node_error, Trouble::Misbehaved(why) if why == "the roster has no such unit");
     match error {
-        Error::AllFailed(troubles) if troubles.iter().any(|(_, it)| is_unknown(it)) => {
-            Failure::new(Exit::NoAnswer, format!("cannot {doing}"))
+        Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)) => {
+            Failure::new(Exit::NoAnswer, format!("cannot {action}"))
                 .why("the election has no precinct with this id")
                 .now("give the id from its card, or a name that only this precinct has")
         }
         Error::NoNodes | Error::SetUp { .. } | Error::AllFailed(_) => {
-            contest::no_answer(&doing, error)
+            contest::no_answer(&action, error)
         }
     }
 }
 
 /// The largest answer that the client reads. It is enough for a long list of notes of the greatest length.
-const LARGEST: usize = 16 * 1024 * 1024;
+const MAX_TRACE_BYTES: usize = 16 * 1024 * 1024;
 
 /// Verifies the receipt, and that it belongs to the leaf of the current report.
-fn check(
+fn check_receipt(
     found: &FoundReceipt,
     election: Option<&Election>,
     head: Option<&v1::Head>,
@@ -234,7 +236,7 @@ mod tests {
                       unit b precinct c - Hall\nunit c precinct c - Hall\nunit d precinct c - A\n";
         let roster = Roster::parse(roster).unwrap();
         let found =
-            ["dona ana", "Hall", "a"].map(|it| unit_called(&roster, it).map(UnitId::as_str));
+            ["dona ana", "Hall", "a"].map(|it| unit_by_name(&roster, it).map(UnitId::as_str));
         assert_eq!(found, [Some("a"), None, None]);
     }
 }

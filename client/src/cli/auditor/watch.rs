@@ -8,7 +8,7 @@ use proto::v1;
 
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
-use crate::cli::shared::args::{LARGEST, Network};
+use crate::cli::shared::args::{MAX_ANSWER_BYTES, Network};
 use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
@@ -38,32 +38,33 @@ pub(crate) struct Watch {
 }
 
 /// The pause between two attempts to find a node that responds.
-const PAUSE: Duration = Duration::from_millis(250);
+const RETRY_PAUSE: Duration = Duration::from_millis(250);
 /// The number of attempts without an answer before the command gives up.
-const TRIES: u32 = 40;
+const MAX_TRIES: u32 = 40;
 
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.reader.connect(output, &self.network)?;
-        let mut seen = ShownChanges {
+        let mut progress = ShownChanges {
             changes: 0,
             tree_size: 0,
             wording: None,
         };
         let mut tries = 0;
         loop {
-            match self.follow(output, &connections, &mut seen).await {
-                Ok(End::Enough) => return Ok(Exit::Done),
-                Ok(End::Broken) => tries = 0,
+            match self.follow(output, &connections, &mut progress).await {
+                Ok(StreamEnd::Complete) => return Ok(Exit::Done),
+                Ok(StreamEnd::Interrupted) => tries = 0,
                 Err(failure)
-                    if tries >= TRIES || matches!(failure.exit, Exit::Refused | Exit::Usage) =>
+                    if tries >= MAX_TRIES
+                        || matches!(failure.exit, Exit::Refused | Exit::Usage) =>
                 {
                     return Err(failure);
                 }
                 Err(_) => tries = tries.saturating_add(1),
             }
             output.say("the stream ended; looking for another node");
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(RETRY_PAUSE).await;
         }
     }
 
@@ -72,8 +73,8 @@ impl Watch {
         &self,
         output: Output,
         connections: &Connections,
-        seen: &mut ShownChanges,
-    ) -> Outcome<End> {
+        progress: &mut ShownChanges,
+    ) -> Outcome<StreamEnd> {
         let request = v1::WatchResultsRequest {
             units: self.units,
             unreleased: self.unreleased,
@@ -82,37 +83,40 @@ impl Watch {
         let mut stream = connections
             .any(|channel| async {
                 v1::results_client::ResultsClient::new(channel)
-                    .max_decoding_message_size(LARGEST)
+                    .max_decoding_message_size(MAX_ANSWER_BYTES)
                     .watch_results(connections.request(request.clone()))
                     .await
             })
             .await
             .map_err(|error: Error| contest::no_answer("follow the results", &error))?;
-        while self.changes.is_none_or(|changes| seen.changes < changes) {
+        while self
+            .changes
+            .is_none_or(|changes| progress.changes < changes)
+        {
             let Ok(Some(wire)) = stream.message().await else {
-                return Ok(End::Broken);
+                return Ok(StreamEnd::Interrupted);
             };
             // After a change to a node that is behind, older results are not shown.
-            if wire.tree_size < seen.tree_size {
+            if wire.tree_size < progress.tree_size {
                 continue;
             }
-            if seen.changes == 0
+            if progress.changes == 0
                 && let Some(hint) = self.contest.hint(&wire.contest, &wire.other_contests)
             {
                 output.say(&hint);
             }
-            seen.tree_size = wire.tree_size;
-            seen.changes = seen.changes.saturating_add(1);
+            progress.tree_size = wire.tree_size;
+            progress.changes = progress.changes.saturating_add(1);
             let snapshot = Snapshot::from(wire);
-            let wording = match seen.wording.take() {
+            let wording = match progress.wording.take() {
                 Some(wording) => wording,
                 None if output.json => Wording::json(),
                 None => Wording::default().with_zone_of(&self.network).await,
             };
             output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
-            seen.wording = Some(wording);
+            progress.wording = Some(wording);
         }
-        Ok(End::Enough)
+        Ok(StreamEnd::Complete)
     }
 }
 
@@ -125,9 +129,9 @@ struct ShownChanges {
 }
 
 /// Why the stream of a node ended.
-enum End {
+enum StreamEnd {
     /// The requested number of changes was shown.
-    Enough,
+    Complete,
     /// The node's stream was interrupted.
-    Broken,
+    Interrupted,
 }

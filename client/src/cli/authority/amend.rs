@@ -27,16 +27,16 @@ Examples:
   tally sign add.note --key A2.key")]
 pub(crate) struct AmendElection {
     /// Correct a candidate's name. Repeat it for each.
-    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_candidate: Vec<Renaming>,
     /// Correct a contest's name. Repeat it for each.
-    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_contest: Vec<Renaming>,
     /// Correct a precinct's name. Repeat it for each.
-    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_precinct: Vec<Renaming>,
     /// Correct a county's name. Repeat it for each.
-    #[arg(long, value_name = "OLD=NEW", value_parser = renaming, group = "edits")]
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_renaming, group = "edits")]
     rename_county: Vec<Renaming>,
     /// Add a candidate. The id is made from the name, unless you give ID=NAME. Repeat it for each.
     #[arg(long, value_name = "NAME", group = "edits")]
@@ -48,7 +48,7 @@ pub(crate) struct AmendElection {
     #[arg(long, value_name = "TEXT", group = "edits")]
     title: Option<String>,
     /// The new telephone number of headquarters.
-    #[arg(long, value_name = "NUMBER", value_parser = args::telephone, group = "edits")]
+    #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone, group = "edits")]
     telephone: Option<Telephone>,
     #[command(flatten)]
     why: ReasonFlag,
@@ -66,7 +66,10 @@ impl Act for AmendElection {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
         for Renaming { old, new } in &self.rename_precinct {
-            edits.push(edit(EditSubject::Unit(precinct(session, old).await?), new)?);
+            edits.push(new_edit(
+                EditSubject::Unit(find_precinct(session, old).await?),
+                new,
+            )?);
         }
         edits.sort_by(|one, other| one.subject().cmp(other.subject()));
         check_list(&edits)?;
@@ -86,26 +89,29 @@ impl AmendElection {
         let contest = self
             .contest
             .as_deref()
-            .map(|written| contest(rules, written));
+            .map(|input| find_contest(rules, input));
         let contest = contest.transpose()?;
         for Renaming { old, new } in &self.rename_candidate {
-            let id = candidate(rules, contest, old)?;
+            let id = find_candidate(rules, contest, old)?;
             let name = without_contest(rules, &id, new);
-            edits.push(edit(EditSubject::Group(id), name)?);
+            edits.push(new_edit(EditSubject::Group(id), name)?);
         }
         for Renaming { old, new } in &self.rename_contest {
-            edits.push(edit(
-                EditSubject::Group(self::contest(rules, old)?.row()),
+            edits.push(new_edit(
+                EditSubject::Group(find_contest(rules, old)?.row()),
                 new,
             )?);
         }
         for Renaming { old, new } in &self.rename_county {
-            let known = roster.counties().map(|it| (&it.id, &it.name));
-            edits.push(edit(EditSubject::County(find("county", old, known)?), new)?);
+            let choices = roster.counties().map(|it| (&it.id, &it.name));
+            edits.push(new_edit(
+                EditSubject::County(find_id("county", old, choices)?),
+                new,
+            )?);
         }
         edits.extend(self.additions(rules, contest)?);
         if let Some(title) = &self.title {
-            edits.push(edit(EditSubject::Title, title)?);
+            edits.push(new_edit(EditSubject::Title, title)?);
         }
         if let Some(number) = &self.telephone {
             edits.extend(Edit::new(EditSubject::Telephone, number.as_str()));
@@ -117,19 +123,19 @@ impl AmendElection {
         let part = contest.and_then(|id| rules.part(id));
         let part = part.map_or(rules, AsRef::as_ref);
         let (mut groups, mut edits) = (part.groups().to_vec(), Vec::new());
-        for written in &self.add_candidate {
+        for input in &self.add_candidate {
             if part.has_contests() {
-                let what = format!("the contest of `{written}` was not given");
+                let what = format!("the contest of `{input}` was not given");
                 let now = format!("give --contest with one of {}", contest_ids(rules));
                 return Err(Failure::new(Exit::Usage, what).now(now));
             }
-            let mut group = new_group(written, &groups)?;
+            let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
-                let own = part.part_group(&group.id).unwrap_or(group.id);
-                group.id = lists::import::fitted(contest, &own);
+                let local_id = part.part_group(&group.id).unwrap_or(group.id);
+                group.id = lists::import::fitted(contest, &local_id);
             }
             let id = part.whole_group(&group.id);
-            edits.push(edit(EditSubject::NewGroup(id), &group.name)?);
+            edits.push(new_edit(EditSubject::NewGroup(id), &group.name)?);
             groups.push(group);
         }
         Ok(edits)
@@ -137,15 +143,15 @@ impl AmendElection {
 }
 
 /// Finds a contest by its id or name.
-fn contest(rules: &Rules, written: &str) -> Outcome<ContestId> {
+fn find_contest(rules: &Rules, input: &str) -> Outcome<ContestId> {
     if !rules.has_contests() {
         return Err(
             Failure::new(Exit::Usage, "this election has one list of candidates")
                 .now("leave out --contest and --rename-contest; --title changes the title"),
         );
     }
-    let known = rules.parts().filter_map(Rules::contest);
-    find("contest", written, known.map(|it| (&it.id, &it.name)))
+    let choices = rules.parts().filter_map(Rules::contest);
+    find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
         .map_err(|failure| failure.now(format!("choose one of {}", contest_ids(rules))))
 }
 
@@ -156,41 +162,45 @@ fn contest_ids(rules: &Rules) -> String {
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
-fn candidate(rules: &Rules, contest: Option<ContestId>, written: &str) -> Outcome<GroupId> {
-    let is_meant = |part: &&Rules| contest.is_none() || part.contest().map(|it| it.id) == contest;
-    let mut known = Vec::new();
-    for part in rules.parts().filter(is_meant) {
+fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Outcome<GroupId> {
+    let is_selected =
+        |part: &&Rules| contest.is_none() || part.contest().map(|it| it.id) == contest;
+    let mut choices = Vec::new();
+    for part in rules.parts().filter(is_selected) {
         for group in part.groups() {
             let id = part.whole_group(&group.id);
-            let whole = rules.group(&id).map_or(&group.name, |whole| &whole.name);
+            let full_name = rules
+                .group(&id)
+                .map_or(&group.name, |full_name| &full_name.name);
             // `find` sees one name of each candidate: the one that the person may have meant.
-            let name = if group.id.as_str() == written && rules.has_contests() {
-                written
-            } else if text::words(whole) == text::words(written) {
-                whole
+            let name = if group.id.as_str() == input && rules.has_contests() {
+                input
+            } else if text::words(full_name) == text::words(input) {
+                full_name
             } else {
                 &group.name
             };
-            known.push((id, name.to_owned()));
+            choices.push((id, name.to_owned()));
         }
     }
-    find(
+    find_id(
         "candidate",
-        written,
-        known.iter().map(|(id, name)| (id, name)),
+        input,
+        choices.iter().map(|(id, name)| (id, name)),
     )
 }
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
 fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
-    let own = rules.parts().find(|part| part.part_group(id).is_some());
-    own.and_then(Rules::contest)
+    let owner = rules.parts().find(|part| part.part_group(id).is_some());
+    owner
+        .and_then(Rules::contest)
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
         .unwrap_or(name)
 }
 
 /// An edit with a name as a person has typed it.
-fn edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
+fn new_edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
     let name = text::name(typed);
     let unusable = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
@@ -206,31 +216,31 @@ fn edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
 }
 
 /// Finds an id by itself, or by its name in any case and with or without accents.
-fn find<'k, I: Clone + ToString + 'k>(
+fn find_id<'k, I: Clone + ToString + 'k>(
     what: &str,
-    written: &str,
-    known: impl Iterator<Item = (&'k I, &'k String)>,
+    input: &str,
+    choices: impl Iterator<Item = (&'k I, &'k String)>,
 ) -> Outcome<I> {
-    let (wanted, mut named) = (text::words(written), Vec::new());
-    for (id, name) in known {
-        if id.to_string() == written {
+    let (wanted, mut matches) = (text::words(input), Vec::new());
+    for (id, name) in choices {
+        if id.to_string() == input {
             return Ok(id.clone());
         }
         if text::words(name) == wanted {
-            named.push(id.clone());
+            matches.push(id.clone());
         }
     }
-    match named.as_slice() {
+    match matches.as_slice() {
         [only] => Ok(only.clone()),
         [] => Err(
-            Failure::new(Exit::Usage, format!("there is no {what} `{written}`"))
+            Failure::new(Exit::Usage, format!("there is no {what} `{input}`"))
                 .now("`tally election show --units` lists the ids"),
         ),
         several => {
             let ids: Vec<String> = several.iter().map(I::to_string).collect();
             Err(Failure::new(
                 Exit::Usage,
-                format!("more than one {what} is called `{written}`"),
+                format!("more than one {what} is called `{input}`"),
             )
             .now(format!("give one of these ids: {}", ids.join(", "))))
         }
@@ -238,24 +248,24 @@ fn find<'k, I: Clone + ToString + 'k>(
 }
 
 /// Finds a precinct. Only the nodes know those that registrars have added.
-async fn precinct(session: &SigningSession, written: &str) -> Outcome<UnitId> {
+async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId> {
     let units = session.election.latest().roster().units();
-    let found = find("precinct", written, units.map(|it| (&it.id, &it.name)));
-    match UnitId::parse(written) {
+    let found = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
+    match UnitId::parse(input) {
         Ok(id) if found.is_err() && session.unit(&id).await.is_some() => Ok(id),
         Ok(_) | Err(_) => found,
     }
 }
 
 /// A candidate with the given id, or with the one that an import would make.
-fn new_group(written: &str, others: &[Group]) -> Outcome<Group> {
-    let (id, name) = match written.split_once('=') {
+fn new_group(input: &str, others: &[Group]) -> Outcome<Group> {
+    let (id, name) = match input.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (lists::import::added_id(written, others), written),
+        None => (lists::import::added_id(input, others), input),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
-        Failure::new(Exit::Usage, format!("no id can be made for `{written}`"))
+        Failure::new(Exit::Usage, format!("no id can be made for `{input}`"))
             .now("give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens")
     })
 }
@@ -268,9 +278,9 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
     match pairs.find(|(one, next)| one.subject() == next.subject()) {
-        Some((twice, _)) => Err(Failure::new(
+        Some((duplicate, _)) => Err(Failure::new(
             Exit::Usage,
-            format!("{} is given twice", twice.subject()),
+            format!("{} is given twice", duplicate.subject()),
         )
         .now("give it once")),
         None => Ok(()),
@@ -306,7 +316,7 @@ fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
         .or_fail(Exit::Usage, "a report has no room for more candidates")
 }
 
-fn renaming(text: &str) -> Result<Renaming, &'static str> {
+fn parse_renaming(text: &str) -> Result<Renaming, &'static str> {
     let (old, new) = text
         .split_once('=')
         .ok_or("give the id or the current name, `=`, and the new name")?;

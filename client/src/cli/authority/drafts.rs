@@ -85,7 +85,7 @@ pub(crate) struct Successors {
 }
 
 /// Writes version 1 from a plan.
-pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
+pub(super) fn write_first(output: Output, file: &Path, out: &Path) -> Outcome {
     let parts = plan::read(output, file, names::roster, names::rules)?;
     names::warn_of_unprintable(&parts.roster);
     embargo::check_time(&parts.rules, parts.opens)
@@ -99,16 +99,16 @@ pub(super) fn first(output: Output, file: &Path, out: &Path) -> Outcome {
 impl NextVersion {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
-        let before = opened.election.latest();
+        let previous = opened.election.latest();
         let parts = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
         let parts = fixed_files::checked_plan(parts, &opened)?;
-        let before = Before {
-            manifest: before.manifest(),
-            hash: *before.hash(),
+        let previous = Before {
+            manifest: previous.manifest(),
+            hash: *previous.hash(),
         };
         let now = SystemClock::start().unix();
-        let draft = ceremony::draft(&parts, Some(before), SystemRandom.id(), now)?;
-        let differences = ceremony::differences(before.manifest, &draft.content);
+        let draft = ceremony::draft(&parts, Some(previous), SystemRandom.id(), now)?;
+        let differences = ceremony::differences(previous.manifest, &draft.content);
         if differences.is_empty() {
             return Err(Failure::new(
                 Exit::Usage,
@@ -131,11 +131,11 @@ impl MakeChairKeys {
             )
             .now("give another folder; keys are never overwritten"));
         }
-        let progress = Progress::of_keys(output, &roster);
+        let progress = Progress::for_keys(output, &roster);
         let units =
             ceremony::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = ceremony::make_roll(&units)?;
-        ceremony::write_chairs(&units, &self.out).map_err(|error| not_written(&error))?;
+        ceremony::write_chairs(&units, &self.out).map_err(|error| write_failure(&error))?;
         drop(progress);
         files::write_new(&roll_file, roll.to_string().as_bytes())?;
         let facts = Facts::default()
@@ -164,18 +164,18 @@ impl Successors {
             hash,
         };
         let now = SystemClock::start().unix();
-        let all = ceremony::successors(before, self.deep, &mut SystemRandom, now)?;
+        let successors = ceremony::successors(before, self.deep, &mut SystemRandom, now)?;
         let folder = self.folder.join("successors");
         let mut versions = Vec::new();
-        for successor in &all {
-            let place = folder.join(successor.name());
-            files::make_folder(&place)?;
+        for successor in &successors {
+            let version_folder = folder.join(successor.name());
+            files::make_folder(&version_folder)?;
             for (name, text) in [
                 ("policy.receipt.txt", &successor.receipt_policy),
                 ("policy.final.txt", &successor.final_policy),
                 ("manifest.txt", &successor.content.text()),
             ] {
-                files::write_new(&place.join(name), text.as_bytes())?;
+                files::write_new(&version_folder.join(name), text.as_bytes())?;
             }
             versions.push(successor.name());
         }
@@ -193,7 +193,7 @@ impl Successors {
 }
 
 fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) -> Outcome {
-    ceremony::write_draft(draft, out).map_err(|error| not_written(&error))?;
+    ceremony::write_draft(draft, out).map_err(|error| write_failure(&error))?;
     let content = &draft.content;
     let hash = merkle::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
@@ -215,7 +215,7 @@ fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) ->
     Ok(Exit::Done)
 }
 
-fn not_written(error: &WriteError) -> Failure {
+fn write_failure(error: &WriteError) -> Failure {
     Failure::new(Exit::Failed, "the files were not written")
         .because(error)
         .now("give a folder that is empty or does not exist yet")

@@ -12,15 +12,15 @@ use note::UnixSeconds;
 use crate::cli::shared::time::{self, WrittenTime};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
 
-const UNTIL: &str = "until two publishers release everything; planned for";
+const EMBARGO_TERMS: &str = "until two publishers release everything; planned for";
 const DAY_SECONDS: u64 = 24 * 60 * 60;
-const GIVE_TIME: &str = "give the planned release, such as --first-results '2028-01-31 9:00 PM'";
+const TIME_ADVICE: &str = "give the planned release, such as --first-results '2028-01-31 9:00 PM'";
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(crate) struct EmbargoOptions {
     /// When the results page expects its first results, such as `2028-01-31 8:30 PM`.
-    #[arg(long, value_name = "TIME", value_parser = readable_time)]
+    #[arg(long, value_name = "TIME", value_parser = check_time_text)]
     first_results: Option<String>,
     /// Give the public no figure until two publishers release everything. It cannot be added later.
     #[arg(long)]
@@ -55,15 +55,15 @@ impl Offer {
 impl EmbargoOptions {
     /// As [`Offer::of`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
     pub(crate) fn offer_for(&self, night: Night) -> Offer {
-        let least = self
+        let minimum = self
             .first_results
             .as_ref()
             .map_or(Offer::None, |_| Offer::Optional);
-        Offer::of(night).max(least)
+        Offer::of(night).max(minimum)
     }
 
     /// These options with the answer to the question, unless they give one.
-    pub(super) fn offered(&self, offer: Offer, output: Output, yes: bool) -> Outcome<Self> {
+    pub(super) fn with_answer(&self, offer: Offer, output: Output, yes: bool) -> Outcome<Self> {
         let mut options = self.clone();
         if offer != Offer::None && !self.embargo && !self.no_embargo {
             output.say("without an embargo (--embargo), anybody can read each report at once, also while other rooms vote and before results are published");
@@ -75,20 +75,23 @@ impl EmbargoOptions {
         Ok(options)
     }
 
-    /// The rules with these options. `asking` may ask for a missing time.
+    /// The rules with these options. `dialogue` may ask for a missing time.
     pub(crate) fn apply(
         &self,
         mut rules: Rules,
         opening: &Opening,
-        asking: Option<Output>,
+        dialogue: Option<Output>,
     ) -> Outcome<Rules> {
-        let given = self.first_results.as_deref().map(|text| opening.read(text));
-        let given = given
+        let flag_time = self
+            .first_results
+            .as_deref()
+            .map(|text| opening.parse_time(text));
+        let flag_time = flag_time
             .transpose()
             .map_err(|why| Failure::new(Exit::Usage, "cannot read --first-results").why(why))?;
-        let mut time = given.or_else(|| rules.first_results().cloned());
+        let mut time = flag_time.or_else(|| rules.first_results().cloned());
         if self.embargo && time.is_none() {
-            time = match (&self.usual_time, asking.filter(|output| output.can_ask())) {
+            time = match (&self.usual_time, dialogue.filter(|output| output.can_ask())) {
                 (None, Some(_)) => Some(opening.ask_release()?),
                 (usual, _) => usual.clone(),
             };
@@ -102,7 +105,7 @@ impl EmbargoOptions {
                     Exit::Usage,
                     "an embargo needs the time at which the figures are expected",
                 )
-                .now(GIVE_TIME)
+                .now(TIME_ADVICE)
             };
             return rules.with_embargo().ok_or_else(missing);
         }
@@ -131,9 +134,9 @@ impl Opening {
     pub(crate) fn ask_release(&self) -> Outcome<LocalTime> {
         let typed = Input::<String>::new()
             .with_prompt("When do you plan to release the figures (such as 2028-01-31 9:00 PM)")
-            .validate_with(|typed: &String| self.read(typed).map(drop))
+            .validate_with(|typed: &String| self.parse_time(typed).map(drop))
             .interact_text()?;
-        self.read(&typed)
+        self.parse_time(&typed)
             .map_err(|why| Failure::new(Exit::Usage, why))
     }
 
@@ -141,11 +144,11 @@ impl Opening {
     pub(crate) fn say_embargo(&self, output: Output, rules: &Rules) {
         if let Some(planned) = rules.embargo().and_then(Moment::of_local) {
             let time = time::in_words(UnixSeconds::new(planned.unix()), &self.zone);
-            output.say(&format!("embargo: {UNTIL} {time}"));
-            let waits = self
+            output.say(&format!("embargo: {EMBARGO_TERMS} {time}"));
+            let delay = self
                 .time
                 .map_or(0, |opens| planned.unix().saturating_sub(opens.get()));
-            if waits > DAY_SECONDS {
+            if delay > DAY_SECONDS {
                 warn(
                     "the release is planned more than a day after the opening; --first-results changes that until the election is signed",
                 );
@@ -153,7 +156,7 @@ impl Opening {
         }
     }
 
-    fn read(&self, text: &str) -> Result<LocalTime, String> {
+    fn parse_time(&self, text: &str) -> Result<LocalTime, String> {
         if let Some(time) = LocalTime::parse(text) {
             return Ok(time);
         }
@@ -165,26 +168,26 @@ impl Opening {
         let day = self
             .time
             .map(|time| timestamp(time).to_zoned(self.zone.clone()).date());
-        let written = match day {
+        let parsed = match day {
             Some(day) => WrittenTime::parse_on(day, text)?,
             None => text.parse()?,
         };
-        let zone = written.zone_or(&self.zone);
-        let moment = written.resolve(&zone).map_err(|failure| failure.what)?;
+        let zone = parsed.zone_or(&self.zone);
+        let moment = parsed.resolve(&zone).map_err(|failure| failure.what)?;
         time::local(moment, &zone).ok_or_else(|| "this time cannot be used".to_owned())
     }
 }
 
 /// Refuses a mistyped time before the command asks any question.
-fn readable_time(text: &str) -> Result<String, String> {
-    let any = Opening::new(Some(SystemClock::start().unix()), TimeZone::UTC);
-    any.read(text).map(|_| text.to_owned())
+fn check_time_text(text: &str) -> Result<String, String> {
+    let opening = Opening::new(Some(SystemClock::start().unix()), TimeZone::UTC);
+    opening.parse_time(text).map(|_| text.to_owned())
 }
 
 /// The embargo of these rules for proofreading, if they have one.
 pub(super) fn in_words(rules: &Rules) -> Option<String> {
     let time = time::local_in_words(rules.embargo()?);
-    Some(format!("{UNTIL} {time}"))
+    Some(format!("{EMBARGO_TERMS} {time}"))
 }
 
 /// Fails if the release is planned before the election opens, as in rules that were taken from a rehearsal.
@@ -198,7 +201,7 @@ pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
             .why(format!(
                 "the rules have `first-results {time}`, which cannot change once they are signed"
             ))
-            .now(format!("{GIVE_TIME}, or --no-embargo")))
+            .now(format!("{TIME_ADVICE}, or --no-embargo")))
         }
         Some(_) | None => Ok(()),
     }
@@ -213,22 +216,24 @@ mod tests {
         // January 31 at 7 PM in Chicago, which is February 1 in UTC.
         let opens = UnixSeconds::new(1_832_979_600);
         let opening = Opening::new(Some(opens), TimeZone::get("America/Chicago").unwrap());
-        let read = |text| opening.read(text).map(|time| time.to_string());
+        let parse_time = |text| opening.parse_time(text).map(|time| time.to_string());
         for text in ["9 PM", "21:00", "Jan 31 2028 9pm", "2028-01-31T21:00-06:00"] {
             assert_eq!(
-                read(text).as_deref(),
+                parse_time(text).as_deref(),
                 Ok("2028-01-31T21:00-06:00"),
                 "{text}"
             );
         }
         assert_eq!(
-            read("10pm America/New_York").unwrap(),
+            parse_time("10pm America/New_York").unwrap(),
             "2028-01-31T22:00-05:00"
         );
         for text in ["9", "2100", "9:00", "tonight", ""] {
-            read(text).expect_err(text);
+            parse_time(text).expect_err(text);
         }
-        assert!(read("9:00").unwrap_err().contains("AM or PM"));
-        Opening::new(None, TimeZone::UTC).read("9 PM").unwrap_err();
+        assert!(parse_time("9:00").unwrap_err().contains("AM or PM"));
+        Opening::new(None, TimeZone::UTC)
+            .parse_time("9 PM")
+            .unwrap_err();
     }
 }

@@ -54,7 +54,7 @@ enum Reader {
 }
 
 /// The names and addresses printed on the sheets.
-struct Places {
+struct GuideFacts {
     /// The election's title.
     election: String,
     /// The results page.
@@ -75,9 +75,9 @@ impl Guide {
     pub(super) fn run(self, output: Output) -> Outcome {
         let election = trust::open_folder(&self.trust)?.election;
         let rules = election.latest().rules();
-        let addresses = self.second.beside(&self.pages, &election)?;
+        let addresses = self.second.addresses(&self.pages, &election)?;
         let pages = addresses.first.as_str();
-        let places = Places {
+        let guide = GuideFacts {
             election: rules.title().to_owned(),
             results: pages.to_owned(),
             report: chair::address_of(pages),
@@ -89,8 +89,8 @@ impl Guide {
             has_contests: rules.has_contests(),
         };
         let sheets = match self.reader {
-            Reader::Chairs => chairs::sheets(&places),
-            Reader::Volunteers => volunteers::sheets(&places),
+            Reader::Chairs => chairs::sheets(&guide),
+            Reader::Volunteers => volunteers::sheets(&guide),
         };
         let sheets = with_second(sheets, addresses.second.as_deref(), self.reader);
         let sheets = sheets.map(|sheet| Sheet {
@@ -127,21 +127,21 @@ fn with_second(mut sheets: [Sheet; 2], second: Option<&str>, reader: Reader) -> 
             .facts
             .iter()
             .position(|(_, value)| value.contains("://"));
-        let place = first.map_or(0, |first| first + 1);
-        sheet.facts.insert(place, (name.to_owned(), page.clone()));
+        let index = first.map_or(0, |first| first + 1);
+        sheet.facts.insert(index, (name.to_owned(), page.clone()));
     }
     sheets
 }
 
 /// Adds the embargo to the English and the Spanish sheet, with this advice.
-fn with_embargo(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [Sheet; 2] {
+fn with_embargo(mut sheets: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
     const PLANNED: [(&str, &str); 2] = [
         ("Planned release", "%b %-d, %-I:%M %p (UTC%:z)"),
         ("Publicación prevista", "%F, %H:%M (UTC%:z)"),
     ];
-    if let Some(time) = &places.embargo {
-        for ((sheet, advice), (name, form)) in sheets.iter_mut().zip(advice).zip(PLANNED) {
-            let planned = time.strftime(form).to_string();
+    if let Some(time) = &guide.embargo {
+        for ((sheet, advice), (name, format)) in sheets.iter_mut().zip(advice).zip(PLANNED) {
+            let planned = time.strftime(format).to_string();
             sheet
                 .facts
                 .extend(facts([("Embargo", advice), (name, &planned)]));
@@ -151,10 +151,10 @@ fn with_embargo(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [
 }
 
 /// Adds this advice to the English and the Spanish sheet, if the election has contests.
-fn with_contests(mut sheets: [Sheet; 2], places: &Places, advice: [&str; 2]) -> [Sheet; 2] {
-    if places.has_contests {
-        let facts_of_both = ["Contests", "Contiendas"].into_iter().zip(advice);
-        for (sheet, fact) in sheets.iter_mut().zip(facts_of_both) {
+fn with_contests(mut sheets: [Sheet; 2], guide: &GuideFacts, advice: [&str; 2]) -> [Sheet; 2] {
+    if guide.has_contests {
+        let translations = ["Contests", "Contiendas"].into_iter().zip(advice);
+        for (sheet, fact) in sheets.iter_mut().zip(translations) {
             sheet.facts.extend(facts([fact]));
         }
     }

@@ -2,13 +2,13 @@
 //! parses the list; this module handles files and questions.
 
 mod ballot;
-mod changed;
+mod change_sheet;
 mod delegates;
 mod partial;
 mod precincts;
 mod questions;
+mod result;
 mod winning;
-mod written;
 
 use std::path::{Path, PathBuf};
 
@@ -25,15 +25,15 @@ pub(crate) use self::ballot::Defaults;
 use self::delegates::DelegateOptions;
 use self::partial::PartialOptions;
 use self::precincts::PrecinctOptions;
+pub(crate) use self::result::ImportResult;
 use self::winning::WinningOptions;
-pub(crate) use self::written::ImportResult;
 use super::embargo::{EmbargoOptions, Offer, Opening};
 use super::safeguards::{self, SafeguardOptions};
 use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, files, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
-const USUAL_NAME: &str = "caucus-desk";
-const USUAL_VOUCHERS: u8 = 3;
+const DEFAULT_NAME: &str = "caucus-desk";
+const DEFAULT_VOUCHERS: u8 = 3;
 
 /// Make the roster, rules and staff list from a party's list of precincts.
 #[derive(Debug, Args)]
@@ -104,7 +104,7 @@ pub(crate) struct ListOptions {
     #[arg(long, value_name = "FILE", conflicts_with_all = ["candidates", "candidates_file"])]
     contests: Option<PathBuf>,
     /// The telephone number of headquarters for chairs. The command asks if it is missing.
-    #[arg(long, value_name = "NUMBER", value_parser = args::telephone)]
+    #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
     #[command(flatten)]
     pub(crate) embargo: EmbargoOptions,
@@ -133,17 +133,17 @@ impl ImportPrecincts {
         } else {
             Defaults::Recommended
         };
-        let mut made = self.options.read(&self.list, defaults, output)?;
+        let mut imported = self.options.read(&self.list, defaults, output)?;
         let opening = Opening::new(None, TimeZone::system());
-        let offer = self.options.embargo.offer_for(made.night);
-        made.rules = self
+        let offer = self.options.embargo.offer_for(imported.night);
+        imported.rules = self
             .options
-            .with_embargo(made.rules, offer, &opening, output)?;
-        opening.say_embargo(output, &made.rules);
-        safeguards::advise(&made.rules, |advice| output.say(advice));
-        made.write(&self.out).inspect_err(|_| folder.clear())?;
+            .with_embargo(imported.rules, offer, &opening, output)?;
+        opening.say_embargo(output, &imported.rules);
+        safeguards::advise(&imported.rules, |advice| output.say(advice));
+        imported.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
-        made.tell(output, &self.list, contests, &self.out)
+        imported.print_result(output, &self.list, contests, &self.out)
     }
 }
 
@@ -195,21 +195,21 @@ impl ListOptions {
         let mut options = self.clone();
         let has_one_contest = !self.candidates.is_empty()
             || self.candidates_file.is_some()
-            || self.winning.given() != Winning::default();
+            || self.winning.flag_values() != Winning::default();
         let may_have_both =
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
-        let mut of_contests = None;
+        let mut contest_sheet = None;
         if let Some([precincts, contests]) = may_have_both
             .then(|| contest_file::both_sheets(file))
             .flatten()
             && (self.contests.is_some()
-                || questions::uses_sheet(output, file, &contests, self.yes)?)
+                || questions::offer_sheet(output, file, &contests, self.yes)?)
         {
             let precincts = options.precincts.sheet.get_or_insert(precincts);
             output.say(&format!("the precincts are read from the sheet `{precincts}`, and the contests from `{contests}`"));
-            (options.contests, of_contests) = (Some(file.to_owned()), Some(contests));
+            (options.contests, contest_sheet) = (Some(file.to_owned()), Some(contests));
         }
-        options.read_with(file, of_contests.as_deref(), defaults, output)
+        options.read_with(file, contest_sheet.as_deref(), defaults, output)
     }
 
     /// `sheet` is that of the contests.
@@ -237,7 +237,7 @@ impl ListOptions {
                     .now("give --no-canary")
             })?;
         }
-        size::check_units(&roster, USUAL_NAME, USUAL_VOUCHERS)
+        size::check_units(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         let (rules, mut settings) = match contests {
             Some(_) => {
@@ -261,14 +261,14 @@ impl ListOptions {
             roster = import::with_canary_sheet(&roster, &rules)
                 .map_err(|why| Failure::new(Exit::Usage, "cannot add the canary").why(why))?;
         }
-        questions::ballot(output, &rules, &roster, defaults == Defaults::Recommended);
+        questions::show_ballot(output, &rules, &roster, defaults == Defaults::Recommended);
         let imported = ImportResult {
             night,
             reading,
             roster,
             rules,
         };
-        imported.say_map(output);
+        imported.print_map(output);
         Ok(imported)
     }
 
@@ -288,7 +288,7 @@ impl ListOptions {
             (None, contests) => {
                 let mut nights = Night::ALL.to_vec();
                 nights.retain(|night| contests.is_none() || !night.awards());
-                questions::night(output, &nights)
+                questions::ask_night(output, &nights)
             }
         }
     }
@@ -301,11 +301,11 @@ impl ListOptions {
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
-            winning: listed,
+            winning: from_file,
             delegates,
         } = self.candidates(output)?;
         // A caucus has its own rule, and its list may have any column `delegates`.
-        let delegates = self.delegates.given().or(if night.awards() {
+        let delegates = self.delegates.flag_values().or(if night.awards() {
             DelegateSettings::default()
         } else {
             delegates
@@ -318,7 +318,7 @@ impl ListOptions {
             .title
             .as_deref()
             .filter(|_| !is_question && !night.awards());
-        let mut winning = self.winning.with(title, listed)?;
+        let mut winning = self.winning.merge(title, from_file)?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
             winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);
@@ -335,7 +335,9 @@ impl ListOptions {
     fn candidates(&self, output: Output) -> Outcome<CandidateList> {
         let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &files::read(file)?, warn)?,
-            None if self.candidates.is_empty() => CandidateList::of(questions::candidates(output)?),
+            None if self.candidates.is_empty() => {
+                CandidateList::of(questions::ask_candidates(output)?)
+            }
             None => CandidateList::of(self.candidates.clone()),
         };
         list.names = candidates::tidied(&list.names)?;
@@ -344,7 +346,7 @@ impl ListOptions {
 
     fn with_telephone(&self, rules: Rules, output: Output) -> Outcome<Rules> {
         let telephone = match &self.telephone {
-            None if !self.yes => questions::telephone(output)?,
+            None if !self.yes => questions::ask_telephone(output)?,
             telephone => telephone.clone(),
         };
         Ok(match telephone {
@@ -363,7 +365,7 @@ impl ListOptions {
     ) -> Outcome<Rules> {
         let had_embargo = !self.embargo.no_embargo && self.precincts.earlier_has_embargo();
         let offer = rules.embargo().map_or(offer, |_| Offer::None);
-        let options = self.embargo.offered(offer, output, self.yes)?;
+        let options = self.embargo.with_answer(offer, output, self.yes)?;
         let rules = options.apply(rules, opening, (!self.yes).then_some(output))?;
         if had_embargo && rules.embargo().is_none() {
             warn(

@@ -9,16 +9,16 @@ use receipt::{Leaf, Manifest};
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
 /// A manifest file: signed, partly signed or unsigned.
-pub(super) struct ReadManifest {
+pub(super) struct ManifestFile {
     pub(super) text: String,
     pub(super) signatures: Vec<SignatureLine>,
 }
 
 /// Reads an unsigned manifest, or a signed note with the signatures so far.
-pub(super) fn read_manifest(file: &Path) -> Outcome<ReadManifest> {
+pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
     let bytes = files::read(file)?;
     if let Ok(note) = SignedNote::parse_within(&bytes, Limits::MANIFEST) {
-        return Ok(ReadManifest {
+        return Ok(ManifestFile {
             text: note.text().to_owned(),
             signatures: note.signatures().to_vec(),
         });
@@ -29,26 +29,26 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ReadManifest> {
             format!("`{}` is not a manifest", file.display()),
         )
     })?;
-    manifest_of(&text, file)?;
-    Ok(ReadManifest {
+    parse_manifest(&text, file)?;
+    Ok(ManifestFile {
         text,
         signatures: Vec::new(),
     })
 }
 
 /// Parses a manifest by the rules that every node applies.
-pub(super) fn manifest_of(text: &str, file: &Path) -> Outcome<Manifest> {
-    let no = || {
+pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
+    let invalid = || {
         Failure::new(
             Exit::Invalid,
             format!("`{}` is not a valid manifest", file.display()),
         )
         .now("nothing was signed; write the text again with `tally election new` or `tally election next`")
     };
-    let leaf = Leaf::parse_text(text).map_err(|error| no().because(&error))?;
+    let leaf = Leaf::parse_text(text).map_err(|error| invalid().because(&error))?;
     leaf.manifest()
         .cloned()
-        .ok_or_else(|| no().why(format!("it is a signed act of kind {}", leaf.kind())))
+        .ok_or_else(|| invalid().why(format!("it is a signed act of kind {}", leaf.kind())))
 }
 
 /// Reads the version in a folder: the signed manifest if there is one, else the unsigned text.

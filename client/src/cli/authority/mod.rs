@@ -31,7 +31,7 @@ use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
 use release::Places;
 
 use super::on_network;
-use super::shared::args::{self, remark_on};
+use super::shared::args::{self, warn_if_short};
 use super::shared::wrong_file;
 use super::shared::{amended, files, names, trust};
 use crate::cli::shared::calendar::Calendar;
@@ -128,14 +128,14 @@ pub(crate) struct NewElection {
     #[arg(long, value_name = "FILE")]
     rules: Option<PathBuf>,
     /// The telephone number of headquarters for chairs, instead of the one in the rule file.
-    #[arg(long, value_name = "NUMBER", value_parser = args::telephone)]
+    #[arg(long, value_name = "NUMBER", value_parser = args::parse_telephone)]
     telephone: Option<Telephone>,
     #[command(flatten)]
     embargo: embargo::EmbargoOptions,
     #[command(flatten)]
     safeguards: safeguards::SafeguardOptions,
     /// An outside witness: the manifest names it, and the nodes ask it to cosign. Repeat it for each.
-    #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = witness)]
+    #[arg(long = "witness", value_name = "ID URL VKEY", value_parser = parse_witness)]
     witnesses: Vec<WitnessPlan>,
     /// The number of paper vouchers for each unit.
     #[arg(long, value_name = "NUMBER", default_value_t = 3)]
@@ -216,7 +216,7 @@ impl ElectionCommand {
 impl NewElection {
     fn run(self, output: Output) -> Outcome {
         let development = match (&self.plan, &self.out, &self.development) {
-            (Some(plan), Some(out), _) => return drafts::first(output, plan, out),
+            (Some(plan), Some(out), _) => return drafts::write_first(output, plan, out),
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
                 return Err(
@@ -231,35 +231,35 @@ impl NewElection {
             .opens
             .as_ref()
             .map_or(Ok(now), |time| time.resolve(&zone))?;
-        let plan = self.desk_plan(opens)?;
+        let plan = self.development_plan(opens)?;
         if let Some(time) = self.opens.as_ref().or(self.closes.as_ref()) {
             output.say(&hours_in_words(opens, plan.closes, &time.zone_or(&zone)));
         }
         if let Some(file) = &self.roster {
-            files::say_how_kept(output, file, &plan.roster.to_string())?;
+            files::report_normalisation(output, file, &plan.roster.to_string())?;
         }
         if let Some(file) = &self.rules {
-            files::say_how_kept(output, file, &plan.rules.to_string())?;
+            files::report_normalisation(output, file, &plan.rules.to_string())?;
         }
         safeguards::advise(&plan.rules, |advice| output.say(advice));
-        let progress = Progress::of_keys(output, &plan.roster);
+        let progress = Progress::for_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
-        let made = match self.seed {
+        let election = match self.seed {
             Some(seed) => ceremony::make(plan, &mut SeededRandom::new(seed), opens),
             None => ceremony::make(plan, &mut SystemRandom, now),
         };
-        let made = made.or_fail(Exit::Usage, "cannot create this election")?;
-        let written = ceremony::write(&made, development, now)
+        let election = election.or_fail(Exit::Usage, "cannot create this election")?;
+        let written = ceremony::write(&election, development, now)
             .or_fail(Exit::Failed, "the election was not written")
             .now("give a folder that is empty or does not exist yet")?;
         drop(progress);
-        self.calendar.write(&written, made.plan.opens)?;
-        tell(output, &made, &written)
+        self.calendar.write(&written, election.plan.opens)?;
+        print_result(output, &election, &written)
     }
 
-    fn desk_plan(&self, opens: UnixSeconds) -> Outcome<Plan> {
+    fn development_plan(&self, opens: UnixSeconds) -> Outcome<Plan> {
         const SIX_HOURS: u64 = 6 * 60 * 60;
-        let wrong = |what: &str, why: String| Failure::new(Exit::Usage, what).why(why);
+        let usage_error = |what: &str, why: String| Failure::new(Exit::Usage, what).why(why);
         let rules = match &self.rules {
             Some(file) => wrong_file::rules(file)?,
             None if self.releases.is_some() => Rules::iowa_2020_published(),
@@ -279,19 +279,21 @@ impl NewElection {
                     .or_fail(Exit::Usage, "the releases cannot be read")
                     .map_err(|failure| ExpectedFileKind::Releases.or_other(folder, failure))?;
                 names::roster(&places.roster.to_string()).map_err(|error| {
-                    wrong("the releases have a name that cannot be used", error.what)
+                    usage_error("the releases have a name that cannot be used", error.what)
                 })?
             }
             (None, Some(file)) => wrong_file::roster(file)?,
             (None, None) => small_roster(self.units, &rules)
-                .map_err(|error| wrong("cannot generate a roster", error))?,
+                .map_err(|error| usage_error("cannot generate a roster", error))?,
         };
         let name = self.election.as_str().to_ascii_lowercase();
         let origin = self
             .origin
             .clone()
             .map_or_else(|| origin(&format!("tally.example/{name}")), Ok)
-            .map_err(|why| wrong("the election's name cannot be used as the log's name", why))?;
+            .map_err(|why| {
+                usage_error("the election's name cannot be used as the log's name", why)
+            })?;
         Ok(Plan {
             election: self.election.clone(),
             origin,
@@ -314,21 +316,21 @@ impl NewElection {
     }
 
     fn node_plans(&self) -> Outcome<Vec<NodePlan>> {
-        let unfit = || {
+        let ports_too_high = || {
             Failure::new(Exit::Usage, "the nodes' ports are too high")
                 .now("give a lower --base-port, at most 65000")
         };
         if self.listed.is_empty() {
-            return NodePlan::on_loopback(self.nodes, self.base_port).ok_or_else(unfit);
+            return NodePlan::on_loopback(self.nodes, self.base_port).ok_or_else(ports_too_high);
         }
         let plan = |(ordinal, addresses): (u64, &[SocketAddr; 3])| {
-            NodePlan::numbered('n', ordinal, *addresses).ok_or_else(unfit)
+            NodePlan::numbered('n', ordinal, *addresses).ok_or_else(ports_too_high)
         };
         (1..).zip(&self.listed).map(plan).collect()
     }
 }
 
-fn tell(output: Output, made: &Made, written: &Written) -> Outcome {
+fn print_result(output: Output, made: &Made, written: &Written) -> Outcome {
     let folder = written.folder.display();
     let nodes = made.plan.nodes.iter().map(|node| node.api.to_string());
     let facts = Facts::default()
@@ -358,24 +360,24 @@ fn tell(output: Output, made: &Made, written: &Written) -> Outcome {
 
 impl FetchBundle {
     async fn run(self, output: Output) -> Outcome {
-        remark_on(Some(self.fingerprint), output);
+        warn_if_short(Some(self.fingerprint), output);
         let bundle = if let Some(folder) = &self.from {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
         } else {
             let connections = self.network.connect()?;
             let fetched = bundle::fetch_to_keep(&connections, self.fingerprint).await;
-            fetched.map_err(|error| not_fetched(&error))?.0
+            fetched.map_err(|error| fetch_failure(&error))?.0
         };
         bundle::write_folder(&bundle, &self.folder).or_unwritable(&self.folder)?;
-        let written = Trust {
+        let trust = Trust {
             bundle: Some(self.folder),
             fingerprint: Some(self.fingerprint),
         };
-        ShowFingerprint { trust: written }.run(output)
+        ShowFingerprint { trust: trust }.run(output)
     }
 }
 
-fn not_fetched(error: &FetchError) -> Failure {
+fn fetch_failure(error: &FetchError) -> Failure {
     match error {
         FetchError::NoAnswer(error) => trust::no_answer("fetch the bundle", error),
         FetchError::Malformed | FetchError::Untrusted(_) => {
@@ -411,7 +413,7 @@ impl ShowElection {
             let before = manifest
                 .previous
                 .and_then(|hash| election.version_of(&hash));
-            facts_of(manifest, before.map(Version::manifest))
+            manifest_facts(manifest, before.map(Version::manifest))
                 .with_any("leaf", version.leaf().map(merkle::LeafIndex::get))
         });
         let mut facts = Facts::default()
@@ -452,11 +454,11 @@ fn roles(manifest: &Manifest) -> impl Iterator<Item = &Role> {
 }
 
 /// The facts of a manifest version, and what it changes from the previous one.
-fn facts_of(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
+fn manifest_facts(manifest: &Manifest, before: Option<&Manifest>) -> Facts {
     let changes = before.map(|before| ceremony::differences(before, manifest));
     let ids = |lines: &[NodeLine]| -> Vec<String> {
-        let words = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
-        lines.iter().map(words).collect()
+        let label = |node: &NodeLine| format!("{} (ordinal {})", node.id, node.ordinal);
+        lines.iter().map(label).collect()
     };
     let witnesses = manifest.witnesses.iter().map(|witness| witness.id.as_str());
     let people = |role: &Role| format!("{} {role}", manifest.keys_of(*role).count());
@@ -481,7 +483,7 @@ pub(crate) fn origin(text: &str) -> Result<Origin, String> {
 }
 
 /// Reads an outside witness.
-fn witness(text: &str) -> Result<WitnessPlan, String> {
+fn parse_witness(text: &str) -> Result<WitnessPlan, String> {
     WitnessPlan::parse(text).ok_or_else(|| {
         "give the witness's id, URL and public key, separated by spaces, as tally-witness prints them"
             .to_owned()

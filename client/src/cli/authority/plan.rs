@@ -116,15 +116,15 @@ impl PlanFile {
         value: &toml::Value,
     ) -> Outcome<(UnixSeconds, TimeZone)> {
         let zone = self.time_zone.as_deref().map(calendar::zone).transpose();
-        let zone = zone.map_err(|why| wrong(file, &format!("`time_zone`: {why}")))?;
+        let zone = zone.map_err(|why| invalid_plan(file, &format!("`time_zone`: {why}")))?;
         let text = value.as_str().map(str::to_owned);
         let text = text.or_else(|| value.as_datetime().map(ToString::to_string));
         let time = text
             .unwrap_or_else(|| value.to_string())
             .parse::<WrittenTime>();
-        let time = time.map_err(|why| wrong(file, &format!("`{field}`: {why}")))?;
+        let time = time.map_err(|why| invalid_plan(file, &format!("`{field}`: {why}")))?;
         if zone.is_none() && time.needs_zone() {
-            return Err(wrong(file, &format!("`{field}` has no time zone"))
+            return Err(invalid_plan(file, &format!("`{field}` has no time zone"))
                 .now("add a line such as: time_zone = \"America/Chicago\""));
         }
         let zone = zone.unwrap_or_else(|| time.zone_or(&TimeZone::UTC));
@@ -140,35 +140,37 @@ pub(super) fn read(
     parse_roster: fn(&str) -> Result<Roster, LineError>,
     parse_rules: fn(&str) -> Result<Rules, LineError>,
 ) -> Outcome<Parts> {
-    let written: PlanFile = client_core::sheet::read(&files::read_text(file)?)
-        .map_err(|error| wrong(file, &error.to_string()))?;
+    let plan: PlanFile = client_core::sheet::read(&files::read_text(file)?)
+        .map_err(|error| invalid_plan(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
     let text = |name: &Path| {
         let path = folder.join(name);
         files::read_text(&path).map(|text| (path, text))
     };
     let [roster, rules, roll] =
-        [&written.roster, &written.rules, &written.roll].map(|name| folder.join(name));
-    let roster = kept(output, &roster, parse_roster, ExpectedFileKind::Roster)?;
-    let rules = kept(output, &rules, parse_rules, ExpectedFileKind::Rules)?;
-    let roll = kept(output, &roll, Roll::parse, ExpectedFileKind::Roll)?;
-    let (people_file, people) = text(&written.people)?;
-    let (machines_file, machines) = text(&written.machines)?;
+        [&plan.roster, &plan.rules, &plan.roll].map(|name| folder.join(name));
+    let roster = read_election_file(output, &roster, parse_roster, ExpectedFileKind::Roster)?;
+    let rules = read_election_file(output, &rules, parse_rules, ExpectedFileKind::Rules)?;
+    let roll = read_election_file(output, &roll, Roll::parse, ExpectedFileKind::Roll)?;
+    let (people_file, people) = text(&plan.people)?;
+    let (machines_file, machines) = text(&plan.machines)?;
     let machines = Machines::parse(&machines_file, &machines)?;
-    let (opens, zone) = written.moment(file, "opens", &written.opens)?;
-    let (closes, _) = written.moment(file, "closes", &written.closes)?;
+    let (opens, zone) = plan.moment(file, "opens", &plan.opens)?;
+    let (closes, _) = plan.moment(file, "closes", &plan.closes)?;
     output.say(&hours_in_words(opens, closes, &zone));
-    let said = |what: &str| wrong(file, what);
+    let invalid = |what: &str| invalid_plan(file, what);
     Ok(Parts {
-        election: ElectionId::parse(&written.election)
-            .map_err(|error| said(&format!("`election`: {error}")))?,
-        origin: Origin::parse_election(&written.origin)
-            .map_err(|error| said(&format!("`origin`: {error}")))?,
-        kind: ElectionKind::parse(&written.kind)
-            .ok_or_else(|| said("`kind` must be `live` or `rehearsal`"))?,
-        threshold: written.threshold,
-        people: lines(&people)
-            .map(|(number, line)| person(line).ok_or_else(|| at(&people_file, number, PERSON)))
+        election: ElectionId::parse(&plan.election)
+            .map_err(|error| invalid(&format!("`election`: {error}")))?,
+        origin: Origin::parse_election(&plan.origin)
+            .map_err(|error| invalid(&format!("`origin`: {error}")))?,
+        kind: ElectionKind::parse(&plan.kind)
+            .ok_or_else(|| invalid("`kind` must be `live` or `rehearsal`"))?,
+        threshold: plan.threshold,
+        people: content_lines(&people)
+            .map(|(number, line)| {
+                parse_person(line).ok_or_else(|| invalid_line(&people_file, number, PERSON_FORMAT))
+            })
             .collect::<Outcome<_>>()?,
         nodes: machines.nodes,
         spares: machines.spares,
@@ -182,21 +184,21 @@ pub(super) fn read(
 }
 
 /// Reads a file that becomes part of the election.
-fn kept<T: ToString>(
+fn read_election_file<T: ToString>(
     output: Output,
     file: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
     expected: ExpectedFileKind,
 ) -> Outcome<T> {
-    let read = files::read_lines(file, parse)
-        .and_then(|read| read.map_err(|error| wrong(file, &error.to_string())))
+    let parsed = files::read_lines(file, parse)
+        .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
         .map_err(|failure| expected.or_other(file, failure))?;
-    files::say_how_kept(output, file, &read.to_string())?;
-    Ok(read)
+    files::report_normalisation(output, file, &parsed.to_string())?;
+    Ok(parsed)
 }
 
-const PERSON: &str = "expected `key <role> <public key>`";
-const MACHINE: &str = "expected `node|spare <ordinal> <id> <log key> <cosigner key>` or \
+const PERSON_FORMAT: &str = "expected `key <role> <public key>`";
+const MACHINE_FORMAT: &str = "expected `node|spare <ordinal> <id> <log key> <cosigner key>` or \
                        `witness <id> <key>`";
 
 #[derive(Default)]
@@ -209,10 +211,10 @@ struct Machines {
 impl Machines {
     fn parse(file: &Path, text: &str) -> Outcome<Machines> {
         let mut machines = Machines::default();
-        for (number, line) in lines(text) {
+        for (number, line) in content_lines(text) {
             machines
                 .add(line)
-                .ok_or_else(|| at(file, number, MACHINE))?;
+                .ok_or_else(|| invalid_line(file, number, MACHINE_FORMAT))?;
         }
         Ok(machines)
     }
@@ -246,7 +248,7 @@ pub(crate) fn node(text: &str) -> Option<NodeLine> {
     })
 }
 
-fn person(line: &str) -> Option<PersonKey> {
+fn parse_person(line: &str) -> Option<PersonKey> {
     let (role, key) = line.strip_prefix("key ")?.split_once(' ')?;
     Some(PersonKey {
         role: Role::parse(role)?,
@@ -255,18 +257,18 @@ fn person(line: &str) -> Option<PersonKey> {
 }
 
 /// The lines that are neither empty nor comments, with their numbers from 1.
-fn lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
+fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
     (1..)
         .zip(text.lines().map(str::trim))
         .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 
-fn wrong(file: &Path, why: &str) -> Failure {
+fn invalid_plan(file: &Path, why: &str) -> Failure {
     Failure::new(Exit::Usage, format!("`{}` cannot be used", file.display()))
         .why(why)
         .now("`tally election plan --example` prints a plan with comments")
 }
 
-fn at(file: &Path, line: usize, why: &str) -> Failure {
-    wrong(file, &format!("line {line}: {why}"))
+fn invalid_line(file: &Path, line: usize, why: &str) -> Failure {
+    invalid_plan(file, &format!("line {line}: {why}"))
 }

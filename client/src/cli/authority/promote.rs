@@ -90,16 +90,16 @@ impl PromoteRehearsal {
         embargo::check_time(&plan.rules, plan.opens)?;
         let names = ceremony::names_of(latest.manifest());
         let now = SystemClock::start().unix();
-        let progress = Progress::of_keys(output, &plan.roster);
+        let progress = Progress::for_keys(output, &plan.roster);
         let made = ceremony::make_for(plan, &names, &mut SystemRandom, now)?;
-        let shared = ceremony::carried_over(rehearsal.versions(), &made);
-        if !shared.is_empty() {
-            let refused = Failure::new(
+        let reused = ceremony::carried_over(rehearsal.versions(), &made);
+        if !reused.is_empty() {
+            let failure = Failure::new(
                 Exit::Usage,
                 "the live election would share names or keys with the rehearsal; nothing was written",
             )
             .now("give other names with --election and --origin");
-            return Err(refused.why_each(shared));
+            return Err(failure.why_each(reused));
         }
         let written = ceremony::write(&made, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
@@ -117,7 +117,7 @@ impl PromoteRehearsal {
             .with("fingerprint", made.fingerprint.to_string())
             .with("rehearsal", rehearsal.id().as_str())
             .with("folder", &self.out)
-            .with("hand_out", hand_out(&made));
+            .with("hand_out", handout_list(&made));
         let headline = "All keys are new, and those of the rehearsal do not work. Hand out everything on this list.";
         output.facts("tally.promoted/v1", headline, &facts)
     }
@@ -146,7 +146,7 @@ impl PromoteRehearsal {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn hand_out(made: &ceremony::Made) -> Vec<String> {
+fn handout_list(made: &ceremony::Made) -> Vec<String> {
     let mut lines = vec![
         format!("the fingerprint {}, in print", made.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),

@@ -64,7 +64,7 @@ impl PrintSheets {
         files::expect_absent(&self.out, "delete it, or choose another file")?;
         let election = amended::open(&self.remote)?;
         let roster = election.latest().roster();
-        let units = roster_changes::meeting_units(roster, &self.leaves(output, &election)?);
+        let units = roster_changes::meeting_units(roster, &self.fetch_leaves(output, &election)?);
         let mut sheets = self.sheets(roster, &units)?;
         for sheet in &mut sheets {
             sheet.pages = self.pages.as_deref();
@@ -89,13 +89,13 @@ impl PrintSheets {
     }
 
     /// The election's log, if nodes were given. The shell may still name those of a rehearsal.
-    fn leaves(&self, output: Output, election: &Election) -> Outcome<Vec<Leaf>> {
+    fn fetch_leaves(&self, output: Output, election: &Election) -> Outcome<Vec<Leaf>> {
         let network = &self.remote.network;
         if network.nodes.is_empty() {
             return Ok(Vec::new());
         }
         let leaves = on_network(async {
-            Ok(amended::leaves(&self.reader.connect(output, network)?).await)
+            Ok(amended::fetch_leaves(&self.reader.connect(output, network)?).await)
         })?;
         let mut leaves = leaves.unwrap_or_default();
         leaves.retain(|leaf| leaf.is_of(election.id(), election.genesis()));
@@ -119,16 +119,16 @@ impl PrintSheets {
         let counties = self
             .county
             .iter()
-            .map(|written| publish::county_in(roster, written));
+            .map(|name| publish::county_in(roster, name));
         let counties = counties.collect::<Outcome<Vec<_>>>()?;
         self.expect_known(units, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
-        let asked = units.iter().filter(|unit| {
+        let selected = units.iter().filter(|unit| {
             is_all && !unit.id.is_canary()
                 || self.unit.contains(&unit.id)
                 || unit.county().is_some_and(|id| counties.contains(id))
         });
-        let named = asked.map(|unit| ReportingSheet {
+        let unit_sheets = selected.map(|unit| ReportingSheet {
             unit: Some(unit),
             county: unit
                 .county()
@@ -138,7 +138,7 @@ impl PrintSheets {
         });
         let spares =
             std::iter::repeat_n(ReportingSheet::default(), self.blank.map_or(0, usize::from));
-        Ok(named.chain(spares).collect())
+        Ok(unit_sheets.chain(spares).collect())
     }
 
     fn expect_known(&self, units: &[Unit], counties: &[CountyId]) -> Outcome<()> {

@@ -11,17 +11,19 @@ use note::{SignatureLine, SignedNote};
 use receipt::Manifest;
 use receipt::leaf::Role;
 
-use super::manifest::ReadManifest;
+use super::manifest::ManifestFile;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome};
 
 pub(crate) use assemble::Assemble;
 pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
-fn check_signed(by: &Manifest, read: &ReadManifest) -> Outcome<()> {
-    for line in &read.signatures {
-        let key = by.keys_of(Role::Authority).find(|key| key.claims(line));
-        if !key.is_some_and(|key| key.verifies(&read.text, line)) {
+fn check_signed(authorising: &Manifest, input: &ManifestFile) -> Outcome<()> {
+    for line in &input.signatures {
+        let key = authorising
+            .keys_of(Role::Authority)
+            .find(|key| key.claims(line));
+        if !key.is_some_and(|key| key.verifies(&input.text, line)) {
             return Err(Failure::new(
                 Exit::Invalid,
                 format!(
@@ -36,12 +38,12 @@ fn check_signed(by: &Manifest, read: &ReadManifest) -> Outcome<()> {
 }
 
 /// A text with its signatures, as a signed note.
-fn joined(text: &str, signatures: Vec<SignatureLine>) -> Outcome<SignedNote> {
+fn signed_note(text: &str, signatures: Vec<SignatureLine>) -> Outcome<SignedNote> {
     SignedNote::assemble(text, signatures)
         .or_fail(Exit::Invalid, "the manifest does not fit into a note")
 }
 
-fn names(note: &SignedNote) -> Vec<String> {
+fn signer_names(note: &SignedNote) -> Vec<String> {
     note.signatures()
         .iter()
         .map(|line| line.name.to_string())

@@ -21,7 +21,7 @@ use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, SigningSession, describe};
 
 /// How many calls are under way at the same time. A node takes eight acts of one source at once.
-const AT_ONCE: usize = 6;
+const MAX_IN_FLIGHT: usize = 6;
 
 #[derive(Serialize)]
 struct DisputeFacts<'a> {
@@ -58,38 +58,39 @@ pub(super) async fn raise(
         .first()
         .map(|leaf| session.check_signers(leaf, &[]))
         .transpose()?;
-    let says = plan
+    let descriptions = plan
         .disputes
         .iter()
-        .map(|leaf| session.says(leaf).join("\n"));
-    let shown = [listing.words()]
+        .map(|leaf| session.leaf_lines(leaf).join("\n"));
+    let preview = [listing.words()]
         .into_iter()
-        .chain(says)
+        .chain(descriptions)
         .collect::<Vec<_>>()
         .join("\n\n")
         + "\n";
-    let prepared = counted(plan.disputes.len(), "dispute");
-    let (mut lines, sent) = match signers.map(|signers| signers.words()) {
+    let count_text = counted(plan.disputes.len(), "dispute");
+    let (mut lines, results) = match signers.map(|signers| signers.describe()) {
         None => (
-            vec![shown, "There is nothing new to dispute.".to_owned()],
+            vec![preview, "There is nothing new to dispute.".to_owned()],
             Vec::new(),
         ),
         Some(signer) if session.options.dry_run => {
-            let planned =
-                format!("{signer} would sign {prepared}; nothing was signed and nothing was sent");
-            (vec![shown, planned], Vec::new())
+            let planned = format!(
+                "{signer} would sign {count_text}; nothing was signed and nothing was sent"
+            );
+            (vec![preview, planned], Vec::new())
         }
         Some(signer) => {
-            session.aloud().say(&shown);
-            session.aloud().say("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
-            session.confirm(&format!("Sign and send {prepared} as {signer}?"))?;
-            let sent = send(session, &plan.disputes).await?;
-            (outcomes(session, &plan.disputes, &sent), sent)
+            session.prompt_output().say(&preview);
+            session.prompt_output().say("A dispute is public and cannot be withdrawn. It changes no figure; a reviewer answers it.");
+            session.confirm(&format!("Sign and send {count_text} as {signer}?"))?;
+            let results = send_all(session, &plan.disputes).await?;
+            (outcome_lines(session, &plan.disputes, &results), results)
         }
     };
     lines.extend(plan.remarks());
     let disputes = plan.disputes.iter().enumerate().map(|(index, leaf)| {
-        json!({ "unit": leaf.unit().map(UnitId::as_str), "text": leaf.text(), "sent": sent.get(index) })
+        json!({ "unit": leaf.unit().map(UnitId::as_str), "text": leaf.text(), "sent": results.get(index) })
     });
     let facts = DisputeFacts {
         listing,
@@ -103,7 +104,7 @@ pub(super) async fn raise(
         Exit::NoAnswer.unless(plan.waiting == 0),
         Exit::Failed.unless(plan.changed.is_empty()),
     ];
-    let mut exits = sent.iter().map(|it| it.exit).chain(unfinished);
+    let mut exits = results.iter().map(|it| it.exit).chain(unfinished);
     Ok(exits.find(|exit| *exit != Exit::Done).unwrap_or(Exit::Done))
 }
 
@@ -111,7 +112,7 @@ impl Plan {
     async fn make(
         session: &SigningSession,
         connections: &Connections,
-        listed: &[(&Unit, Vec<Difference>)],
+        differences: &[(&Unit, Vec<Difference>)],
         reason: &StatedReason,
     ) -> Outcome<Self> {
         let entries = session
@@ -123,12 +124,12 @@ impl Plan {
             .filter_map(|entry| own_dispute(session, &entry.note))
             .collect();
         let mut plan = Self::default();
-        for units in listed.chunks(AT_ONCE) {
+        for units in differences.chunks(MAX_IN_FLIGHT) {
             let reports = units
                 .iter()
                 .map(|(unit, _)| current_report::find(connections, &unit.id));
             for ((unit, cells), report) in units.iter().zip(try_join_all(reports).await?) {
-                let Some(report) = report.filter(|report| is_as_compared(report, cells)) else {
+                let Some(report) = report.filter(|report| is_unchanged(report, cells)) else {
                     plan.changed.push(unit.id.to_string());
                     continue;
                 };
@@ -143,7 +144,7 @@ impl Plan {
                     cells: claims.collect(),
                     reason: reason.clone(),
                 };
-                plan.add(dispute, &recorded(session, &report), &unsent);
+                plan.add(dispute, &recorded_disputes(session, &report), &unsent);
             }
         }
         Ok(plan)
@@ -181,7 +182,7 @@ impl Plan {
     }
 }
 
-fn is_as_compared(report: &CurrentReport, cells: &[Difference]) -> bool {
+fn is_unchanged(report: &CurrentReport, cells: &[Difference]) -> bool {
     report.released
         && cells
             .iter()
@@ -189,16 +190,16 @@ fn is_as_compared(report: &CurrentReport, cells: &[Difference]) -> bool {
 }
 
 /// The key's disputes of a unit that are open, or about its current report.
-fn recorded(session: &SigningSession, report: &CurrentReport) -> Vec<Dispute> {
+fn recorded_disputes(session: &SigningSession, report: &CurrentReport) -> Vec<Dispute> {
     let is_answered = |note: &[u8]| {
         let mut leaves = report.notes().map(Leaf::parse_entry);
         leaves.any(
             |leaf| matches!(leaf, Ok((Leaf::Answer(answer), _)) if answer.to == leaf_hash(note)),
         )
     };
-    let counts =
+    let open_dispute =
         |note| own_dispute(session, note).filter(|it| it.of == report.hash || !is_answered(note));
-    report.notes().filter_map(counts).collect()
+    report.notes().filter_map(open_dispute).collect()
 }
 
 /// The dispute in a note, if the session's key has signed it. A key that replaces a lost one has the same name.
@@ -216,7 +217,7 @@ fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
 
 /// Signs and sends the disputes in their order. It stops when a whole batch fails, because then the key or the cluster
 /// is at fault.
-async fn send(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendResult>> {
+async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendResult>> {
     let quiet = Output {
         quiet: true,
         ..session.output
@@ -224,41 +225,45 @@ async fn send(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendRe
     session
         .output
         .say(&format!("sending {}", counted(disputes.len(), "dispute")));
-    let mut sent = Vec::new();
-    for leaves in disputes.chunks(AT_ONCE) {
+    let mut results = Vec::new();
+    for leaves in disputes.chunks(MAX_IN_FLIGHT) {
         let sending = leaves.iter().map(|leaf| async {
             session
-                .send_saying(quiet, &session.sign(leaf, Vec::new())?)
+                .send_with_output(quiet, &session.sign(leaf, Vec::new())?)
                 .await
         });
         let batch = try_join_all(sending).await?;
         let has_failed = batch.iter().all(|it| it.exit != Exit::Done);
-        sent.extend(batch);
+        results.extend(batch);
         if has_failed {
             break;
         }
     }
-    Ok(sent)
+    Ok(results)
 }
 
-fn outcomes(session: &SigningSession, disputes: &[Leaf], sent: &[SendResult]) -> Vec<String> {
-    let units = disputes.iter().filter_map(Leaf::unit).zip(sent);
+fn outcome_lines(
+    session: &SigningSession,
+    disputes: &[Leaf],
+    results: &[SendResult],
+) -> Vec<String> {
+    let units = disputes.iter().filter_map(Leaf::unit).zip(results);
     let mut lines: Vec<String> = units
-        .map(|(unit, sent)| {
+        .map(|(unit, result)| {
             format!(
                 "{}: {}",
                 describe::unit(&session.election, unit),
-                sent.words
+                result.words
             )
         })
         .collect();
-    let recorded = sent.iter().filter(|it| it.exit == Exit::Done).count();
+    let recorded = results.iter().filter(|it| it.exit == Exit::Done).count();
     lines.push(format!(
         "Recorded: {recorded} of {}. Answers appear on the results page, at /disputes.",
         counted(disputes.len(), "dispute")
     ));
-    if sent.len() < disputes.len() {
-        let unsigned = counted(disputes.len().saturating_sub(sent.len()), "dispute");
+    if results.len() < disputes.len() {
+        let unsigned = counted(disputes.len().saturating_sub(results.len()), "dispute");
         lines.push(format!(
             "Not signed: {unsigned}. Fix the cause above, and run the command again."
         ));

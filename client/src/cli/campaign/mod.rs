@@ -18,7 +18,7 @@ use proto::v1;
 use receipt::Election;
 use receipt::leaf::StatedReason;
 
-use super::shared::args::LARGEST;
+use super::shared::args::MAX_ANSWER_BYTES;
 use super::shared::{
     Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, Passphrases, Patience, Remote,
     SendOptions, Signers, SigningSession, current_report, files, signing_session, trust, warn,
@@ -65,7 +65,7 @@ pub(crate) struct Compare {
     #[arg(long, value_name = "NUMBER")]
     top: Option<NonZeroUsize>,
     /// Sign one dispute for each listed precinct, with this public reason. It shows them and asks first.
-    #[arg(long, value_name = "REASON", value_parser = signing_session::reason, requires = "key")]
+    #[arg(long, value_name = "REASON", value_parser = signing_session::parse_reason, requires = "key")]
     dispute: Option<StatedReason>,
     /// The observer's secret key, for --dispute.
     #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
@@ -91,16 +91,16 @@ const SCHEMA: &str = "tally.compared/v1";
 impl Compare {
     pub(crate) async fn run(mut self, output: Output) -> Outcome {
         let session = self.open(output).await?;
-        let only = self.only(session.rules())?;
+        let only = self.chosen_contest(session.rules())?;
         if self.template {
             return self.write_template(&session, only);
         }
-        let connections = session.reached().ok_or_else(|| {
+        let connections = session.live_connections().ok_or_else(|| {
             Failure::new(Exit::NoAnswer, "no node of this election responds")
                 .now("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
-        let headings = Headings::preferring(&published.rules, only.and_then(id_of));
+        let headings = Headings::preferring(&published.rules, only.and_then(contest_id));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
         let table = checked_list(table, &self.file, "figures", warn)?;
         let choices = Choices {
@@ -164,8 +164,8 @@ impl Compare {
     }
 
     /// The contest that `--contest` names.
-    fn only<'r>(&self, rules: &'r Rules) -> Outcome<Option<&'r Rules>> {
-        let Some(written) = &self.contest else {
+    fn chosen_contest<'r>(&self, rules: &'r Rules) -> Outcome<Option<&'r Rules>> {
+        let Some(name) = &self.contest else {
             return Ok(None);
         };
         if !rules.has_contests() {
@@ -174,14 +174,14 @@ impl Compare {
                     .now("leave out --contest"),
             );
         }
-        let part = rules.part_named(written);
+        let part = rules.part_named(name);
         let known: Vec<String> = rules
             .parts()
-            .filter_map(id_of)
+            .filter_map(contest_id)
             .map(|id| id.to_string())
             .collect();
         part.map(Some)
-            .ok_or_else(|| Failure::unknown("contest", written, known.iter()))
+            .ok_or_else(|| Failure::unknown("contest", name, known.iter()))
     }
 
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
@@ -194,7 +194,7 @@ impl Compare {
         let PublishedSheets { rules, roster, .. } = published;
         let chosen = rules
             .parts()
-            .filter(|part| only.is_none_or(|only| id_of(only) == id_of(part)));
+            .filter(|part| only.is_none_or(|only| contest_id(only) == contest_id(part)));
         let parts = chosen.filter_map(|part| {
             let counts = counts.part(rules, roster, part, only.is_some());
             (!counts.units.is_empty()).then(|| (counts, published.part(part)))
@@ -275,7 +275,7 @@ impl Compare {
     }
 }
 
-fn id_of(part: &Rules) -> Option<ContestId> {
+fn contest_id(part: &Rules) -> Option<ContestId> {
     part.contest().map(|contest| contest.id)
 }
 
@@ -292,7 +292,7 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
     let results = connections.any_file(|channel| async {
         let client = v1::results_client::ResultsClient::new(channel);
         client
-            .max_decoding_message_size(LARGEST)
+            .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_results(request.clone())
             .await
     });
@@ -310,13 +310,13 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         ))
         .now("run this again after the release; disputes can be raised then"));
     }
-    let unfit = |why: String| {
+    let unusable_results = |why: String| {
         Failure::new(Exit::Failed, "the node's results cannot be compared")
             .why(why)
             .now("check --nodes, and run the command again")
     };
     if results.election != election.id().as_str() {
-        return Err(unfit(format!(
+        return Err(unusable_results(format!(
             "they are of the election `{}`",
             results.election
         )));
@@ -328,9 +328,10 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         .iter()
         .filter_map(|row| UnitId::parse(&row.unit).ok());
     for id in ids.filter(|id| roster.unit(id).is_none()) {
-        added.extend(current_report::unit(connections, &id).await);
+        added.extend(current_report::fetch_unit(connections, &id).await);
     }
-    let published = PublishedSheets::of(rules, roster, added, &results.units).map_err(unfit)?;
+    let published =
+        PublishedSheets::of(rules, roster, added, &results.units).map_err(unusable_results)?;
     Ok((
         published.with_withdrawn(&results.withdrawn),
         results.tree_size,

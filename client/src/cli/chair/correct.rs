@@ -24,9 +24,10 @@ pub(crate) struct Correct {
 
 impl Correct {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let mut desk = ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
-        let worksheet = desk.worksheet()?;
-        let Some(connections) = &desk.session.connections else {
+        let mut reporter =
+            ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
+        let worksheet = reporter.worksheet()?;
+        let Some(connections) = &reporter.session.connections else {
             return Err(Failure::new(
                 Exit::Usage,
                 "a correction needs the report that it corrects",
@@ -34,21 +35,21 @@ impl Correct {
             .why("no nodes were given")
             .now("give --nodes host:port,… or set TALLY_NODES"));
         };
-        let standing = current_report::find_some(connections, &desk.unit.id).await?;
+        let current = current_report::require(connections, &reporter.unit.id).await?;
         let changes =
-            current_report::changes(desk.session.rules(), &standing.worksheet, &worksheet);
+            current_report::changes(reporter.session.rules(), &current.worksheet, &worksheet);
         if changes.is_empty() {
             let facts = Facts::default()
-                .with("unit", desk.unit.id.as_str())
-                .with("leaf_index", standing.leaf_index)
+                .with("unit", reporter.unit.id.as_str())
+                .with("leaf_index", current.leaf_index)
                 .with("effect", "unchanged");
             let headline = "The current report has the same figures; nothing was sent.";
             return output.facts("tally.unchanged/v1", headline, &facts);
         }
-        output.say(&format!("corrects leaf {}:", standing.leaf_index));
+        output.say(&format!("corrects leaf {}:", current.leaf_index));
         output.say(&format!("  {}", changes.join("\n  ")));
-        let seq = standing.seq.saturating_add(1);
-        let sent = desk.report(seq, Some(standing.hash), &worksheet).await?;
-        sent.map_or(Ok(Exit::Done), |sent| sent.tell(output))
+        let seq = current.seq.saturating_add(1);
+        let result = reporter.report(seq, Some(current.hash), &worksheet).await?;
+        result.map_or(Ok(Exit::Done), |result| result.print(output))
     }
 }

@@ -20,7 +20,7 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// Opens the draft of this unit in this outbox's folder.
-    pub(crate) fn of(outbox: &Path, unit: &UnitId) -> Outcome<Draft> {
+    pub(crate) fn open(outbox: &Path, unit: &UnitId) -> Outcome<Draft> {
         let folder = outbox.join("drafts");
         let folder = Directory::open(&folder)
             .or_fail(
@@ -45,15 +45,15 @@ impl Draft {
         let text = String::from_utf8(bytes).ok();
         let sheet = text.and_then(|text| Sheet::parse(&text).ok()?.to_raw().ok());
         if sheet.is_none() {
-            let aside = format!("{}.unreadable", self.name);
-            let _ = self.folder.rename(&self.name, &aside);
+            let new_name = format!("{}.unreadable", self.name);
+            let _ = self.folder.rename(&self.name, &new_name);
         }
         sheet
     }
 
     /// Saves the answers so far.
-    pub(crate) fn save(&self, typed: &RawWorksheet) -> Outcome<()> {
-        let text = Sheet::of_raw(typed)
+    pub(crate) fn save(&self, answers: &RawWorksheet) -> Outcome<()> {
+        let text = Sheet::of_raw(answers)
             .to_toml()
             .or_fail(Exit::Failed, "cannot write the draft")?;
         write_durably(&self.folder, &self.name, text.as_bytes()).or_fail(
@@ -63,7 +63,7 @@ impl Draft {
     }
 
     /// Deletes the draft. Call it when the report is in the outbox.
-    pub(crate) fn done(self) {
+    pub(crate) fn delete(self) {
         // If the file cannot be deleted, its answers are offered again, which is harmless.
         let _ = self.folder.remove(&self.name);
     }
@@ -77,27 +77,30 @@ mod tests {
     fn draft_keeps_typed_figures_until_it_is_done() {
         let outbox = tempfile::tempdir().unwrap();
         let unit = UnitId::parse("P-1").unwrap();
-        let draft = Draft::of(outbox.path(), &unit).unwrap();
+        let draft = Draft::open(outbox.path(), &unit).unwrap();
         assert_eq!(draft.load(), None);
-        let typed = RawWorksheet {
+        let answers = RawWorksheet {
             unit: "P-1".to_owned(),
             room: [("attendees".to_owned(), 60)].into(),
             ..RawWorksheet::default()
         };
-        draft.save(&typed).unwrap();
-        assert_eq!(Draft::of(outbox.path(), &unit).unwrap().load(), Some(typed));
-        draft.done();
-        assert_eq!(Draft::of(outbox.path(), &unit).unwrap().load(), None);
+        draft.save(&answers).unwrap();
+        assert_eq!(
+            Draft::open(outbox.path(), &unit).unwrap().load(),
+            Some(answers)
+        );
+        draft.delete();
+        assert_eq!(Draft::open(outbox.path(), &unit).unwrap().load(), None);
     }
 
     #[test]
     fn a_draft_that_cannot_be_read_is_put_aside_and_not_lost() {
         let outbox = tempfile::tempdir().unwrap();
         let unit = UnitId::parse("P-1").unwrap();
-        let draft = Draft::of(outbox.path(), &unit).unwrap();
+        let draft = Draft::open(outbox.path(), &unit).unwrap();
         std::fs::write(draft.path(), "half a she").unwrap();
         assert_eq!(draft.load(), None);
-        let aside = outbox.path().join("drafts/P-1.toml.unreadable");
-        assert_eq!(std::fs::read_to_string(aside).unwrap(), "half a she");
+        let new_name = outbox.path().join("drafts/P-1.toml.unreadable");
+        assert_eq!(std::fs::read_to_string(new_name).unwrap(), "half a she");
     }
 }

@@ -13,7 +13,7 @@ use receipt::Leaf;
 use serde::Serialize;
 
 use crate::cli::on_network;
-use crate::cli::shared::effect::Effect;
+use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, OutboxFolder, Outcome, Output, Patience, ReadKeyFlag, Remote,
@@ -109,16 +109,19 @@ impl OutboxCommand {
     }
 }
 
-fn entries(outbox: &Outbox<Directory>, start: &str) -> Outcome<Vec<Entry>> {
+fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> Outcome<Vec<Entry>> {
     outbox
-        .find(start)
+        .find(prefix)
         .or_fail(Exit::Failed, "cannot read the outbox")
 }
 
 impl ListOutbox {
     fn run(self, output: Output) -> Outcome {
         let outbox = self.kept.open()?;
-        let entries: Vec<Row> = entries(&outbox, &self.start)?.iter().map(Row::of).collect();
+        let entries: Vec<Row> = find_entries(&outbox, &self.start)?
+            .iter()
+            .map(Row::from_entry)
+            .collect();
         if entries.is_empty() {
             output.say(&format!(
                 "the outbox {} is empty",
@@ -127,14 +130,14 @@ impl ListOutbox {
         }
         let facts = Facts::default().with("entries", &entries);
         output.result("tally.outbox/v1", &facts, || {
-            let lines: Vec<String> = entries.iter().map(Row::words).collect();
+            let lines: Vec<String> = entries.iter().map(Row::to_text).collect();
             lines.join("\n")
         })
     }
 }
 
 impl Row {
-    fn of(entry: &Entry) -> Row {
+    fn from_entry(entry: &Entry) -> Row {
         let leaf = SignedNote::parse(&entry.note)
             .ok()
             .and_then(|note| Leaf::parse(&note).ok());
@@ -156,7 +159,7 @@ impl Row {
         }
     }
 
-    fn words(&self) -> String {
+    fn to_text(&self) -> String {
         let leaf = self
             .leaf_index
             .map_or_else(String::new, |index| format!("leaf {index}"));
@@ -172,15 +175,15 @@ impl Row {
 impl Send {
     async fn send(self, output: Output) -> Outcome {
         let outbox = self.kept.open()?;
-        let mut open = entries(&outbox, &self.start)?;
-        open.retain(|entry| match &entry.state {
+        let mut pending = find_entries(&outbox, &self.start)?;
+        pending.retain(|entry| match &entry.state {
             State::Waiting | State::Recorded(_) => true,
             State::Refused(_) => self.refused,
             State::Receipted { .. } => false,
         });
-        if open.is_empty() {
+        if pending.is_empty() {
             output.say("there is nothing to send");
-            return tell(output, &[]);
+            return print_results(output, &[]);
         }
         let folder = outbox.disk().path();
         let (opened, connections, _) =
@@ -191,26 +194,26 @@ impl Send {
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&opened.election));
-        let (mut all, mut acts) = (Vec::new(), Vec::new());
-        for (name, note) in in_order(open) {
+        let (mut results, mut acts) = (Vec::new(), Vec::new());
+        for (name, note) in in_send_order(pending) {
             let leaf = Leaf::parse(&note).ok();
-            let sent = match self.objection(output, &client, leaf.as_ref()).await? {
+            let result = match self.confirm_send(output, &client, leaf.as_ref()).await? {
                 None => send::deliver(&outbox, &client, &name, &note, self.patience).await?,
-                Some(exit) => held_back(output, &outbox, (&name, &note), exit),
+                Some(exit) => unsent_result(output, &outbox, (&name, &note), exit),
             };
-            output.say(&format!("{name}: {}", sent.words));
+            output.say(&format!("{name}: {}", result.words));
             let is_act =
-                |leaf: &Leaf| sent.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
+                |leaf: &Leaf| result.state == "receipted" && !matches!(leaf, Leaf::Submission(_));
             acts.extend(leaf.filter(is_act));
-            all.push(sent);
+            results.push(result);
         }
-        effect::say_state(output, client.connections(), &acts).await;
-        tell(output, &all)?;
-        Ok(worst(&all))
+        effect::print_state(output, client.connections(), &acts).await;
+        print_results(output, &results)?;
+        Ok(worst_exit(&results))
     }
 
     /// Shows an act with its effect, and asks. Returns the exit if it is not to be sent.
-    async fn objection(
+    async fn confirm_send(
         &self,
         output: Output,
         client: &Client,
@@ -220,9 +223,9 @@ impl Send {
         else {
             return Ok(None);
         };
-        effect::sign_in(client.connections(), leaf).await;
+        effect::authenticate_reader(client.connections(), leaf).await;
         let answer = effect::fetch(client.connections(), &leaf.text()).await;
-        let wording = Wording::of(client.election().latest().rules());
+        let wording = Wording::from_rules(client.election().latest().rules());
         let wording = wording.with_zone_of(&self.remote.network).await;
         // The nodes' own refusal is saved with the note. It does not name its cause.
         if answer
@@ -231,28 +234,28 @@ impl Send {
         {
             answer
                 .iter()
-                .filter_map(warnings::stop)
-                .for_each(|it| warnings::say(it, &wording));
+                .filter_map(warnings::blocking)
+                .for_each(|it| warnings::print(it, &wording));
             return Ok(None);
         }
-        let mut lines = describe::says(leaf, client.election(), &wording);
+        let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
         lines.extend(match &answer {
-            Some(answer) => Effect { leaf, answer }.changes(&wording),
+            Some(answer) => EffectView { leaf, answer }.changes(&wording),
             None => vec!["No node shows the effect of this act.".to_owned()],
         });
-        let aloud = Output {
+        let prompt_output = Output {
             quiet: output.quiet && self.yes,
             ..output
         };
-        aloud.say(&lines.join("\n"));
+        prompt_output.say(&lines.join("\n"));
         let answer = answer.unwrap_or_default();
         for warning in &answer.warnings {
-            warnings::say(warning, &wording);
+            warnings::print(warning, &wording);
         }
         if effect::lacks_warnings(&answer) && answer.undoes > 0 {
             warn("it would undo an act that was recorded after it was made");
         }
-        if warnings::stop(&answer).is_some() {
+        if warnings::blocking(&answer).is_some() {
             return Ok(Some(Exit::Refused));
         }
         // The emergency stop must not wait for a person.
@@ -263,7 +266,7 @@ impl Send {
 }
 
 /// The notes in the order of signing. Holds come first, so that an older publication never shows their figures.
-fn in_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
+fn in_send_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
     let mut notes = Vec::with_capacity(entries.len());
     for Entry { name, note, .. } in entries {
         match SignedNote::parse(&note) {
@@ -279,7 +282,7 @@ fn in_order(entries: Vec<Entry>) -> Vec<(EntryName, SignedNote)> {
     notes
 }
 
-fn held_back(
+fn unsent_result(
     output: Output,
     outbox: &Outbox<Directory>,
     (name, note): (&EntryName, &SignedNote),
@@ -287,28 +290,28 @@ fn held_back(
 ) -> SendResult {
     let file = shell::path(outbox.disk().path().join(format!("{name}.note")));
     let was_not_asked = exit == Exit::Interrupted && !output.can_ask();
-    let or_send = if was_not_asked {
+    let hint = if was_not_asked {
         ", or send it with --yes"
     } else {
         ""
     };
     SendResult {
-        words: format!("Not sent. Delete {file} if it is outdated{or_send}."),
+        words: format!("Not sent. Delete {file} if it is outdated{hint}."),
         exit,
-        ..SendResult::kept(outbox, name, note)
+        ..SendResult::unsent(outbox, name, note)
     }
 }
 
-fn tell(output: Output, sent: &[SendResult]) -> Outcome {
-    let facts = Facts::default().with("sent", sent);
+fn print_results(output: Output, results: &[SendResult]) -> Outcome {
+    let facts = Facts::default().with("sent", results);
     output.result("tally.outbox-sent/v1", &facts, || {
-        let line = |one: &SendResult| format!("{}  {}", one.state, one.entry);
-        sent.iter().map(line).collect::<Vec<_>>().join("\n")
+        let line = |result: &SendResult| format!("{}  {}", result.state, result.entry);
+        results.iter().map(line).collect::<Vec<_>>().join("\n")
     })
 }
 
 /// The exit after several notes were sent: the one that needs action most urgently.
-fn worst(sent: &[SendResult]) -> Exit {
+fn worst_exit(results: &[SendResult]) -> Exit {
     [
         Exit::NoAnswer,
         Exit::Refused,
@@ -316,7 +319,7 @@ fn worst(sent: &[SendResult]) -> Exit {
         Exit::Interrupted,
     ]
     .into_iter()
-    .find(|exit| sent.iter().any(|one| one.exit == *exit))
+    .find(|exit| results.iter().any(|result| result.exit == *exit))
     .unwrap_or(Exit::Done)
 }
 
@@ -325,7 +328,7 @@ impl ExportOutbox {
         let outbox = self.kept.open()?;
         files::make_folder(&self.folder)?;
         let mut copied = Vec::new();
-        for entry in entries(&outbox, &self.start)? {
+        for entry in find_entries(&outbox, &self.start)? {
             let (note, receipt) = outbox.files(&entry);
             for name in std::iter::once(note).chain(receipt) {
                 copied.push(copy(outbox.disk().path(), &self.folder, &name)?);

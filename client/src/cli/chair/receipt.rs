@@ -134,49 +134,53 @@ impl VerifyReceipts {
         self.trust.remark(output);
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
-        let note = self.note.as_deref().map(note_of).transpose()?;
-        let judge = |file: &PathBuf| {
+        let note = self.note.as_deref().map(read_note).transpose()?;
+        let verify_file = |file: &PathBuf| {
             let bytes = files::read(file)?;
-            let judged = Handed::read(&bytes).and_then(|handed| {
-                let verification = match &handed {
+            let result = Handed::read(&bytes).and_then(|parsed| {
+                let verification = match &parsed {
                     Handed::Whole(receipt) => receipt.verify(election),
                     Handed::Compact(compact) => compact.verify(election, note.as_deref())?,
                 };
-                Ok(ReceiptVerdict::of(
+                Ok(ReceiptVerdict::new(
                     file,
-                    handed.code(),
+                    parsed.code(),
                     &verification,
                     election,
                 ))
             });
-            Ok(judged.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
+            Ok(result.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
         };
-        let receipts = self.files.iter().map(judge).collect::<Outcome<Vec<_>>>()?;
+        let receipts = self
+            .files
+            .iter()
+            .map(verify_file)
+            .collect::<Outcome<Vec<_>>>()?;
         let pinned = opened.pinned == PinSource::Given;
-        let exit = worst(&receipts);
+        let exit = worst_exit(&receipts);
         let rehearsal = election.kind() == receipt::ElectionKind::Rehearsal;
-        let verified = ReceiptVerdicts {
+        let verdicts = ReceiptVerdicts {
             pinned,
             rehearsal,
             receipts,
         };
-        output.result("tally.receipts-verified/v1", &verified, || {
-            words(&verified, election.genesis(), output.quiet)
+        output.result("tally.receipts-verified/v1", &verdicts, || {
+            verdicts_text(&verdicts, election.genesis(), output.quiet)
         })?;
         Ok(exit)
     }
 }
 
 /// The exit for all receipts: first an invalid one, then one that cannot be verified.
-fn worst(receipts: &[ReceiptVerdict]) -> Exit {
+fn worst_exit(receipts: &[ReceiptVerdict]) -> Exit {
     [Exit::Invalid, Exit::CannotVerify]
         .into_iter()
-        .find(|exit| receipts.iter().any(|one| one.exit == *exit))
+        .find(|exit| receipts.iter().any(|item| item.exit == *exit))
         .unwrap_or(Exit::Done)
 }
 
 impl ReceiptVerdict {
-    fn of(
+    fn new(
         file: &Path,
         code: ShortCode,
         verification: &Verification,
@@ -192,15 +196,17 @@ impl ReceiptVerdict {
             Verdict::Invalid(_) => ("invalid", Exit::Invalid),
         };
         let leaf = verification.receipt().map(Receipt::leaf);
-        let judged = ReceiptVerdict {
+        let result = ReceiptVerdict {
             file: file.display().to_string(),
             verdict,
             sentence: verification.summary(),
-            checks: verification.checks.iter().map(CheckRow::of).collect(),
+            checks: verification.checks.iter().map(CheckRow::new).collect(),
             ignored: verification.ignored.clone(),
             unit: leaf.and_then(Leaf::unit).map(ToString::to_string),
             exit,
-            shown: leaf.map(|leaf| figures(leaf, election)).unwrap_or_default(),
+            shown: leaf
+                .map(|leaf| figures_text(leaf, election))
+                .unwrap_or_default(),
             ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
@@ -208,21 +214,21 @@ impl ReceiptVerdict {
             Verdict::RecordedUnread(it) => (it.index, it.level, &*it.signers, it.lost.as_ref()),
             Verdict::NotYetWitnessed { .. }
             | Verdict::NeedsNewerBundle { .. }
-            | Verdict::Invalid(_) => return judged,
+            | Verdict::Invalid(_) => return result,
         };
         ReceiptVerdict {
             leaf_index: Some(index.get()),
             code: Some(code.to_string()),
             level: Some(level.to_string()),
             lost: lost.is_some(),
-            signers: signers.iter().map(|one| one.id.to_string()).collect(),
-            ..judged
+            signers: signers.iter().map(|item| item.id.to_string()).collect(),
+            ..result
         }
     }
 
     fn unreadable(file: &Path, bytes: &[u8], error: &FormError) -> ReceiptVerdict {
         let (verdict, exit, sentence) = if form::was_receipt(bytes) {
-            let sentence = format!("CHANGED IN TRANSIT: {error}. {GET_IT_AGAIN}");
+            let sentence = format!("CHANGED IN TRANSIT: {error}. {REFETCH_ADVICE}");
             ("changed", Exit::CannotVerify, sentence)
         } else {
             let sentence = format!("NOT A RECEIPT: {error}.");
@@ -239,7 +245,7 @@ impl ReceiptVerdict {
 }
 
 impl CheckRow {
-    fn of(check: &receipt::Check) -> CheckRow {
+    fn new(check: &receipt::Check) -> CheckRow {
         let (result, mark) = match check.result {
             CheckResult::Passed => ("passed", '\u{2713}'),
             CheckResult::Failed(_) => ("failed", '\u{2717}'),
@@ -255,7 +261,7 @@ impl CheckRow {
 }
 
 /// Advice for a receipt that was changed on its way. It is not forged, and the log still has it.
-const GET_IT_AGAIN: &str = "Ask for the file again, in a ZIP archive if by mail, or fetch it \
+const REFETCH_ADVICE: &str = "Ask for the file again, in a ZIP archive if by mail, or fetch it \
                             from the log by its code: `tally receipt fetch CODE --out FILE`.";
 
 /// Reads a receipt in any form.
@@ -267,7 +273,7 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
             let what = format!("the receipt `{file}` was changed on its way");
             Failure::new(Exit::CannotVerify, what)
                 .because(&error)
-                .now(GET_IT_AGAIN)
+                .now(REFETCH_ADVICE)
         } else {
             Failure::new(Exit::Invalid, format!("`{file}` is not a receipt")).because(&error)
         }
@@ -275,12 +281,12 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
 }
 
 /// Reads the signed note of a report.
-fn note_of(file: &Path) -> Outcome<Vec<u8>> {
+fn read_note(file: &Path) -> Outcome<Vec<u8>> {
     Ok(as_written(&files::read(file)?).into_owned())
 }
 
 /// Reads a receipt that includes its report.
-fn whole(file: &Path) -> Outcome<UnverifiedReceipt> {
+fn read_whole(file: &Path) -> Outcome<UnverifiedReceipt> {
     match read_any_form(file)? {
         Handed::Whole(receipt) => Ok(receipt),
         Handed::Compact(_) => Err(Failure::new(
@@ -303,13 +309,13 @@ fn require_valid(
     trust::require_known_kind(receipt, election)?;
     let verification = receipt.verify(election);
     match verification.receipt().cloned() {
-        Some(held) => Ok((verification, held)),
-        None => Err(trust::does_not_hold(file, verification.summary())),
+        Some(valid) => Ok((verification, valid)),
+        None => Err(trust::invalid_receipt(file, verification.summary())),
     }
 }
 
 /// The figures of a report, to compare with the paper sheet.
-fn figures(leaf: &Leaf, election: &receipt::Election) -> String {
+fn figures_text(leaf: &Leaf, election: &receipt::Election) -> String {
     let Leaf::Submission(submission) = leaf else {
         return String::new();
     };
@@ -319,10 +325,10 @@ fn figures(leaf: &Leaf, election: &receipt::Election) -> String {
         .unwrap_or_default()
 }
 
-fn words(verified: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {
+fn verdicts_text(verdicts: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> String {
     if quiet {
-        let line = |one: &ReceiptVerdict| format!("{}: {}", one.file, one.sentence);
-        return verified
+        let line = |item: &ReceiptVerdict| format!("{}: {}", item.file, item.sentence);
+        return verdicts
             .receipts
             .iter()
             .map(line)
@@ -330,7 +336,7 @@ fn words(verified: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> Str
             .join("\n");
     }
     let code = receipt::Fingerprint::of(*genesis);
-    let pin = if verified.pinned {
+    let pin = if verdicts.pinned {
         format!("\u{2713} The bundle has the fingerprint that you gave: {code}.")
     } else {
         format!(
@@ -339,8 +345,8 @@ fn words(verified: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> Str
         )
     };
     let rehearsal = "REHEARSAL: this receipt does not count for the live election.".to_owned();
-    let receipts = verified.receipts.iter().map(ReceiptVerdict::words);
-    (verified.rehearsal.then_some(rehearsal).into_iter())
+    let receipts = verdicts.receipts.iter().map(ReceiptVerdict::to_text);
+    (verdicts.rehearsal.then_some(rehearsal).into_iter())
         .chain([pin])
         .chain(receipts)
         .collect::<Vec<_>>()
@@ -348,7 +354,7 @@ fn words(verified: &ReceiptVerdicts, genesis: &merkle::Hash, quiet: bool) -> Str
 }
 
 impl ReceiptVerdict {
-    fn words(&self) -> String {
+    fn to_text(&self) -> String {
         let checks = self
             .checks
             .iter()
@@ -364,7 +370,7 @@ impl ReceiptVerdict {
 
 impl ShowReceipt {
     fn run(self, output: Output) -> Outcome {
-        let receipt = whole(&self.file)?;
+        let receipt = read_whole(&self.file)?;
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());
         let code = receipt.code().to_string();
@@ -372,9 +378,9 @@ impl ShowReceipt {
         let hash = receipt.leaf_hash().to_hex();
         let origin = &checkpoint.checkpoint().origin;
         let entry = String::from_utf8_lossy(receipt.entry());
-        let signed = checkpoint.to_bytes();
-        let signed = String::from_utf8_lossy(&signed);
-        let shown = json!({
+        let checkpoint_text = checkpoint.to_bytes();
+        let checkpoint_text = String::from_utf8_lossy(&checkpoint_text);
+        let value = json!({
             "kind": kind.unwrap_or_else(|_| "unknown".to_owned()),
             "leaf_index": index.get(),
             "leaf_hash": hash,
@@ -383,12 +389,12 @@ impl ShowReceipt {
             "origin": origin.to_string(),
             "lines": checkpoint.lines().len(),
             "entry": entry,
-            "checkpoint": signed,
+            "checkpoint": checkpoint_text,
         });
         output.say("this receipt was not verified; use `tally receipt verify`");
-        output.result("tally.receipt/v1", &shown, || {
+        output.result("tally.receipt/v1", &value, || {
             format!(
-                "code   {code}\nleaf   {index} of {size} in {origin}\nhash   {hash}\n\n{entry}\n{signed}"
+                "code   {code}\nleaf   {index} of {size} in {origin}\nhash   {hash}\n\n{entry}\n{checkpoint_text}"
             )
         })
     }

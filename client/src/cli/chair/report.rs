@@ -24,7 +24,7 @@ use crate::cli::shared::{
     remarks, signers, warn,
 };
 
-const SECRETARYS_COMMAND: &str = "use `tally attest` for the secretary's own record of the sheet";
+const SECRETARY_ADVICE: &str = "use `tally attest` for the secretary's own record of the sheet";
 
 /// The flags for signing and sending a report; `submit` and `correct` share them.
 #[derive(Debug, Args)]
@@ -33,7 +33,7 @@ pub(crate) struct SigningFlags {
     #[arg(long = "photo", visible_alias = "evidence", value_name = "FILE")]
     photos: Vec<PathBuf>,
     /// How the figures reached the two operators: by phone, or from a photo or the paper of the sheet.
-    #[arg(long, value_parser = sheet_file::channel)]
+    #[arg(long, value_parser = sheet_file::parse_channel)]
     channel: Option<Channel>,
     #[command(flatten)]
     voucher: Voucher,
@@ -76,20 +76,20 @@ impl ReportSession {
         let session = signers.open(output).await?;
         let typed = sheet.map(sheet_file::read);
         let (unit, typed) = match (channel, typed.transpose()?) {
-            (None, typed) => (chairs_unit(&session).await?, typed),
+            (None, typed) => (chair_unit(&session).await?, typed),
             (Some(_), Some(typed)) => {
                 let unit = sheet_file::unit_of_sheet(&session, &typed.unit).await?;
                 (unit, Some(typed))
             }
             (Some(_), None) => (sheet_file::unit_to_ask(&session, unit).await?, None),
         };
-        let is_settled = match session.reached() {
+        let is_settled = match session.live_connections() {
             Some(connections) => current_report::is_settled(connections, &unit.id).await,
             None => false,
         };
         Ok(ReportSession {
             is_settled,
-            evidence: evidence::of_files(&photos)?,
+            evidence: evidence::from_files(&photos)?,
             session,
             unit,
             channel,
@@ -107,10 +107,10 @@ impl ReportSession {
             None => self.ask()?,
         };
         let rules = self.session.rules();
-        raw.check(&self.unit, rules).map_err(|wrong| {
-            let failure = sheet_file::problems(&wrong);
+        raw.check(&self.unit, rules).map_err(|problems| {
+            let failure = sheet_file::invalid_cells(&problems);
             match &self.draft {
-                Some(draft) => failure.now(kept_words(draft)),
+                Some(draft) => failure.now(draft_advice(draft)),
                 None => {
                     failure.now("correct these cells and send the sheet again; nothing was sent")
                 }
@@ -121,31 +121,31 @@ impl ReportSession {
     /// Asks for every figure and saves each answer.
     fn ask(&mut self) -> Outcome<RawWorksheet> {
         let output = self.session.output;
-        let mut terminal = Terminal::of(output)?;
-        let draft = Draft::of(self.session.outbox.disk().path(), &self.unit.id)?;
-        let before = draft.load();
-        if before.is_some() {
+        let mut terminal = Terminal::new(output)?;
+        let draft = Draft::open(self.session.outbox.disk().path(), &self.unit.id)?;
+        let earlier = draft.load();
+        if earlier.is_some() {
             output.say(&format!(
                 "earlier answers are in {}; press Enter to keep each of them",
                 draft.path().display()
             ));
         }
         let rules = self.session.rules();
-        let typed = prompts::sheet(
+        let typed = prompts::ask_sheet(
             &mut terminal,
             &self.unit,
             rules,
-            before.unwrap_or_default(),
+            earlier.unwrap_or_default(),
             |raw| draft.save(raw),
         );
-        let typed = typed.map_err(|failure| failure.now(kept_words(&draft)))?;
+        let typed = typed.map_err(|failure| failure.now(draft_advice(&draft)))?;
         self.draft = Some(draft);
         Ok(typed)
     }
 
     /// Finds a note in the outbox with the same figures for this unit, so that running the same command twice does not
     /// make a second report. Fails if the outbox has a report with other figures. Voided reports do not count.
-    pub(crate) async fn same_report_before(
+    pub(crate) async fn find_same_report(
         &self,
         worksheet: &Worksheet,
     ) -> Outcome<Option<SignedNote>> {
@@ -155,14 +155,14 @@ impl ReportSession {
         }
         let mut other = None;
         let entries = self.session.outbox.list();
-        for entry in entries.map_err(|error| send::disk(&error))? {
+        for entry in entries.map_err(|error| send::outbox_failure(&error))? {
             let Some((note, submission)) = self.own_report(&entry.note) else {
                 continue;
             };
             // If a report was refused and its key was replaced since, do not send it again with the
             // new key.
             let refused = matches!(entry.state, State::Refused(_));
-            if refused && !self.signs_like(&note) {
+            if refused && !self.has_same_signers(&note) {
                 continue;
             }
             let is_receipted = matches!(entry.state, State::Receipted { .. });
@@ -170,8 +170,10 @@ impl ReportSession {
                 continue;
             }
             let figures = &submission.figures;
-            let same_way = submission.channel == self.channel && submission.voucher == self.voucher;
-            if same_way && figures.worksheet == *worksheet && figures.evidence == self.evidence {
+            let same_channel =
+                submission.channel == self.channel && submission.voucher == self.voucher;
+            if same_channel && figures.worksheet == *worksheet && figures.evidence == self.evidence
+            {
                 return Ok(Some(note));
             }
             if !refused {
@@ -199,7 +201,7 @@ impl ReportSession {
 
     /// Whether the nodes confirm that the unit has no current report.
     async fn has_no_report(&self) -> bool {
-        let Some(connections) = self.session.reached() else {
+        let Some(connections) = self.session.live_connections() else {
             return false;
         };
         let current = current_report::find(connections, &self.unit.id).await;
@@ -207,7 +209,7 @@ impl ReportSession {
     }
 
     /// Whether every key of this session has signed the note.
-    fn signs_like(&self, note: &SignedNote) -> bool {
+    fn has_same_signers(&self, note: &SignedNote) -> bool {
         self.session.keys.iter().all(|key| {
             let mut lines = note.signatures().iter();
             lines.any(|line| key.verifier().claims(line))
@@ -219,9 +221,9 @@ impl ReportSession {
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             return None;
         };
-        let own = submission.header.genesis == Some(*self.session.election.genesis())
+        let is_own = submission.header.genesis == Some(*self.session.election.genesis())
             && submission.unit == self.unit.id;
-        own.then_some((note, *submission))
+        is_own.then_some((note, *submission))
     }
 
     /// Shows the sheet, its award and its findings, asks, signs, saves the report and sends it.
@@ -245,31 +247,31 @@ impl ReportSession {
         });
         self.session.check_signers(&leaf, &[])?;
         if self.channel.is_some() {
-            self.session.say(&leaf);
+            self.session.print_leaf(&leaf);
         }
         too_early::check(&self.session).await?;
         self.confirm(worksheet)?;
-        let Some(sent) = self.session.sign_and_send(&leaf, Vec::new()).await? else {
+        let Some(result) = self.session.sign_and_send(&leaf, Vec::new()).await? else {
             return Ok(None);
         };
         // The report is in the outbox now, even if sending failed.
         if let Some(draft) = self.draft.take() {
-            draft.done();
+            draft.delete();
         }
-        Ok(Some(self.with_findings(sent)))
+        Ok(Some(self.with_findings(result)))
     }
 
     /// Shows the findings and asks whether to send the sheet. Without a terminal, a sheet that contradicts the rules is
     /// sent only with `--yes`.
     fn confirm(&mut self, worksheet: &Worksheet) -> Outcome<()> {
-        let (output, options) = (self.session.aloud(), &self.session.options);
+        let (output, options) = (self.session.prompt_output(), &self.session.options);
         let rules = self.session.rules();
         let findings = caucus::findings(&self.unit, rules, worksheet);
-        let grave = findings
+        let has_error = findings
             .iter()
             .any(|finding| finding.severity() == Severity::Error);
-        let settled = options.yes || options.dry_run;
-        if grave && !settled && !output.can_ask() {
+        let skips_question = options.yes || options.dry_run;
+        if has_error && !skips_question && !output.can_ask() {
             let failure = Failure::new(
                 Exit::Usage,
                 "the sheet contradicts the rules; nothing was sent",
@@ -291,17 +293,17 @@ impl ReportSession {
             output.say(&format!("  {}", remarks::finding_line(finding)));
         }
         if self.is_settled {
-            warn(current_report::SETTLED);
+            warn(current_report::SETTLED_WARNING);
         }
-        let question = if grave {
+        let question = if has_error {
             "Send it anyway? Headquarters will see the same remarks.".to_owned()
         } else {
             format!("Send this for {} ({})?", self.unit.name, self.unit.id)
         };
-        if !settled && output.can_ask() && !output.ask(&question)? {
+        if !skips_question && output.can_ask() && !output.ask(&question)? {
             let failure = Failure::new(Exit::Interrupted, "nothing was sent");
             return Err(match &self.draft {
-                Some(draft) => failure.now(kept_words(draft)),
+                Some(draft) => failure.now(draft_advice(draft)),
                 None => failure,
             });
         }
@@ -310,11 +312,11 @@ impl ReportSession {
     }
 
     /// Asks whether to send a rival report again as a correction of the current one.
-    pub(crate) fn wants_correction(&self, sent: &SendResult, head: Head) -> Outcome<bool> {
+    pub(crate) fn wants_correction(&self, result: &SendResult, head: Head) -> Outcome<bool> {
         if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
-        self.session.output.say(&sent.words);
+        self.session.output.say(&result.words);
         self.session.output.ask(&format!(
             "Leaf {} counts for this unit. Send your figures as its correction?",
             head.index
@@ -322,11 +324,11 @@ impl ReportSession {
     }
 
     /// Adds the findings to the outcome.
-    pub(crate) fn with_findings(&self, mut sent: SendResult) -> SendResult {
+    pub(crate) fn with_findings(&self, mut result: SendResult) -> SendResult {
         let finding = |finding: &Finding| json!({ "code": finding.code.as_str(), "sentence": finding.for_chair() });
         let findings: Vec<Value> = self.findings.iter().map(finding).collect();
-        sent.facts = sent.facts.with_any("findings", findings);
-        sent
+        result.facts = result.facts.with_any("findings", findings);
+        result
     }
 }
 
@@ -347,10 +349,7 @@ fn check_channel(
             "give the photograph or scan with --evidence FILE",
         )),
         None | Some(Channel::Paper | Channel::Phone | Channel::Photo) => None,
-        Some(Channel::Room) => Some((
-            "a report cannot have the channel `room`",
-            SECRETARYS_COMMAND,
-        )),
+        Some(Channel::Room) => Some(("a report cannot have the channel `room`", SECRETARY_ADVICE)),
     };
     match problem {
         Some((what, now)) => Err(Failure::new(Exit::Usage, what).now(now)),
@@ -359,7 +358,7 @@ fn check_channel(
 }
 
 /// The unit of the only key, which must be a chair's.
-async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
+async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
     match session.keys.as_slice() {
         [key] => {
             let slot = signers::slot_of(&session.election, key.verifier().name().as_str());
@@ -368,12 +367,12 @@ async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
                     Exit::Usage,
                     format!("this is the key of the secretary of {id}; only the chair reports"),
                 )
-                .now(SECRETARYS_COMMAND)),
+                .now(SECRETARY_ADVICE)),
                 Some((id, Slot::A | Slot::B)) => session
                     .unit(&id)
                     .await
-                    .ok_or_else(|| of_no_unit(key.verifier())),
-                None => Err(of_no_unit(key.verifier())),
+                    .ok_or_else(|| foreign_key_failure(key.verifier())),
+                None => Err(foreign_key_failure(key.verifier())),
             }
         }
         _ => Err(
@@ -384,7 +383,7 @@ async fn chairs_unit(session: &SigningSession) -> Outcome<Unit> {
 }
 
 /// Tells the user where the draft is and how to continue.
-fn kept_words(draft: &Draft) -> String {
+fn draft_advice(draft: &Draft) -> String {
     format!(
         "your answers are saved in {}\n\
          `tally submit` asks again and offers them; `tally submit {}` sends them unchanged",
@@ -398,10 +397,11 @@ pub(crate) fn unit_of(key: &SignerKey, election: &Election) -> Outcome<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
     let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));
-    unit.cloned().ok_or_else(|| of_no_unit(key.verifier()))
+    unit.cloned()
+        .ok_or_else(|| foreign_key_failure(key.verifier()))
 }
 
-fn of_no_unit(key: &VerifierKey) -> Failure {
+fn foreign_key_failure(key: &VerifierKey) -> Failure {
     let name = key.name().as_str();
     Failure::new(
         Exit::Usage,

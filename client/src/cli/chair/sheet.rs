@@ -51,7 +51,7 @@ impl BlankSheet {
         if self.remote.network.nodes.is_empty() {
             return Err(unknown().why("a unit that was added later is found only with --nodes"));
         }
-        let unit = current_report::unit(
+        let unit = current_report::fetch_unit(
             &self.reader.connect(output, &self.remote.network)?,
             &self.unit,
         )

@@ -17,8 +17,8 @@ pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
 }
 
 /// The unit that is named in a sheet.
-pub(crate) async fn unit_of_sheet(session: &SigningSession, written: &str) -> Outcome<Unit> {
-    let id = UnitId::parse(written)
+pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Outcome<Unit> {
+    let id = UnitId::parse(id_text)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
         .now("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
     unit_to_ask(session, Some(id)).await
@@ -35,7 +35,7 @@ pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) ->
 }
 
 /// Parses the name of a channel.
-pub(crate) fn channel(text: &str) -> Result<Channel, String> {
+pub(crate) fn parse_channel(text: &str) -> Result<Channel, String> {
     Channel::parse(text).ok_or_else(|| "a channel is paper, phone, photo or room".to_owned())
 }
 
@@ -50,6 +50,6 @@ pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
 }
 
 /// The failure for a sheet with invalid cells; it lists all of them.
-pub(crate) fn problems(problems: &[Problem]) -> Failure {
+pub(crate) fn invalid_cells(problems: &[Problem]) -> Failure {
     Failure::new(Exit::Usage, "this sheet cannot be sent as it is").why_each(problems)
 }

@@ -53,26 +53,26 @@ Examples:
 
 impl Submit {
     pub(crate) async fn run(self, output: Output) -> Outcome {
-        let mut desk =
+        let mut reporter =
             ReportSession::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
-        let worksheet = desk.worksheet()?;
-        let sent = match desk.same_report_before(&worksheet).await? {
+        let worksheet = reporter.worksheet()?;
+        let result = match reporter.find_same_report(&worksheet).await? {
             Some(note) => {
                 output.say("this report is already in the outbox; sending it again unchanged");
-                Some(desk.with_findings(desk.session.send(&note).await?))
+                Some(reporter.with_findings(reporter.session.send(&note).await?))
             }
-            None => desk.report(1, None, &worksheet).await?,
+            None => reporter.report(1, None, &worksheet).await?,
         };
-        let Some(sent) = sent else {
+        let Some(result) = result else {
             return Ok(Exit::Done);
         };
-        if let Some(head) = sent.contradicts
-            && desk.wants_correction(&sent, head)?
+        if let Some(head) = result.contradicts
+            && reporter.wants_correction(&result, head)?
         {
             let seq = head.seq.saturating_add(1);
-            let corrected = desk.report(seq, Some(head.hash), &worksheet).await?;
-            return corrected.map_or(Ok(Exit::Done), |sent| sent.tell(output));
+            let corrected = reporter.report(seq, Some(head.hash), &worksheet).await?;
+            return corrected.map_or(Ok(Exit::Done), |result| result.print(output));
         }
-        sent.tell(output)
+        result.print(output)
     }
 }

@@ -11,11 +11,11 @@ use crate::cli::shared::{Outcome, SigningSession, warn};
 /// Goes on if the election is open by the nodes' clocks, if no node answers, or if the person insists.
 pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
     let opens = session.election.latest().manifest().opens;
-    let live = session.election.kind() == ElectionKind::Live;
-    let Some(connections) = session.reached().filter(|_| live) else {
+    let is_live = session.election.kind() == ElectionKind::Live;
+    let Some(connections) = session.live_connections().filter(|_| is_live) else {
         return Ok(());
     };
-    if !is_before(connections, opens).await {
+    if !is_before_opening(connections, opens).await {
         return Ok(());
     }
     warn(&format!(
@@ -33,7 +33,7 @@ pub(super) async fn check(session: &SigningSession) -> Outcome<()> {
 }
 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
-async fn is_before(connections: &Connections, opens: UnixSeconds) -> bool {
+async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> bool {
     let first = connections.any(|channel| async move {
         let mut client = v1::status_client::StatusClient::new(channel);
         client.get_status(v1::GetStatusRequest {}).await

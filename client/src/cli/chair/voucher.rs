@@ -34,7 +34,7 @@ impl Voucher {
         channel: Option<Channel>,
         sheet: Option<&Path>,
     ) -> Outcome<Option<VoucherCode>> {
-        let input = Path::new("-");
+        let stdin = Path::new("-");
         if let Some(code) = self.voucher {
             output.say(
                 "every user of this machine can read the code in --voucher; leave it out to be \
@@ -43,14 +43,14 @@ impl Voucher {
             return Ok(Some(code));
         }
         let Some(file) = self.file else {
-            let asked = channel == Some(Channel::Phone) && output.can_ask();
-            return asked.then(ask).transpose();
+            let should_ask = channel == Some(Channel::Phone) && output.can_ask();
+            return should_ask.then(ask_code).transpose();
         };
-        if file == input && sheet == Some(input) {
+        if file == stdin && sheet == Some(stdin) {
             let what = "standard input cannot be both the sheet and the voucher";
             return Err(Failure::new(Exit::Usage, what).now("give one of them as a file"));
         }
-        let text = if file == input {
+        let text = if file == stdin {
             files::read_text(&file)?
         } else {
             secrets::read_text(&file)?
@@ -64,7 +64,7 @@ impl Voucher {
 
 /// Asks until the code is valid. The typed code is visible, because it must be compared with the chair's, and it can be
 /// used only once.
-fn ask() -> Outcome<VoucherCode> {
+fn ask_code() -> Outcome<VoucherCode> {
     let typed = dialoguer::Input::<String>::new()
         .with_prompt("the voucher that the chair reads out")
         .validate_with(|typed: &String| VoucherCode::parse(typed.trim()).map(drop))

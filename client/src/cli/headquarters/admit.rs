@@ -35,7 +35,7 @@ pub(crate) struct Admit {
 /// A person whose key two registrars admit.
 pub(super) struct Enrolment {
     /// The number on the card, and the person's name.
-    pub(super) named: String,
+    pub(super) label: String,
     pub(super) facts: Facts,
     pub(super) leaf: Leaf,
 }
@@ -45,26 +45,28 @@ impl Admit {
         let desks = self.signers.options.remote.network.desks()?;
         let session = self.signers.open(output).await?;
         let mut waiting = Vec::new();
-        for offer in offered(&desks, &session).await? {
+        for offer in fetch_offers(&desks, &session).await? {
             let Some(person) = enrolment(&session, offer)? else {
                 continue;
             };
             let effect = session.effect_of(&person.leaf).await;
             if let Some(refusal) = effect.map(|it| it.refusal).filter(|it| !it.is_empty()) {
-                let named = &person.named;
-                warn(&format!("skipped: {named} needs a new card: {refusal}"));
+                let label = &person.label;
+                warn(&format!("skipped: {label} needs a new card: {refusal}"));
                 continue;
             }
-            session.aloud().say(&person.facts.lines().join("\n"));
-            session.say(&person.leaf);
+            session
+                .prompt_output()
+                .say(&person.facts.lines().join("\n"));
+            session.print_leaf(&person.leaf);
             waiting.push(person);
         }
         if !waiting.is_empty() {
             session.confirm(&format!("Admit {} keys?", waiting.len()))?;
         }
         let (people, exit) = match send(&session, waiting).await? {
-            Sending::Ended { people, exit } => (people, exit),
-            Sending::Stopped(sent) => return sent.tell(output),
+            SendOutcome::Finished { people, exit } => (people, exit),
+            SendOutcome::Stopped(result) => return result.print(output),
         };
         let headline = match people.len() {
             0 => "there are no new keys".to_owned(),
@@ -78,47 +80,52 @@ impl Admit {
 }
 
 /// The outcome of sending several enrolments.
-pub(super) enum Sending {
+pub(super) enum SendOutcome {
     /// All were sent. `people` are those whose keys can sign now; `exit` tells whether the nodes refused any.
-    Ended { people: Vec<Facts>, exit: Exit },
+    Finished { people: Vec<Facts>, exit: Exit },
     /// The cluster stopped responding.
     Stopped(Box<SendResult>),
 }
 
 /// Signs and sends one act for each key.
-pub(super) async fn send(session: &SigningSession, enrolments: Vec<Enrolment>) -> Outcome<Sending> {
+pub(super) async fn send(
+    session: &SigningSession,
+    enrolments: Vec<Enrolment>,
+) -> Outcome<SendOutcome> {
     let (mut people, mut exit) = (Vec::with_capacity(enrolments.len()), Exit::Done);
     for person in enrolments {
         match session.sign_and_send(&person.leaf, Vec::new()).await? {
             // If the nodes refuse one key, continue with the others.
-            Some(sent) if sent.refusal.is_some() => {
-                warn(&format!("{}: {}", person.named, sent.words));
-                exit = sent.exit;
+            Some(result) if result.refusal.is_some() => {
+                warn(&format!("{}: {}", person.label, result.words));
+                exit = result.exit;
             }
-            Some(sent) if sent.exit != Exit::Done => return Ok(Sending::Stopped(Box::new(sent))),
+            Some(result) if result.exit != Exit::Done => {
+                return Ok(SendOutcome::Stopped(Box::new(result)));
+            }
             Some(_) | None => people.push(person.facts),
         }
     }
-    Ok(Sending::Ended { people, exit })
+    Ok(SendOutcome::Finished { people, exit })
 }
 
 /// Makes the leaf that admits an offered key; `None` if the key has another person's name.
 fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment>> {
     let key = VerifierKey::parse(&offer.vkey)
         .or_fail(Exit::Refused, "a key that was offered is not valid")?;
-    let named = format!("{} {}", offer.number.0, offer.name);
+    let label = format!("{} {}", offer.number.0, offer.name);
     if !is_named_after(key.name(), &session.election, offer.number) {
         // Such a key would count as another person's.
         warn(&format!(
-            "skipped: {named}, whose key has the name `{}`",
+            "skipped: {label}, whose key has the name `{}`",
             key.name()
         ));
         return Ok(None);
     }
-    let vouched = is_vouched(&offer, &session.election);
-    if !vouched {
+    let is_proven = is_vouched(&offer, &session.election);
+    if !is_proven {
         warn(&format!(
-            "{named}: no card has signed this key, so compare its id at the desk"
+            "{label}: no card has signed this key, so compare its id at the desk"
         ));
     }
     let facts = Facts::default()
@@ -127,32 +134,35 @@ fn enrolment(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment
         .with("role", offer.role)
         .with("key_id", key.id().to_string())
         // The supervisor who admitted the person; `None` for people on a registrar's list.
-        .with("admitted_by", offer.admission.map(|by| by.name))
+        .with(
+            "admitted_by",
+            offer.admission.map(|supervisor| supervisor.name),
+        )
         // Whether the person's card has signed the key.
-        .with("vouched", vouched);
+        .with("vouched", is_proven);
     let leaf = enrolment_leaf(session.header(), offer.role, key);
-    Ok(Some(Enrolment { named, facts, leaf }))
+    Ok(Some(Enrolment { label, facts, leaf }))
 }
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.
-async fn offered(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
+async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
     let registrar = session.first_key()?;
     // An empty list changes nothing; its signature proves that a registrar asks.
-    let asked = notes_of(&session.election, &[], registrar)
+    let lists = notes_of(&session.election, &[], registrar)
         .or_fail(Exit::Usage, "this cannot be signed")?;
-    let (mut answers, mut refused) = (Vec::new(), None);
-    for list in &asked {
+    let (mut answers, mut refusal) = (Vec::new(), None);
+    for list in &lists {
         for answer in desks.ask_each(list).await {
             match answer {
                 Ok(desk) => answers.push(desk),
-                Err(error) => refused = Some(error),
+                Err(error) => refusal = Some(error),
             }
         }
     }
     let nodes = session.election.latest().manifest().nodes.len();
     let majority = nodes / 2 + 1;
     if answers.len() < majority {
-        if let Some(error @ NotDone::Refused { .. }) = refused {
+        if let Some(error @ NotDone::Refused { .. }) = refusal {
             return Err(not_done("headquarters did not list the new keys", &error));
         }
         let what = format!(
@@ -163,15 +173,15 @@ async fn offered(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>>
             .why("a majority must agree, because a single node could show false keys")
             .now("give all nodes in --nodes, and start those that are down"));
     }
-    let told: Vec<Vec<Offer>> = answers.into_iter().map(|desk| desk.offered).collect();
-    let (offered, others) = offers::compare(&told, majority);
-    for (offer, named) in others {
+    let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|desk| desk.offered).collect();
+    let (agreed, others) = offers::compare(&node_offers, majority);
+    for (offer, node_count) in others {
         warn(&format!(
-            "skipped: {} {}, because only {named} of {nodes} nodes list this key",
+            "skipped: {} {}, because only {node_count} of {nodes} nodes list this key",
             offer.number.0, offer.name
         ));
     }
-    Ok(offered)
+    Ok(agreed)
 }
 
 /// Whether a key has the name from which nodes identify its owner.

@@ -33,7 +33,7 @@ pub(crate) struct Attest {
     #[arg(long, value_name = "UNIT", conflicts_with = "sheet")]
     unit: Option<UnitId>,
     /// The source of the figures: paper, phone, photo or room. Secretaries use room.
-    #[arg(long, value_parser = sheet_file::channel)]
+    #[arg(long, value_parser = sheet_file::parse_channel)]
     channel: Option<Channel>,
     /// A file that shows the sheet. The record has its hash. Repeat it for each file.
     #[arg(long, value_name = "FILE")]
@@ -44,22 +44,22 @@ impl Act for Attest {
     const QUESTION: &'static str = "Does this match the sheet? Sign and send it?";
 
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
-        let evidence = evidence::of_files(&self.evidence)?;
-        let own = secretary_of(session);
+        let evidence = evidence::from_files(&self.evidence)?;
+        let own_unit = secretary_unit(session);
         let channel = self
             .channel
-            .or_else(|| own.is_some().then_some(Channel::Room));
+            .or_else(|| own_unit.is_some().then_some(Channel::Room));
         let channel = channel.ok_or_else(|| {
             Failure::new(Exit::Usage, "`--channel` is missing")
                 .now("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = match &self.sheet {
-            Some(file) => read(session, file).await?,
-            None => ask(session, self.unit.or(own)).await?,
+            Some(file) => read_sheet(session, file).await?,
+            None => ask_sheet(session, self.unit.or(own_unit)).await?,
         };
         let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {
-            sheet_file::problems(&problems)
+            sheet_file::invalid_cells(&problems)
                 .now("correct these cells; use \"-\" for one that cannot be read")
         })?;
         if channel == Channel::Paper && rules.has_safeguards() {
@@ -76,7 +76,7 @@ impl Act for Attest {
 }
 
 /// Reads the sheet and its unit from a file.
-async fn read(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
+async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedSheet)> {
     let sheet = AttestedSheet::parse(&files::read_text(file)?)
         .map_err(|error| sheet_file::unreadable(file, &error))?;
     Ok((
@@ -86,15 +86,15 @@ async fn read(session: &SigningSession, file: &Path) -> Outcome<(Unit, AttestedS
 }
 
 /// Asks for the sheet's figures.
-async fn ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
+async fn ask_sheet(session: &SigningSession, id: Option<UnitId>) -> Outcome<(Unit, AttestedSheet)> {
     let unit = sheet_file::unit_to_ask(session, id).await?;
     let rules = session.rules();
-    let sheet = prompts::attested(&mut Terminal::of(session.output)?, &unit, rules)?;
+    let sheet = prompts::ask_attested(&mut Terminal::new(session.output)?, &unit, rules)?;
     Ok((unit, sheet))
 }
 
 /// The unit of the first key, if it is a secretary's.
-fn secretary_of(session: &SigningSession) -> Option<UnitId> {
+fn secretary_unit(session: &SigningSession) -> Option<UnitId> {
     let name = session.keys.first()?.verifier().name().to_string();
     signers::slot_of(&session.election, &name)
         .filter(|(_, slot)| *slot == Slot::S)

@@ -12,7 +12,7 @@ use note::SignerKey;
 use receipt::Election;
 use receipt::leaf::Role;
 
-use super::admit::{self, Enrolment, Sending};
+use super::admit::{self, Enrolment, SendOutcome};
 use super::{not_done, restore};
 use crate::cli::on_network;
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPages};
@@ -94,8 +94,8 @@ impl StaffCards {
             let desks = self.remote.network.desks()?;
             let no_key = || Failure::new(Exit::Usage, "no registrar's key was given");
             let registrar = registrars.first().ok_or_else(no_key)?;
-            let known = card_holders(&desks, &election, registrar).await?;
-            let numbered = card_numbers::assign(people, self.first, &known)?;
+            let holders = card_holders(&desks, &election, registrar).await?;
+            let numbered = card_numbers::assign(people, self.first, &holders)?;
             warn_of_key_holders(&election, &numbered);
             self.confirm(output, &numbered)?;
             self.confirm_roles(output, &numbered)?;
@@ -107,17 +107,17 @@ impl StaffCards {
             };
             let lists = lists.or_fail(Exit::Usage, "the list cannot be signed")?;
             for list in &lists {
-                let listed = desks.ask(None, list).await;
-                listed.map_err(|error| {
+                let answer = desks.ask(None, list).await;
+                answer.map_err(|error| {
                     not_done("the cards do not work yet", &error).now(format!(
                         "delete `{}` and run the command again",
                         self.out.display()
                     ))
                 })?;
             }
-            restore::keep(&lists, &self.lists_file())?;
+            restore::save_lists(&lists, &self.lists_file())?;
             let signing = if time.is_some() && registrars.len() > 1 {
-                self.let_sign(output, &cards, registrars).await?
+                self.admit_keys(output, &cards, registrars).await?
             } else {
                 SigningStart::Later
             };
@@ -134,7 +134,7 @@ impl StaffCards {
         signing: SigningStart,
     ) -> Outcome {
         if !proven {
-            warn(UNPROVEN);
+            warn(UNPROVEN_WARNING);
         }
         let numbers: Vec<u32> = numbered.iter().map(|card| card.number).collect();
         let ended: Vec<String> = numbered.iter().filter_map(NumberedPerson::ending).collect();
@@ -146,17 +146,17 @@ impl StaffCards {
             .with("lists", self.lists_file())
             .with("proven", proven)
             .with("signing", signing == SigningStart::Now);
-        let counts = match signing {
+        let suffix = match signing {
             SigningStart::Now => ", and their holders' signatures count",
             SigningStart::Later => "",
         };
         let headline = format!(
-            "The cards work now{counts}. Print them, do not trim the pages, and delete the file.\n\
+            "The cards work now{suffix}. Print them, do not trim the pages, and delete the file.\n\
              Keep the lists: they make the cards work again if the log must be recovered."
         );
         output.facts("tally.headquarters-cards/v1", &headline, &facts)?;
         if signing == SigningStart::Later {
-            output.say(LATER);
+            output.say(ADMIT_ADVICE);
         }
         Ok(Exit::Done)
     }
@@ -218,14 +218,14 @@ impl StaffCards {
         let pages = self
             .pages
             .as_ref()
-            .map(|first| self.second.beside(first, election));
+            .map(|first| self.second.addresses(first, election));
         let pdf = draw(election, &cards, pages.transpose()?.as_ref(), self.paper)?;
         files::write_private(&self.out, &pdf)?;
         Ok(cards)
     }
 
     /// Two registrars admit the signing keys of all cards.
-    async fn let_sign(
+    async fn admit_keys(
         &self,
         output: Output,
         cards: &[Card],
@@ -255,18 +255,18 @@ impl StaffCards {
                 continue;
             };
             enrolments.push(Enrolment {
-                named: format!("{} {}", card.number.0, card.name),
+                label: format!("{} {}", card.number.0, card.name),
                 facts: Facts::default(),
                 leaf: enrolment_leaf(session.header(), card.role, key.verifier().clone()),
             });
         }
         Ok(match admit::send(&session, enrolments).await? {
-            Sending::Ended {
+            SendOutcome::Finished {
                 exit: Exit::Done, ..
             } => SigningStart::Now,
-            Sending::Ended { .. } => SigningStart::Later,
-            Sending::Stopped(sent) => {
-                warn(&sent.words);
+            SendOutcome::Finished { .. } => SigningStart::Later,
+            SendOutcome::Stopped(result) => {
+                warn(&result.words);
                 SigningStart::Later
             }
         })
@@ -281,14 +281,14 @@ async fn card_holders(
 ) -> Outcome<CardHolders> {
     let empty =
         notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
-    let mut known = None;
-    for asked in &empty {
-        let desk = desks.ask(None, asked).await;
-        known = desk
+    let mut holders = None;
+    for list in &empty {
+        let desk = desks.ask(None, list).await;
+        holders = desk
             .map_err(|error| not_done("no card was made", &error))?
             .cards;
     }
-    Ok(known.unwrap_or_else(|| {
+    Ok(holders.unwrap_or_else(|| {
         warn("the node runs an earlier release and does not say which numbers are in use; a number that is used again ends the earlier card");
         CardHolders::default()
     }))
@@ -303,20 +303,20 @@ enum SigningStart {
 }
 
 /// The message if the signatures do not count yet.
-const LATER: &str = "The holders' signatures do not count yet. Run `tally headquarters admit` with two registrars' keys.";
+const ADMIT_ADVICE: &str = "The holders' signatures do not count yet. Run `tally headquarters admit` with two registrars' keys.";
 
 /// The warning if a node did not check proofs when the cards were made.
-const UNPROVEN: &str = "these cards are unproven: a single node could act for their holders. Make new ones when every node \
+const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could act for their holders. Make new ones when every node \
                         runs this release (`tally cluster status`)";
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
 pub(crate) async fn proofs_since(desks: &Desks) -> Option<u64> {
-    let shown = desks.each().await;
-    if !shown.iter().any(|desk| desk.proofs) {
+    let states = desks.each().await;
+    if !states.iter().any(|state| state.proofs) {
         return None;
     }
-    let mut times: Vec<u64> = shown.iter().filter_map(|desk| desk.time).collect();
+    let mut times: Vec<u64> = states.iter().filter_map(|state| state.time).collect();
     times.sort_unstable();
     times.get(times.len() / 2).copied()
 }

@@ -11,7 +11,7 @@ use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
 
 use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
-use crate::cli::shared::args::LARGEST;
+use crate::cli::shared::args::MAX_ANSWER_BYTES;
 use crate::cli::shared::{
     Act, Exit, Failure, Outcome, SigningSession, current_report, effect, trust, warn, warnings,
 };
@@ -37,9 +37,9 @@ Examples:
 pub(crate) struct Certify {}
 
 /// How many entries are requested from a node at a time.
-const ENTRIES: u64 = 256;
+const PAGE_SIZE: u64 = 256;
 
-const CHANGED: &str = "the results have changed since the last totals in the log";
+const RESULTS_CHANGED: &str = "the results have changed since the last totals in the log";
 
 impl Act for Certify {
     const QUESTION: &'static str = "Certify these results?";
@@ -49,12 +49,12 @@ impl Act for Certify {
             Failure::new(Exit::Usage, "no nodes were given to fetch the results from")
                 .now("give --nodes host:port,… or set TALLY_NODES")
         })?;
-        let results = results(connections, None).await?;
-        let named = newest_totals(connections, results.tree_size).await?;
-        show(session, connections, &named, results).await?;
+        let results = fetch_results(connections, None).await?;
+        let certified = newest_totals(connections, results.tree_size).await?;
+        show_results(session, connections, &certified, results).await?;
         Ok(Leaf::Close(Close {
             header: session.header(),
-            reason: named.reason(),
+            reason: certified.reason(),
         }))
     }
 }
@@ -66,9 +66,9 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Out
     };
     match (close.certified(), &session.connections) {
         (None, _) => Ok(()),
-        (Some(named), Some(connections)) => {
-            let results = results(connections, None).await?;
-            show(session, connections, &named, results).await
+        (Some(certified), Some(connections)) => {
+            let results = fetch_results(connections, None).await?;
+            show_results(session, connections, &certified, results).await
         }
         (Some(_), None) => {
             warn("cannot show the figures that you certify without --nodes");
@@ -79,7 +79,7 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Out
 
 /// Fetches all recorded results, also those that are not released, because the totals include them. Without `contest`
 /// they have the rows of all contests.
-async fn results(
+async fn fetch_results(
     connections: &Connections,
     contest: Option<ContestId>,
 ) -> Outcome<v1::ResultsSnapshot> {
@@ -97,13 +97,13 @@ async fn results(
 async fn newest_totals(connections: &Connections, leaves: u64) -> Outcome<CertifiedTotals> {
     let mut end = leaves;
     while end > 0 {
-        let from = end.saturating_sub(ENTRIES);
+        let from = end.saturating_sub(PAGE_SIZE);
         let (mut next, mut newest) = (from, None);
         // A node returns fewer entries at a time if they are long.
         while next < end {
-            let page = entries(connections, next, end.saturating_sub(next)).await?;
+            let page = fetch_entries(connections, next, end.saturating_sub(next)).await?;
             for entry in &page.entries {
-                if totals(entry).is_some() {
+                if parse_totals(entry).is_some() {
                     newest = Some(CertifiedTotals {
                         index: LeafIndex::new(next),
                         hash: leaf_hash(entry),
@@ -120,10 +120,10 @@ async fn newest_totals(connections: &Connections, leaves: u64) -> Outcome<Certif
         }
         end = from;
     }
-    Err(close_first("the log has no totals yet"))
+    Err(no_totals_failure("the log has no totals yet"))
 }
 
-async fn entries(
+async fn fetch_entries(
     connections: &Connections,
     from: u64,
     limit: u64,
@@ -131,7 +131,7 @@ async fn entries(
     let request = v1::GetEntriesRequest { from, limit };
     let page = connections.any(|channel| async move {
         v1::transparency_client::TransparencyClient::new(channel)
-            .max_decoding_message_size(LARGEST)
+            .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_entries(connections.request(request))
             .await
     });
@@ -139,7 +139,7 @@ async fn entries(
         .map_err(|error| trust::no_answer("fetch the totals", &error))
 }
 
-fn totals(entry: &[u8]) -> Option<DerivedTotals> {
+fn parse_totals(entry: &[u8]) -> Option<DerivedTotals> {
     match Leaf::parse_entry(entry) {
         Ok((Leaf::Totals(totals), _)) => Some(totals),
         _ => None,
@@ -147,37 +147,39 @@ fn totals(entry: &[u8]) -> Option<DerivedTotals> {
 }
 
 /// Shows the results if they match the totals that the note names.
-async fn show(
+async fn show_results(
     session: &SigningSession,
     connections: &Connections,
-    named: &CertifiedTotals,
+    certified: &CertifiedTotals,
     results: v1::ResultsSnapshot,
 ) -> Outcome<()> {
-    let entry = current_report::entry(connections, named.index.get()).await?;
-    let totals = totals(&entry).filter(|_| leaf_hash(&entry) == named.hash);
+    let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
+    let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
         Failure::new(
             Exit::Invalid,
-            format!("leaf {} is not the totals in the note", named.index),
+            format!("leaf {} is not the totals in the note", certified.index),
         )
         .now("ask another node with --nodes")
     })?;
-    let contests = contests(session, connections, &totals, &results).await?;
+    let contests = contests_text(session, connections, &totals, &results).await?;
     // The check comes second, so it notices every change that the fetched figures include.
     let close = Leaf::Close(Close {
         header: session.header(),
-        reason: named.reason(),
+        reason: certified.reason(),
     });
     match effect::fetch(connections, &close.text()).await {
-        Some(effect) if effect.totals_outdated => return Err(close_first(CHANGED)),
+        Some(effect) if effect.totals_outdated => return Err(no_totals_failure(RESULTS_CHANGED)),
         Some(_) => {}
         None => warn(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
-    session.aloud().say(&contests);
+    session.prompt_output().say(&contests);
     match canvass::fetch(connections, false).await {
-        Ok(canvass) if canvass.has_paper => session.aloud().say(&canvass::two_lines(&canvass)),
+        Ok(canvass) if canvass.has_paper => {
+            session.prompt_output().say(&canvass::two_lines(&canvass))
+        }
         Ok(_) => {}
         // Nodes of earlier releases have no canvass, and their results can still be certified.
         Err(_) => warn("cannot show which precincts agree with paper; `tally canvass` says why"),
@@ -186,46 +188,46 @@ async fn show(
 }
 
 /// The results of every contest in words, if each matches the totals.
-async fn contests(
+async fn contests_text(
     session: &SigningSession,
     connections: &Connections,
     totals: &DerivedTotals,
-    whole: &v1::ResultsSnapshot,
+    all_results: &v1::ResultsSnapshot,
 ) -> Outcome<String> {
-    let mut shown = Vec::new();
+    let mut texts = Vec::new();
     for part in session.rules().parts() {
         let results = match part.contest() {
-            Some(contest) => results(connections, Some(contest.id)).await?,
-            None => whole.clone(),
+            Some(contest) => fetch_results(connections, Some(contest.id)).await?,
+            None => all_results.clone(),
         };
         if !totals
             .rows
             .iter()
-            .all(|row| is_as_now(part, row, &results.statewide))
+            .all(|row| matches_results(part, row, &results.statewide))
         {
-            return Err(close_first(CHANGED));
+            return Err(no_totals_failure(RESULTS_CHANGED));
         }
         let snapshot = Snapshot::from(results);
         let network = &session.options.remote.network;
-        shown.push(snapshot.words(false, &snapshot.wording(session.output, network).await));
+        texts.push(snapshot.to_text(false, &snapshot.wording(session.output, network).await));
     }
-    Ok(shown.join("\n\n"))
+    Ok(texts.join("\n\n"))
 }
 
 /// The failure if there are no current totals to certify.
-fn close_first(what: &str) -> Failure {
+fn no_totals_failure(what: &str) -> Failure {
     Failure::new(Exit::Usage, what).now(warnings::CLOSE_FIRST)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
-fn is_as_now(part: &Rules, row: &TotalsRow, shown: &[v1::GroupResult]) -> bool {
+fn matches_results(part: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
     let group = row.group.as_ref().and_then(|id| part.part_group(id));
-    let Some((group, signed)) = group.zip(row.sde.as_ref()) else {
+    let Some((group, signed_result)) = group.zip(row.sde.as_ref()) else {
         return true;
     };
-    let result = match shown.iter().find(|it| it.group == group.as_str()) {
-        Some(shown) if part.award().is_some() => shown.sde_exact.clone(),
-        shown => format!("{}/1", shown.map_or(0, |it| it.result)),
+    let result = match current.iter().find(|it| it.group == group.as_str()) {
+        Some(current) if part.award().is_some() => current.sde_exact.clone(),
+        current => format!("{}/1", current.map_or(0, |it| it.result)),
     };
-    signed.as_str() == result
+    signed_result.as_str() == result
 }

@@ -54,7 +54,7 @@ pub(crate) struct SendChairList {
     #[arg(long, env = "TALLY_KEY", value_name = "FILE", hide_env_values = true)]
     key: PathBuf,
     /// The column with the value WHAT.
-    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = choice)]
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = parse_choice)]
     columns: Vec<Choice>,
     /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
@@ -85,9 +85,10 @@ impl SendChairList {
         let registrar = self.passphrases.signer(output, &self.key)?;
         on_network(async {
             let desks = self.remote.network.desks()?;
-            let shown = desks.desk(None).await;
-            let shown = shown.map_err(|error| not_done("the list was not loaded", &error))?;
-            if !shown.proofs {
+            let desk_state = desks.desk(None).await;
+            let desk_state =
+                desk_state.map_err(|error| not_done("the list was not loaded", &error))?;
+            if !desk_state.proofs {
                 let why = "a node has an earlier release, which cannot store the list";
                 return Err(Failure::new(Exit::Refused, "the list was not loaded")
                     .why(why)
@@ -98,14 +99,14 @@ impl SendChairList {
             let parts = chair_lists(
                 &election,
                 chairs.clone(),
-                shown.time.unwrap_or_default(),
+                desk_state.time.unwrap_or_default(),
                 &registrar,
             );
             let parts = parts.or_fail(Exit::Usage, "the list cannot be signed")?;
             for (done, part) in parts.iter().enumerate() {
                 progress.set(done * chairs.len() / parts.len());
-                let loaded = desks.ask(None, part).await;
-                loaded.map_err(|error| {
+                let answer = desks.ask(None, part).await;
+                answer.map_err(|error| {
                     not_done("the list was not loaded, or only in part", &error)
                         .now("run the command again")
                 })?;
@@ -169,6 +170,6 @@ impl SendChairList {
     }
 }
 
-fn choice(text: &str) -> Result<Choice, String> {
+fn parse_choice(text: &str) -> Result<Choice, String> {
     Choice::among(ColumnKind::OF_CHAIRS, text)
 }

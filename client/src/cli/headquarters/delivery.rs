@@ -37,11 +37,11 @@ impl Delivery {
         connections: Connections,
     ) -> Outcome<Self> {
         let desks = remote.network.desks()?;
-        let given = trust::open_folder(&remote.trust)?.election;
+        let saved = trust::open_folder(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
-        let election = match fetch_newer(&connections, &given).await {
+        let election = match fetch_newer(&connections, &saved).await {
             Ok(Some((_, newer))) => Arc::new(newer),
-            Ok(None) | Err(_) => given,
+            Ok(None) | Err(_) => saved,
         };
         let is_recovered = |version: &receipt::Version| version.manifest().recovered.is_some();
         let reported = if election.versions().iter().any(is_recovered) {
@@ -59,43 +59,43 @@ impl Delivery {
     }
 
     /// Puts a message into the queue. Returns the number of its photographs.
-    pub(super) async fn message(&self, raw: &[u8]) -> Result<usize, NotDone> {
-        let mut taken = take_apart(raw, &self.roster).await.map_err(|error| {
+    pub(super) async fn enqueue_message(&self, raw: &[u8]) -> Result<usize, NotDone> {
+        let mut parsed = take_apart(raw, &self.roster).await.map_err(|error| {
             let why = format!("a message cannot be read now: {error}");
             NotDone::Unavailable(why)
         })?;
-        if self.is_reported(&taken) {
+        if self.is_reported(&parsed) {
             return Ok(0);
         }
         // If headquarters refuses a message, it gets a note about the message instead, so that
         // later messages are not delayed.
-        if let Some(why) = self.refused(taken.mail.clone()).await? {
-            taken.images.clear();
-            taken.mail.images.clear();
-            taken.mail.remarks = vec![format!("{why}; open it in the mailbox")];
-            if self.refused(taken.mail).await?.is_some() {
-                self.ask(Act::Mail(unreadable(raw).mail)).await?;
+        if let Some(why) = self.try_enqueue(parsed.mail.clone()).await? {
+            parsed.images.clear();
+            parsed.mail.images.clear();
+            parsed.mail.remarks = vec![format!("{why}; open it in the mailbox")];
+            if self.try_enqueue(parsed.mail).await?.is_some() {
+                self.send_act(Act::Mail(unreadable(raw).mail)).await?;
             }
         }
-        for image in &taken.images {
+        for image in &parsed.images {
             self.desks.send_image(image).await?;
         }
-        Ok(taken.images.len())
+        Ok(parsed.images.len())
     }
 
     /// Puts one photograph into the queue.
-    pub(super) async fn photograph(
+    pub(super) async fn enqueue_photograph(
         &self,
         mail: headquarters::Mail,
         image: &[u8],
     ) -> Result<(), NotDone> {
-        self.ask(Act::Mail(mail)).await?;
+        self.send_act(Act::Mail(mail)).await?;
         self.desks.send_image(image).await?;
         Ok(())
     }
 
     /// Sends an act to headquarters.
-    pub(super) async fn ask(&self, act: Act) -> Result<(), NotDone> {
+    pub(super) async fn send_act(&self, act: Act) -> Result<(), NotDone> {
         self.session.act(act).await?;
         Ok(())
     }
@@ -106,16 +106,16 @@ impl Delivery {
     }
 
     /// Whether the log had the sheets of all photographs in a message before it was recovered.
-    fn is_reported(&self, taken: &Taken) -> bool {
-        let mut images = taken.mail.images.iter();
-        !taken.images.is_empty()
-            && taken.mail.remarks.is_empty()
+    fn is_reported(&self, parsed: &Taken) -> bool {
+        let mut images = parsed.mail.images.iter();
+        !parsed.images.is_empty()
+            && parsed.mail.remarks.is_empty()
             && images.all(|image| self.has_report_of(&image.hash))
     }
 
     /// Puts an item into the queue. Returns the reason if headquarters refuses it as malformed.
-    async fn refused(&self, mail: headquarters::Mail) -> Result<Option<String>, NotDone> {
-        match self.ask(Act::Mail(mail)).await {
+    async fn try_enqueue(&self, mail: headquarters::Mail) -> Result<Option<String>, NotDone> {
+        match self.send_act(Act::Mail(mail)).await {
             Err(NotDone::Refused { code, message }) if code == MALFORMED => Ok(Some(message)),
             answer => answer.map(|()| None),
         }
@@ -128,8 +128,8 @@ async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> Outcome<Ses
     let card = VoucherCode::parse(&first_line(file)?)
         .or_fail(Exit::Refused, "the card's code cannot be read")
         .now(advice)?;
-    let signed_in = Session::begin(desks, election, &card, PIN, "mailbox").await;
-    signed_in.map_err(|error| not_done("the program cannot sign in", &error).now(advice))
+    let session = Session::begin(desks, election, &card, PIN, "mailbox").await;
+    session.map_err(|error| not_done("the program cannot sign in", &error).now(advice))
 }
 
 /// The first line of a secret file. Warns if other users of the machine can read it.

@@ -24,7 +24,7 @@ pub(crate) struct Dispute {
     /// The precinct or satellite.
     unit: UnitId,
     /// A cell with its correct number. Repeat it for each cell.
-    #[arg(long = "cell", value_name = "CELL", required = true, value_parser = cell)]
+    #[arg(long = "cell", value_name = "CELL", required = true, value_parser = parse_cell)]
     cells: Vec<ClaimedCell>,
     #[command(flatten)]
     of: ChosenReport,
@@ -43,7 +43,7 @@ pub(crate) struct AnswerDispute {
     #[arg(value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
     dispute: LeafName,
     /// Whether the campaign was right: yes or no.
-    #[arg(long, value_name = "YES|NO", value_parser = answered)]
+    #[arg(long, value_name = "YES|NO", value_parser = parse_answer)]
     upheld: Answered,
     #[command(flatten)]
     why: ReasonFlag,
@@ -62,9 +62,9 @@ impl Act for Dispute {
         if let Some(claim) = self.cells.iter().find(|claim| !rules.has(&claim.cell)) {
             return Err(unknown_cell(rules, &claim.cell));
         }
-        let (of, standing) = self.of.find(session, &self.unit).await?;
-        if let Some(standing) = &standing {
-            check_claims(standing, &self.cells)?;
+        let (of, current) = self.of.find(session, &self.unit).await?;
+        if let Some(current) = &current {
+            check_claims(current, &self.cells)?;
         }
         let mut cells = self.cells;
         cells.sort_by(|a, b| a.cell.cmp(&b.cell));
@@ -83,8 +83,8 @@ impl Act for AnswerDispute {
         let found = self.dispute.find(session).await?;
         match &found.leaf {
             Some(leaf @ Leaf::Dispute(_)) => {
-                let says = session.says(leaf);
-                session.aloud().say(&says.join("\n"));
+                let lines = session.leaf_lines(leaf);
+                session.prompt_output().say(&lines.join("\n"));
             }
             Some(leaf) => {
                 return Err(Failure::new(Exit::Usage, "that leaf is not a dispute")
@@ -128,10 +128,10 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
 }
 
 /// Refuses a claim that equals the current figure, because it must be a typing error.
-fn check_claims(standing: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
-    let sheet = &standing.worksheet;
-    let stands = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
-    match cells.iter().find(stands) {
+fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
+    let sheet = &current.worksheet;
+    let is_unchanged = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
+    match cells.iter().find(is_unchanged) {
         Some(ClaimedCell { cell, claimed }) => Err(Failure::new(
             Exit::Usage,
             format!("{cell} is already {claimed}"),
@@ -142,8 +142,8 @@ fn check_claims(standing: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> 
 }
 
 /// Parses `biden final 12` or `attendees 90`.
-fn cell(text: &str) -> Result<ClaimedCell, String> {
-    let shape = || {
+fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
+    let bad_shape = || {
         format!(
             "`{text}` is not a cell: write a group, a column and a number, such as `biden final 12`, or `attendees 90`"
         )
@@ -152,19 +152,19 @@ fn cell(text: &str) -> Result<ClaimedCell, String> {
     let (group, column, claimed) = match words.as_slice() {
         [column, number] => (None, column, number),
         [group, column, number] => {
-            let group = GroupId::parse(group).map_err(|_| shape())?;
+            let group = GroupId::parse(group).map_err(|_| bad_shape())?;
             (Some(group), column, number)
         }
-        [] | [_] | [_, _, _, _, ..] => return Err(shape()),
+        [] | [_] | [_, _, _, _, ..] => return Err(bad_shape()),
     };
-    let column = ColumnId::parse(column).ok_or_else(shape)?;
+    let column = ColumnId::parse(column).ok_or_else(bad_shape)?;
     Ok(ClaimedCell {
         cell: Cell { column, group },
-        claimed: parse_number(claimed).ok_or_else(shape)?,
+        claimed: parse_number(claimed).ok_or_else(bad_shape)?,
     })
 }
 
-fn answered(text: &str) -> Result<Answered, String> {
+fn parse_answer(text: &str) -> Result<Answered, String> {
     Answered::parse(text).ok_or_else(|| "yes or no".to_owned())
 }
 
@@ -174,15 +174,15 @@ mod tests {
 
     #[test]
     fn a_cell_is_typed_as_it_is_spoken() {
-        let parsed = cell("biden final 12").unwrap();
+        let parsed = parse_cell("biden final 12").unwrap();
         assert_eq!(
             (parsed.cell.column, parsed.claimed),
             (ColumnId::FINAL, 12),
             "{parsed:?}"
         );
-        assert_eq!(cell("attendees 90").unwrap().cell.group, None);
+        assert_eq!(parse_cell("attendees 90").unwrap().cell.group, None);
         for bad in ["", "biden", "biden final", "biden Final 12", "a first -1"] {
-            assert!(cell(bad).is_err(), "{bad}");
+            assert!(parse_cell(bad).is_err(), "{bad}");
         }
     }
 }

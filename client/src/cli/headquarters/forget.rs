@@ -11,12 +11,12 @@ use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
-use super::{half_signed, not_done, photographs, sign_or_save};
+use super::{not_done, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, SigningSession, warn};
 
 /// The pause between two checks of what the nodes have deleted.
-const PAUSE: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Delete headquarters' personal data on every node; two registrars sign.
 #[derive(Debug, Args)]
@@ -72,23 +72,23 @@ impl Forget {
         let wait = Duration::from_secs(signers.options.patience.wait);
         let desks = signers.options.remote.network.desks()?;
         let session = signers.open_locked(output).await?;
-        let done = deletions(&desks).await;
+        let deletion_count = count_deletions(&desks).await;
         if check {
-            return match done? {
+            return match deletion_count? {
                 0 => Err(Failure::new(Exit::Usage, "nothing was deleted so far")),
-                time => report(output, &desks, &session.election, time, wait).await,
+                number => print_status(output, &desks, &session.election, number, wait).await,
             };
         }
-        let (text, before) = match note {
+        let (text, signatures) = match note {
             Some(file) => {
-                let (_, text, before) = half_signed::<Says>(&file, &session.election)?;
-                (text, before)
+                let (_, text, signatures) = read_half_signed::<Says>(&file, &session.election)?;
+                (text, signatures)
             }
-            None => (request_after(done?, &session.election), Vec::new()),
+            None => (request_text(deletion_count?, &session.election), Vec::new()),
         };
-        refuse_early(&session, &desks, before.len()).await?;
+        refuse_early(&session, &desks, signatures.len()).await?;
         offer_to_save(&session, &desks, save_photographs).await?;
-        let time = parse_signed_text::<Says>(&text).map_or(0, |says| says.time);
+        let time = parse_signed_text::<Says>(&text).map_or(0, |request| request.time);
         warn(if time > 1 {
             "the data was deleted before; this deletes what came since, and ends the cards made since. \
              --check shows the last deletion instead"
@@ -97,22 +97,26 @@ impl Forget {
         });
         let question = "Permanently delete headquarters' personal data?";
         let next = |note: &str| format!("tally headquarters forget --note {note} --key FILE");
-        let Some(note) = sign_or_save(&session, question, &text, before, next)? else {
+        let Some(note) = sign_or_save(&session, question, &text, signatures, next)? else {
             return Ok(Exit::Done);
         };
-        let asked = DeskRequest::Forget {
+        let request = DeskRequest::Forget {
             note: String::from_utf8_lossy(note.bytes()).into_owned(),
         };
-        let answer = desks.ask(None, &asked).await;
+        let answer = desks.ask(None, &request).await;
         answer.map_err(|error| not_done("nothing was deleted", &error))?;
-        report(output, &desks, &session.election, time, wait).await
+        print_status(output, &desks, &session.election, time, wait).await
     }
 }
 
-/// Fails if the nodes would refuse, before anybody types a passphrase. `signed` people have signed elsewhere.
-async fn refuse_early(session: &SigningSession, desks: &Desks, signed: usize) -> Outcome<()> {
-    let (shown, options) = (desks.each().await, &session.options);
-    let reasons: Option<Vec<String>> = shown.into_iter().map(|desk| desk.still_open).collect();
+/// Fails if the nodes would refuse, before anybody types a passphrase. `earlier_signers` have signed elsewhere.
+async fn refuse_early(
+    session: &SigningSession,
+    desks: &Desks,
+    earlier_signers: usize,
+) -> Outcome<()> {
+    let (states, options) = (desks.each().await, &session.options);
+    let reasons: Option<Vec<String>> = states.into_iter().map(|desk| desk.still_open).collect();
     let refusal = Failure::new(Exit::Refused, "nothing was deleted");
     match reasons.and_then(|mut all| all.pop()) {
         Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
@@ -120,9 +124,9 @@ async fn refuse_early(session: &SigningSession, desks: &Desks, signed: usize) ->
         None => {}
     }
     let is_sent = !options.dry_run && options.sign_only.is_none();
-    if is_sent && signed.saturating_add(session.keys.len()) < 2 {
-        let now = "give --key twice, or use --sign-only FILE here and --note FILE there";
-        return Err(refusal.why("two registrars must sign this").now(now));
+    if is_sent && earlier_signers.saturating_add(session.keys.len()) < 2 {
+        let advice = "give --key twice, or use --sign-only FILE here and --note FILE there";
+        return Err(refusal.why("two registrars must sign this").now(advice));
     }
     Ok(())
 }
@@ -131,16 +135,16 @@ async fn refuse_early(session: &SigningSession, desks: &Desks, signed: usize) ->
 async fn offer_to_save(
     session: &SigningSession,
     desks: &Desks,
-    given: Option<PathBuf>,
+    folder_flag: Option<PathBuf>,
 ) -> Outcome<()> {
     let (output, options) = (session.output, &session.options);
     let question =
         "Some organisations must keep the photographs of sheets. Save them by precinct first?";
-    let folder = match given {
+    let folder = match folder_flag {
         Some(folder) => folder,
         None if !options.yes && !options.dry_run && output.ask_with_default(question, true)? => {
-            let asking = Input::<String>::new().with_prompt("Into which folder");
-            asking
+            let prompt = Input::<String>::new().with_prompt("Into which folder");
+            prompt
                 .default("photographs".to_owned())
                 .interact_text()?
                 .into()
@@ -157,7 +161,7 @@ async fn offer_to_save(
         "photograph",
     );
     let folder = folder.display();
-    session.aloud().say(&format!(
+    session.prompt_output().say(&format!(
         "saved {saved} in `{folder}`, which only you can open; they may show names"
     ));
     Ok(())
@@ -184,14 +188,14 @@ fn copies(election: &Election) -> Vec<String> {
 }
 
 /// Prints which nodes have carried out the deletion with this number.
-async fn report(
+async fn print_status(
     output: Output,
     desks: &Desks,
     election: &Election,
-    time: u64,
+    number: u64,
     wait: Duration,
 ) -> Outcome {
-    let (deleted, missing) = watch(desks, election, time, wait).await;
+    let (deleted, missing) = wait_for_deletion(desks, election, number, wait).await;
     let headline = if missing.is_empty() {
         "Every node has deleted the data. Delete the copies yourself; files of `tally backup` do not contain it."
     } else {
@@ -206,51 +210,54 @@ async fn report(
 }
 
 /// How many deletions the nodes know.
-async fn deletions(desks: &Desks) -> Outcome<u64> {
-    let shown = desks.each().await;
-    if shown.is_empty() {
-        let now = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
-        return Err(Failure::new(Exit::NoAnswer, "no node answers").now(now));
+async fn count_deletions(desks: &Desks) -> Outcome<u64> {
+    let states = desks.each().await;
+    if states.is_empty() {
+        let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
+        return Err(Failure::new(Exit::NoAnswer, "no node answers").now(advice));
     }
-    let times = shown.iter().filter_map(|desk| desk.forgotten.as_ref());
-    Ok(times.map(|here| here.times).max().unwrap_or_default())
+    let times = states.iter().filter_map(|desk| desk.forgotten.as_ref());
+    Ok(times
+        .map(|deletion| deletion.times)
+        .max()
+        .unwrap_or_default())
 }
 
 /// The text to sign, with the next number that the nodes expect.
-fn request_after(times: u64, election: &Election) -> String {
+fn request_text(count: u64, election: &Election) -> String {
     signed_text(&Says {
         election: election.id().to_string(),
         genesis: b64::encode_hash(election.genesis()),
-        time: times.saturating_add(1),
+        time: count.saturating_add(1),
     })
 }
 
-/// Waits until every node of the manifest has deleted the data, or until `most` has passed. Returns the nodes that have
+/// Waits until every node of the manifest has deleted the data, or until `timeout` has passed. Returns the nodes that have
 /// deleted it, and those that have not.
-async fn watch(
+async fn wait_for_deletion(
     desks: &Desks,
     election: &Election,
-    time: u64,
-    most: Duration,
+    number: u64,
+    timeout: Duration,
 ) -> (BTreeSet<String>, BTreeSet<String>) {
     let nodes = &election.latest().manifest().nodes;
     let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
     let mut deleted = BTreeSet::new();
-    let begun = Instant::now();
+    let start = Instant::now();
     loop {
-        for here in desks
+        for deletion in desks
             .each()
             .await
             .into_iter()
             .filter_map(|desk| desk.forgotten)
         {
-            if here.is_off_disk && here.times >= time && missing.remove(&here.node) {
-                deleted.insert(here.node);
+            if deletion.is_off_disk && deletion.times >= number && missing.remove(&deletion.node) {
+                deleted.insert(deletion.node);
             }
         }
-        if missing.is_empty() || begun.elapsed() > most {
+        if missing.is_empty() || start.elapsed() > timeout {
             return (deleted, missing);
         }
-        tokio::time::sleep(PAUSE).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

@@ -11,7 +11,7 @@ use crate::cli::shared::{Facts, Outcome, Output};
 /// Plan the telephones: waiting times, and the number of stations that are needed.
 #[derive(Debug, Subcommand)]
 pub(crate) enum HotlineCommand {
-    Plan(Telephones),
+    Plan(PlanHotline),
 }
 
 /// Estimate how long callers wait, and when the last call is answered.
@@ -22,7 +22,7 @@ period. Give times in minutes, or in minutes and seconds: 8 or 7:30.
 
 Example:
   tally hotline plan --calls 1765 --stations 50 --length 8")]
-pub(crate) struct Telephones {
+pub(crate) struct PlanHotline {
     /// The number of calls: one for each precinct, if reports come only by telephone.
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..=100_000))]
     calls: u32,
@@ -30,25 +30,25 @@ pub(crate) struct Telephones {
     #[arg(long, value_name = "NUMBER")]
     stations: NonZeroU32,
     /// The length of a call, including the time to read the figures back.
-    #[arg(long, value_name = "MINUTES", value_parser = minutes)]
+    #[arg(long, value_name = "MINUTES", value_parser = parse_minutes)]
     length: Duration,
     /// The period in which the calls come.
-    #[arg(long, value_name = "MINUTES", default_value = "60", value_parser = minutes)]
+    #[arg(long, value_name = "MINUTES", default_value = "60", value_parser = parse_minutes)]
     within: Duration,
     /// The longest acceptable waiting time.
-    #[arg(long, value_name = "MINUTES", default_value = "15", value_parser = minutes)]
+    #[arg(long, value_name = "MINUTES", default_value = "15", value_parser = parse_minutes)]
     patience: Duration,
 }
 
 impl HotlineCommand {
     pub(crate) fn run(self, output: Output) -> Outcome {
         match self {
-            HotlineCommand::Plan(telephones) => telephones.plan(output),
+            HotlineCommand::Plan(command) => command.plan(output),
         }
     }
 }
 
-impl Telephones {
+impl PlanHotline {
     fn plan(self, output: Output) -> Outcome {
         let plan = Plan {
             calls: self.calls,
@@ -57,7 +57,7 @@ impl Telephones {
             stations: self.stations,
         };
         let forecast = plan.forecast();
-        let enough = plan.stations_for(self.patience).map(NonZeroU32::get);
+        let stations_needed = plan.stations_for(self.patience).map(NonZeroU32::get);
         let facts = Facts::default()
             .with("calls", self.calls)
             .with("stations", self.stations)
@@ -66,29 +66,29 @@ impl Telephones {
             .with("longest_wait_seconds", forecast.longest_wait.as_secs())
             .with("patience_seconds", self.patience.as_secs())
             // `None` if no possible number of stations is enough.
-            .with("stations_for_patience", enough);
+            .with("stations_for_patience", stations_needed);
         output.result("tally.hotline-plan/v1", &facts, || {
-            let enough = enough.map_or_else(
+            let stations_needed = stations_needed.map_or_else(
                 || "no number of stations is enough".to_owned(),
-                |enough| format!("you need {enough} stations"),
+                |stations_needed| format!("you need {stations_needed} stations"),
             );
             format!(
                 "{} stations answer {} calls within {} of the first\n\
                  half of the callers wait up to {}, the last up to {}\n\
-                 so that no caller waits longer than {}: {enough}",
+                 so that no caller waits longer than {}: {stations_needed}",
                 self.stations,
                 self.calls,
-                in_words(forecast.cleared),
-                in_words(forecast.median_wait),
-                in_words(forecast.longest_wait),
-                in_words(self.patience),
+                duration_text(forecast.cleared),
+                duration_text(forecast.median_wait),
+                duration_text(forecast.longest_wait),
+                duration_text(self.patience),
             )
         })
     }
 }
 
 /// A time in hours and minutes, rounded up.
-fn in_words(time: Duration) -> String {
+fn duration_text(time: Duration) -> String {
     let minutes = time.as_secs().div_ceil(60);
     match (minutes / 60, minutes % 60) {
         (0, minutes) => format!("{minutes} min"),
@@ -97,16 +97,16 @@ fn in_words(time: Duration) -> String {
 }
 
 /// The longest accepted time in minutes: a week.
-const MOST: u64 = 7 * 24 * 60;
+const MAX_MINUTES: u64 = 7 * 24 * 60;
 
-fn minutes(text: &str) -> Result<Duration, String> {
+fn parse_minutes(text: &str) -> Result<Duration, String> {
     let (minutes, seconds) = text.split_once(':').unwrap_or((text, "0"));
-    let whole = minutes
+    let whole_minutes = minutes
         .parse::<u64>()
         .ok()
-        .filter(|minutes| *minutes <= MOST);
-    let rest = seconds.parse::<u64>().ok().filter(|seconds| *seconds < 60);
-    let time = whole.zip(rest).map(|(minutes, seconds)| {
+        .filter(|minutes| *minutes <= MAX_MINUTES);
+    let extra_seconds = seconds.parse::<u64>().ok().filter(|seconds| *seconds < 60);
+    let time = whole_minutes.zip(extra_seconds).map(|(minutes, seconds)| {
         Duration::from_mins(minutes).saturating_add(Duration::from_secs(seconds))
     });
     time.filter(|time| !time.is_zero())
@@ -119,8 +119,8 @@ mod tests {
 
     #[test]
     fn times_are_read_as_people_write_them_and_said_as_they_say_them() {
-        assert_eq!(minutes("8"), Ok(Duration::from_mins(8)));
-        assert_eq!(minutes("7:30"), Ok(Duration::from_secs(450)));
+        assert_eq!(parse_minutes("8"), Ok(Duration::from_mins(8)));
+        assert_eq!(parse_minutes("7:30"), Ok(Duration::from_secs(450)));
         for wrong in [
             "",
             "0",
@@ -131,9 +131,9 @@ mod tests {
             "8 min",
             "99999999999999999999",
         ] {
-            assert!(minutes(wrong).is_err(), "{wrong}");
+            assert!(parse_minutes(wrong).is_err(), "{wrong}");
         }
-        assert_eq!(in_words(Duration::from_secs(61)), "2 min");
-        assert_eq!(in_words(Duration::from_mins(282)), "4 h 42 min");
+        assert_eq!(duration_text(Duration::from_secs(61)), "2 min");
+        assert_eq!(duration_text(Duration::from_mins(282)), "4 h 42 min");
     }
 }

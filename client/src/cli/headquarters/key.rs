@@ -83,7 +83,7 @@ pub(crate) struct ShowKey {
 }
 
 /// The facts of a public key, the same for every command here.
-fn facts_of(key: &VerifierKey) -> Facts {
+fn key_facts(key: &VerifierKey) -> Facts {
     Facts::default()
         .with("name", key.name().as_str())
         .with("id", key.id().to_string())
@@ -91,8 +91,8 @@ fn facts_of(key: &VerifierKey) -> Facts {
 }
 
 /// Prints only the public key, which people give to the registrars.
-fn hand_over(output: Output, key: &VerifierKey) -> Outcome {
-    output.result("tally.key/v1", &facts_of(key), || key.to_string())
+fn print_public_key(output: Output, key: &VerifierKey) -> Outcome {
+    output.result("tally.key/v1", &key_facts(key), || key.to_string())
 }
 
 fn key_name(name: &str) -> Outcome<KeyName> {
@@ -136,14 +136,14 @@ impl NewKey {
             "the secret key is in {}; keep it secret",
             self.out.display()
         ));
-        hand_over(output, key.verifier())
+        print_public_key(output, key.verifier())
     }
 }
 
 impl ShowKey {
     fn run(self, output: Output) -> Outcome {
         let file = secrets::read(&self.file)?;
-        output.facts("tally.key/v1", "", &facts_of(file.verifier()))
+        output.facts("tally.key/v1", "", &key_facts(file.verifier()))
     }
 }
 
@@ -163,6 +163,6 @@ impl Encrypt {
         keyfile::write_over(&self.file, &text)
             .map_err(|error| secrets::failure(&self.file, &error))?;
         output.say("the disk or a copy may still contain the unencrypted key");
-        hand_over(output, key.verifier())
+        print_public_key(output, key.verifier())
     }
 }

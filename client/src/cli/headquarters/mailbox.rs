@@ -23,7 +23,7 @@ use crate::cli::shared::{
 use poll::{PollError, Poller};
 
 /// The pause between two checks of the mailbox.
-const LOOKS: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Bring photographs from a mailbox to headquarters: one item for each message.
 #[derive(Debug, Args)]
@@ -67,7 +67,7 @@ pub(crate) struct Mail {
 }
 
 /// The credentials for the mail server.
-enum Secret {
+enum Credentials {
     Password(String),
     Tokens(TokenFile),
 }
@@ -75,34 +75,39 @@ enum Secret {
 impl Mail {
     pub(super) fn run(self: Box<Self>, output: Output) -> Outcome {
         on_network(async {
-            let secret = self.secret()?;
+            let credentials = self.credentials()?;
             let connections = self.reader.connect(output, &self.remote.network)?;
             let delivery = Delivery::open(&self.card_file, &self.remote, connections).await?;
-            let ended = tokio::select! {
-                ended = self.bring(&delivery, &secret, output) => ended,
+            let outcome = tokio::select! {
+                outcome = self.poll_forever(&delivery, &credentials, output) => outcome,
                 _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
             };
             // Sign out, so that the nodes raise no alert for an unread mailbox.
-            if ended.is_ok() {
-                let _ = delivery.ask(Act::SignOut).await;
+            if outcome.is_ok() {
+                let _ = delivery.send_act(Act::SignOut).await;
             }
-            ended
+            outcome
         })
     }
 
-    fn secret(&self) -> Outcome<Secret> {
+    fn credentials(&self) -> Outcome<Credentials> {
         let text = secrets::read_text(&self.password_file)?;
         if !TokenFile::is_one(&text) {
             let password = text.lines().next().unwrap_or_default();
-            return Ok(Secret::Password(password.trim().to_owned()));
+            return Ok(Credentials::Password(password.trim().to_owned()));
         }
-        TokenFile::parse(&text).map(Secret::Tokens).or_fail(
+        TokenFile::parse(&text).map(Credentials::Tokens).or_fail(
             Exit::Usage,
             format!("cannot use `{}`", self.password_file.display()),
         )
     }
 
-    async fn bring(&self, delivery: &Delivery, secret: &Secret, output: Output) -> Outcome {
+    async fn poll_forever(
+        &self,
+        delivery: &Delivery,
+        credentials: &Credentials,
+        output: Output,
+    ) -> Outcome {
         let tls = platform_config().or_fail(Exit::Failed, "cannot set up an encrypted connection");
         let tls = Arc::new(tls?);
         let mut poller = Poller::new(&self.mailbox.host);
@@ -110,9 +115,9 @@ impl Mail {
             warn(&problem);
         }
         loop {
-            let mut pause = LOOKS;
-            let looked = async {
-                let sign_in = secret.show().await?;
+            let mut pause = POLL_INTERVAL;
+            let polling = async {
+                let sign_in = credentials.sign_in().await?;
                 let marks = Marks::of(&delivery.election);
                 let tls = Arc::clone(&tls);
                 let mut mailbox = Mailbox::open_for(marks, &self.mailbox, &sign_in, tls).await?;
@@ -121,16 +126,16 @@ impl Mail {
                     if self.once {
                         return Ok(());
                     }
-                    tokio::time::sleep(LOOKS).await;
+                    tokio::time::sleep(POLL_INTERVAL).await;
                 }
             };
-            match looked.await {
+            match polling.await {
                 Ok(()) => {
-                    let brought = &poller.brought;
-                    output.result("tally.mailbox/v1", brought, || {
+                    let counts = &poller.counts;
+                    output.result("tally.mailbox/v1", counts, || {
                         format!(
                             "{} messages with {} photographs are at headquarters",
-                            brought.messages, brought.photographs
+                            counts.messages, counts.photographs
                         )
                     })?;
                     return Ok(Exit::Done);
@@ -162,9 +167,9 @@ impl Mail {
     }
 }
 
-impl Secret {
+impl Credentials {
     /// The credentials for one sign-in. An access token is valid for about an hour, which is enough.
-    async fn show(&self) -> Result<SignIn, PollError> {
+    async fn sign_in(&self) -> Result<SignIn, PollError> {
         match self {
             Self::Password(password) => Ok(SignIn::Password(password.clone())),
             Self::Tokens(file) => {

@@ -46,7 +46,7 @@ pub(crate) enum HeadquartersCommand {
     Chairs(Box<chairs::SendChairList>),
     Mailbox(Box<mailbox::Mail>),
     Forget(Box<forget::Forget>),
-    Restore(Box<restore::RestoreReport>),
+    Restore(Box<restore::RestoreData>),
     /// Parse a message from standard input and write it to standard output, for `mailbox`.
     #[command(hide = true)]
     ReadMessage,
@@ -62,8 +62,8 @@ impl HeadquartersCommand {
             HeadquartersCommand::Forget(forget) => on_network(forget.run(output)),
             HeadquartersCommand::Restore(restore) => restore.run(output),
             HeadquartersCommand::ReadMessage => {
-                let served = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
-                served
+                let result = subprocess::serve(std::io::stdin().lock(), std::io::stdout().lock());
+                result
                     .map(|()| Exit::Done)
                     .or_fail(Exit::Failed, "the message was not read")
             }
@@ -80,25 +80,25 @@ pub(crate) fn not_done(what: &str, error: &NotDone) -> Failure {
 }
 
 /// Reads a request that another person signed with `--sign-only`. Returns its content, its text and the signatures.
-fn half_signed<S: Signable>(
+fn read_half_signed<S: Signable>(
     file: &Path,
     election: &Election,
 ) -> Outcome<(S, String, Vec<SignatureLine>)> {
-    let wrong = || {
+    let wrong_file = || {
         let what = format!("`{}` is not a request of this kind", file.display());
         Failure::new(Exit::Usage, what)
             .now("take the file that the same command wrote with --sign-only for this election")
     };
-    let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong())?;
-    let says = parse_signed_text::<S>(note.text()).ok_or_else(wrong)?;
+    let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong_file())?;
+    let request = parse_signed_text::<S>(note.text()).ok_or_else(wrong_file)?;
     let genesis = note::b64::encode_hash(election.genesis());
-    let fields = serde_json::to_value(&says).unwrap_or_default();
+    let fields = serde_json::to_value(&request).unwrap_or_default();
     let is_of_election = fields.get("genesis").and_then(|field| field.as_str()) == Some(&genesis);
     // Only the exact text that this program would write may be signed.
-    if !is_of_election || signed_text(&says) != note.text() {
-        return Err(wrong());
+    if !is_of_election || signed_text(&request) != note.text() {
+        return Err(wrong_file());
     }
-    Ok((says, note.text().to_owned(), note.signatures().to_vec()))
+    Ok((request, note.text().to_owned(), note.signatures().to_vec()))
 }
 
 /// Asks `question`, then signs the request. Returns nothing if the request is not sent now: in a dry run, or if the
@@ -107,7 +107,7 @@ fn sign_or_save(
     session: &SigningSession,
     question: &str,
     text: &str,
-    before: Vec<SignatureLine>,
+    earlier: Vec<SignatureLine>,
     next: impl FnOnce(&str) -> String,
 ) -> Outcome<Option<SignedNote>> {
     session.confirm(question)?;
@@ -117,7 +117,7 @@ fn sign_or_save(
             .say("nothing was signed and nothing was sent");
         return Ok(None);
     }
-    let mut signatures = before;
+    let mut signatures = earlier;
     signatures.extend(session.signatures(text)?);
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;

@@ -14,37 +14,40 @@ use super::not_done;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
 
 /// The folder for photographs without a precinct. No unit's id has a space.
-const UNPLACED: &str = "no precinct";
+const NO_PRECINCT: &str = "no precinct";
 
-const LIST: &str = "photographs.csv";
+const LIST_FILE: &str = "photographs.csv";
 
 /// Saves every photograph into a folder that only its owner can read, and lists them there. Returns their number. A
 /// second run fetches only the missing files.
 pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
     let registrar = session.first_key()?;
-    let failed = |error: NotDone| {
+    let failure = |error: NotDone| {
         not_done(
             "the photographs were not saved, and nothing was deleted",
             &error,
         )
     };
     let request = || signed_request(session, registrar);
-    let photographs = desks.photographs(&request()?).await.map_err(failed)?;
+    let photographs = desks.photographs(&request()?).await.map_err(failure)?;
     files::make_private_folder(folder)?;
     let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");
     let mut rows = vec![["precinct", "file", "sha256", "came", "read by cards"].map(str::to_owned)];
     for photograph in &photographs {
         let hash = b64::decode_hash(&photograph.hash).ok_or_else(wrong_answer)?;
-        let place = place_of(photograph);
-        let file = if let Some(file) = saved(folder, &place, &hash) {
+        let subfolder = subfolder_name(photograph);
+        let file = if let Some(file) = saved_file(folder, &subfolder, &hash) {
             file
         } else {
-            let bytes = desks.photograph(&request()?, &hash).await.map_err(failed)?;
-            write(folder, &place, &hash, &bytes)?
+            let bytes = desks
+                .photograph(&request()?, &hash)
+                .await
+                .map_err(failure)?;
+            write(folder, &subfolder, &hash, &bytes)?
         };
         rows.push(row(photograph, &file, &hash));
     }
-    write_list(&folder.join(LIST), &rows)?;
+    write_list(&folder.join(LIST_FILE), &rows)?;
     Ok(photographs.len())
 }
 
@@ -56,17 +59,17 @@ fn signed_request(session: &SigningSession, registrar: &SignerKey) -> Outcome<no
 }
 
 /// The name of a photograph's folder. A node's answer must not lead out of the folder that the person has named.
-fn place_of(photograph: &Photograph) -> String {
+fn subfolder_name(photograph: &Photograph) -> String {
     let unit = photograph
         .unit
         .as_deref()
         .and_then(|it| UnitId::parse(it).ok());
-    let unit = unit.filter(|id| id.as_str().contains(|sign| sign != '.'));
-    unit.map_or_else(|| UNPLACED.to_owned(), |id| id.to_string())
+    let unit = unit.filter(|id| id.as_str().contains(|character| character != '.'));
+    unit.map_or_else(|| NO_PRECINCT.to_owned(), |id| id.to_string())
 }
 
 /// How the files of each type begin, with the offset of these bytes.
-const TYPES: [(&str, usize, &[u8]); 6] = [
+const FILE_TYPES: [(&str, usize, &[u8]); 6] = [
     ("jpg", 0, b"\xff\xd8"),
     ("png", 0, b"\x89PNG"),
     ("pdf", 0, b"%PDF"),
@@ -75,25 +78,34 @@ const TYPES: [(&str, usize, &[u8]); 6] = [
     ("bin", 0, b""),
 ];
 
-fn name(place: &str, hash: &Hash, ending: &str) -> PathBuf {
+fn file_path(subfolder: &str, hash: &Hash, extension: &str) -> PathBuf {
     let short: String = hash.to_hex().chars().take(16).collect();
-    Path::new(place).join(format!("{short}.{ending}"))
+    Path::new(subfolder).join(format!("{short}.{extension}"))
 }
 
 /// The file that an earlier run has saved whole.
-fn saved(folder: &Path, place: &str, hash: &Hash) -> Option<PathBuf> {
-    let mut names = TYPES.iter().map(|(ending, ..)| name(place, hash, ending));
+fn saved_file(folder: &Path, subfolder: &str, hash: &Hash) -> Option<PathBuf> {
+    let mut names = FILE_TYPES
+        .iter()
+        .map(|(extension, ..)| file_path(subfolder, hash, extension));
     names.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
 }
 
-fn write(folder: &Path, place: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
+fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
     if sha256(bytes) != *hash {
         return Err(wrong_answer());
     }
-    let fits = |at: usize, start: &[u8]| bytes.get(at..).is_some_and(|it| it.starts_with(start));
-    let found = TYPES.iter().find(|(_, at, start)| fits(*at, start));
-    let file = name(place, hash, found.map_or("bin", |(ending, ..)| ending));
-    files::make_folder(&folder.join(place))?;
+    let has_magic =
+        |offset: usize, magic: &[u8]| bytes.get(offset..).is_some_and(|it| it.starts_with(magic));
+    let found = FILE_TYPES
+        .iter()
+        .find(|(_, offset, magic)| has_magic(*offset, magic));
+    let file = file_path(
+        subfolder,
+        hash,
+        found.map_or("bin", |(extension, ..)| extension),
+    );
+    files::make_folder(&folder.join(subfolder))?;
     let path = folder.join(&file);
     // The nodes delete their copies next, so this one must be on the disk.
     let written =
@@ -103,7 +115,7 @@ fn write(folder: &Path, place: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathB
 }
 
 fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
-    let came = photograph
+    let received_at = photograph
         .came
         .map(|it| timestamp(UnixSeconds::new(it / 1000)));
     let readers: Vec<String> = photograph
@@ -112,10 +124,10 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
         .map(|it| it.0.to_string())
         .collect();
     [
-        export::as_text(&place_of(photograph)),
+        export::as_text(&subfolder_name(photograph)),
         export::as_text(&file.display().to_string()),
         hash.to_hex(),
-        came.map(|time| time.to_string()).unwrap_or_default(),
+        received_at.map(|time| time.to_string()).unwrap_or_default(),
         readers.join(" and "),
     ]
 }

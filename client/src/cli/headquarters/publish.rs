@@ -114,7 +114,7 @@ impl GateArgs {
 impl ScopeArgs {
     fn read(self, session: &SigningSession) -> Outcome<Scope> {
         match (self.county, self.unit) {
-            (Some(written), _) => county(session, &written).map(Scope::County),
+            (Some(name), _) => county(session, &name).map(Scope::County),
             (None, Some(unit)) => {
                 session.check_unit(&unit);
                 Ok(Scope::Unit(unit))
@@ -125,34 +125,34 @@ impl ScopeArgs {
 }
 
 /// The county that a person has named; fails with the similar names.
-pub(super) fn county(session: &SigningSession, written: &str) -> Outcome<CountyId> {
-    county_in(session.election.latest().roster(), written)
+pub(super) fn county(session: &SigningSession, name: &str) -> Outcome<CountyId> {
+    county_in(session.election.latest().roster(), name)
 }
 
 /// As [`county`], for a command that signs nothing.
-pub(crate) fn county_in(roster: &Roster, written: &str) -> Outcome<CountyId> {
-    find_county(roster, written).ok_or_else(|| {
-        let known: Vec<String> = roster.counties().map(called).collect();
-        Failure::unknown("county", &written.to_owned(), known.iter())
+pub(crate) fn county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
+    find_county(roster, name).ok_or_else(|| {
+        let known: Vec<String> = roster.counties().map(county_label).collect();
+        Failure::unknown("county", &name.to_owned(), known.iter())
     })
 }
 
 /// Finds a county by its id or name in any usual form: `polk`, `Polk`, `Polk County`.
-fn find_county(roster: &Roster, written: &str) -> Option<CountyId> {
-    let plain = |text: &str| {
+fn find_county(roster: &Roster, name: &str) -> Option<CountyId> {
+    let normalise = |text: &str| {
         let text = text.trim().to_lowercase();
         text.strip_suffix(" county").unwrap_or(&text).to_owned()
     };
-    let written = plain(written);
+    let name = normalise(name);
     let mut counties = roster.counties();
     let by_id = roster
         .counties()
-        .find(|county| plain(county.id.as_str()) == written);
-    let found = by_id.or_else(|| counties.find(|county| plain(&county.name) == written));
+        .find(|county| normalise(county.id.as_str()) == name);
+    let found = by_id.or_else(|| counties.find(|county| normalise(&county.name) == name));
     found.map(|county| county.id.clone())
 }
 
-fn called(county: &County) -> String {
+fn county_label(county: &County) -> String {
     if county.name == county.id.as_str() {
         county.name.clone()
     } else {

@@ -75,16 +75,16 @@ impl Act for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let counted = self.again.record(session, unit, worksheet).await?;
-        Ok(Leaf::Recanvass(Box::new(counted)))
+        let recount = self.again.record(session, unit, worksheet).await?;
+        Ok(Leaf::Recanvass(Box::new(recount)))
     }
 }
 
 impl Act for Recount {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let counted = self.again.record(session, unit, worksheet).await?;
-        Ok(Leaf::Recount(Box::new(counted)))
+        let recount = self.again.record(session, unit, worksheet).await?;
+        Ok(Leaf::Recount(Box::new(recount)))
     }
 }
 
@@ -92,7 +92,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
     let raw = sheet_file::read(file)?;
     let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
     let worksheet = raw.check(&unit, session.rules()).map_err(|problems| {
-        sheet_file::problems(&problems).now("correct these cells; nothing was sent")
+        sheet_file::invalid_cells(&problems).now("correct these cells; nothing was sent")
     })?;
     Ok((unit, worksheet))
 }
@@ -104,12 +104,14 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
             .now("give --nodes host:port,… or name the entry by its receipt")
     })?;
     let worksheet = leaf.worksheet();
-    let known = match leaf.unit() {
+    let known_unit = match leaf.unit() {
         Some(id) => session.unit(id).await,
         None => None,
     };
     let rules = session.rules();
-    let rules = known.as_ref().map_or(rules, |unit| rules.of_unit(unit));
+    let rules = known_unit
+        .as_ref()
+        .map_or(rules, |unit| rules.of_unit(unit));
     let Some(worksheet) = worksheet.filter(|it| it.lists_cells_of(rules)) else {
         let why = if matches!(leaf, Leaf::Attest(_) | Leaf::Submission(_)) {
             "a cell is unreadable or missing".to_owned()
@@ -120,7 +122,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
             .why(why)
             .now("check the number with `tally canvass`, or give the sheet as a file"));
     };
-    let unit = match known {
+    let unit = match known_unit {
         Some(unit) => unit,
         None => sheet_file::unit_to_ask(session, leaf.unit().cloned()).await?,
     };
@@ -135,7 +137,7 @@ impl RecountFlags {
         worksheet: Worksheet,
     ) -> Outcome<CountAgain> {
         let rules = session.rules();
-        beside_what_stands(session, &unit.id, &worksheet).await;
+        show_differences(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {
             let remark = remarks::finding_line(&finding);
             session.output.say(&format!("  {remark}"));
@@ -145,7 +147,7 @@ impl RecountFlags {
             unit: unit.id,
             figures: Figures {
                 worksheet,
-                evidence: evidence::of_files(&self.evidence)?,
+                evidence: evidence::from_files(&self.evidence)?,
             },
             adopt: if self.adopt {
                 Answered::Yes
@@ -158,12 +160,12 @@ impl RecountFlags {
 }
 
 /// Shows the differences from the current figures if a node responds. The act does not need them.
-async fn beside_what_stands(session: &SigningSession, unit: &UnitId, worksheet: &Worksheet) {
+async fn show_differences(session: &SigningSession, unit: &UnitId, worksheet: &Worksheet) {
     let Some(connections) = &session.connections else {
         return;
     };
-    if let Ok(Some(standing)) = current_report::find(connections, unit).await {
-        let changes = current_report::changes(session.rules(), &standing.worksheet, worksheet);
+    if let Ok(Some(current)) = current_report::find(connections, unit).await {
+        let changes = current_report::changes(session.rules(), &current.worksheet, worksheet);
         let changes = if changes.is_empty() {
             "the current figures are the same".to_owned()
         } else {
@@ -172,6 +174,6 @@ async fn beside_what_stands(session: &SigningSession, unit: &UnitId, worksheet: 
                 changes.join("\n  ")
             )
         };
-        session.aloud().say(&changes);
+        session.prompt_output().say(&changes);
     }
 }

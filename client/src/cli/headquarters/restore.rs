@@ -34,7 +34,7 @@ photographs.
 Example:
   tally headquarters restore --lists cards.lists
   tally headquarters restore --images copy/images --card-file mailbox.card")]
-pub(crate) struct RestoreReport {
+pub(crate) struct RestoreData {
     /// The saved lists of cards, the oldest first.
     #[arg(long, value_name = "FILE", num_args = 1..)]
     lists: Vec<PathBuf>,
@@ -51,7 +51,7 @@ pub(crate) struct RestoreReport {
 }
 
 #[derive(Debug, Default, Serialize)]
-struct RestoredReport {
+struct RestoreCounts {
     /// How many lists of cards work again.
     lists: usize,
     /// How many photographs were put into headquarters' queue.
@@ -60,37 +60,37 @@ struct RestoredReport {
     known: usize,
 }
 
-impl RestoreReport {
+impl RestoreData {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let restored = on_network(async {
-            let mut restored = RestoredReport::default();
+        let counts = on_network(async {
+            let mut counts = RestoreCounts::default();
             if !self.lists.is_empty() {
-                restored.lists = list_again(&self.remote.network.desks()?, &self.lists).await?;
+                counts.lists = resend_lists(&self.remote.network.desks()?, &self.lists).await?;
             }
             if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
                 let connections = self.reader.connect(output, &self.remote.network)?;
                 let delivery = Delivery::open(card, &self.remote, connections).await?;
-                put_back(&delivery, images, &mut restored).await?;
+                restore_photographs(&delivery, images, &mut counts).await?;
             }
-            Ok(restored)
+            Ok(counts)
         })?;
-        output.result("tally.headquarters-restored/v1", &restored, || {
-            let (lists, known) = (restored.lists, restored.known);
-            let waiting = restored.photographs;
-            let disabled = if lists > 0 {
+        output.result("tally.headquarters-restored/v1", &counts, || {
+            let (lists, known) = (counts.lists, counts.known);
+            let waiting = counts.photographs;
+            let reminder = if lists > 0 {
                 "\nCards that a supervisor had disabled are in these lists too: disable them again."
             } else {
                 ""
             };
             format!(
-                "{lists} lists of cards work again; {waiting} photographs are in headquarters' queue, {known} were already there{disabled}"
+                "{lists} lists of cards work again; {waiting} photographs are in headquarters' queue, {known} were already there{reminder}"
             )
         })
     }
 }
 
 /// Saves the signed lists of new cards. They contain names and roles, and nothing that can be used to sign in.
-pub(super) fn keep(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
+pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
@@ -99,27 +99,27 @@ pub(super) fn keep(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
         .append(true)
         .mode(0o600)
         .open(file);
-    let written = opened.and_then(|mut kept| {
-        kept.write_all(text.as_bytes())?;
-        kept.sync_all()
+    let written = opened.and_then(|mut list_file| {
+        list_file.write_all(text.as_bytes())?;
+        list_file.sync_all()
     });
     written.or_unwritable(file)
 }
 
 /// Sends saved lists again. Returns how many the nodes accepted.
-async fn list_again(desks: &Desks, kept: &[PathBuf]) -> Outcome<usize> {
-    let mut taken = 0_usize;
-    for file in kept {
+async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
+    let mut accepted = 0_usize;
+    for file in list_files {
         for line in files::read_text(file)?.lines() {
             let list: Option<DeskRequest> = serde_json::from_str(line).ok();
-            let list = list.filter(|asked| matches!(asked, DeskRequest::Staff { .. }));
+            let list = list.filter(|request| matches!(request, DeskRequest::Staff { .. }));
             let list = list.ok_or_else(|| {
                 let what = format!("`{}` is not a list of cards", file.display());
                 Failure::new(Exit::Usage, what)
                     .now("give the `.lists` file that `tally headquarters cards` wrote")
             })?;
             match desks.ask(None, &list).await {
-                Ok(_) => taken = taken.saturating_add(1),
+                Ok(_) => accepted = accepted.saturating_add(1),
                 // The nodes have a newer list, for example because the command ran before.
                 Err(error @ NotDone::Refused { .. }) => {
                     warn(&format!("a list was skipped: {error}"));
@@ -128,14 +128,14 @@ async fn list_again(desks: &Desks, kept: &[PathBuf]) -> Outcome<usize> {
             }
         }
     }
-    Ok(taken)
+    Ok(accepted)
 }
 
 /// Puts every new photograph of a folder into the queue.
-async fn put_back(
+async fn restore_photographs(
     delivery: &Delivery,
     folder: &Path,
-    restored: &mut RestoredReport,
+    counts: &mut RestoreCounts,
 ) -> Outcome<()> {
     let mut names: Vec<String> = std::fs::read_dir(folder)
         .or_unreadable(folder)?
@@ -150,7 +150,7 @@ async fn put_back(
         let is_known = delivery.has_report_of(&b64::encode_hash(&hash))
             || delivery.desks.has_image(&hash).await.map_err(failed)?;
         if is_known {
-            restored.known = restored.known.saturating_add(1);
+            counts.known = counts.known.saturating_add(1);
             continue;
         }
         let bytes = std::fs::read(folder.join(&name)).or_unreadable(folder)?;
@@ -159,16 +159,16 @@ async fn put_back(
             continue;
         }
         delivery
-            .photograph(mail_of(&name, &bytes), &bytes)
+            .enqueue_photograph(restored_mail(&name, &bytes), &bytes)
             .await
             .map_err(failed)?;
-        restored.photographs = restored.photographs.saturating_add(1);
+        counts.photographs = counts.photographs.saturating_add(1);
     }
     Ok(())
 }
 
 /// The item for a photograph whose sender and precinct are unknown.
-fn mail_of(name: &str, bytes: &[u8]) -> Mail {
+fn restored_mail(name: &str, bytes: &[u8]) -> Mail {
     let media_type =
         image::guess_format(bytes).map_or("image/jpeg", |format| format.to_mime_type());
     let image = MailedImage::of(media_type, bytes);

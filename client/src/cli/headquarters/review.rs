@@ -36,7 +36,7 @@ pub(crate) struct Review {
     /// The precinct or satellite.
     unit: UnitId,
     /// Settle these findings for the current figures.
-    #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = code)]
+    #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code)]
     accept: Vec<FindingName>,
     /// Use the figures of this leaf: its number, its hash, or its receipt.
     #[arg(long, value_name = "LEAF|RECEIPT", value_parser = leaf_name)]
@@ -48,7 +48,7 @@ pub(crate) struct Review {
     #[arg(long)]
     hold: bool,
     /// The codes of the findings that --take, --ask or --hold is about.
-    #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = code, conflicts_with = "accept")]
+    #[arg(long, value_name = "CODE", num_args = 1.., value_delimiter = ',', value_parser = parse_code, conflicts_with = "accept")]
     about: Vec<FindingName>,
     #[command(flatten)]
     of: ChosenReport,
@@ -59,13 +59,13 @@ pub(crate) struct Review {
 impl Act for Review {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        let (of, standing) = self.of.find(session, &self.unit).await?;
+        let (of, current) = self.of.find(session, &self.unit).await?;
         let mut findings = self.accept;
         let decision = if !findings.is_empty() {
             Decision::Accept
         } else if let Some(name) = &self.take {
             let found = name.find(session).await?;
-            takes(session, &self.unit, &found, standing.as_ref())?;
+            check_take(session, &self.unit, &found, current.as_ref())?;
             Decision::Take(found.hash)
         } else if self.ask {
             Decision::Ask
@@ -75,8 +75,8 @@ impl Act for Review {
         findings.extend(self.about);
         findings.sort();
         findings.dedup();
-        if let Some(standing) = &standing {
-            warn_if_not_open(standing, &findings);
+        if let Some(current) = &current {
+            warn_if_not_open(current, &findings);
         }
         Ok(Leaf::Review(receipt::leaf::Review {
             header: session.header(),
@@ -90,11 +90,11 @@ impl Act for Review {
 }
 
 /// Checks that a leaf has figures for this unit, and shows what they would change.
-fn takes(
+fn check_take(
     session: &SigningSession,
     unit: &UnitId,
     found: &FoundLeaf,
-    standing: Option<&CurrentReport>,
+    current: Option<&CurrentReport>,
 ) -> Outcome<()> {
     let Some(leaf) = &found.leaf else {
         warn("the leaf could not be checked, because neither a node nor a receipt was given");
@@ -107,33 +107,37 @@ fn takes(
             .now("give a rival report, or a second record without unreadable cells")
     };
     if leaf.unit() != Some(unit) {
-        let of = leaf
+        let owner = leaf
             .unit()
             .map_or_else(|| "no unit".to_owned(), ToString::to_string);
-        return Err(no_figures(format!("that leaf is about {of}")));
+        return Err(no_figures(format!("that leaf is about {owner}")));
     }
     let figures =
         figures.ok_or_else(|| no_figures(format!("that leaf is of kind {}", leaf.kind())))?;
     let rules = session.rules();
     let known = session.election.latest().roster().unit(unit);
     if let Some(known) = known {
-        session.aloud().say(&format!(
+        session.prompt_output().say(&format!(
             "New figures: {}",
             crate::cli::shared::describe::summary(rules, known, &figures)
         ));
     }
-    if let Some(standing) = standing {
-        let changes = current_report::changes(rules, &standing.worksheet, &figures);
+    if let Some(current) = current {
+        let changes = current_report::changes(rules, &current.worksheet, &figures);
         session
-            .aloud()
+            .prompt_output()
             .say(&format!("changes:\n  {}", changes.join("\n  ")));
     }
     Ok(())
 }
 
 /// Warns about codes that are not open, because the nodes would refuse them.
-fn warn_if_not_open(standing: &CurrentReport, findings: &[FindingName]) {
-    let codes: Vec<&str> = standing.open.iter().map(|one| one.code.as_str()).collect();
+fn warn_if_not_open(current: &CurrentReport, findings: &[FindingName]) {
+    let codes: Vec<&str> = current
+        .open_findings
+        .iter()
+        .map(|finding| finding.code.as_str())
+        .collect();
     let open = match codes.as_slice() {
         [] => "nothing".to_owned(),
         codes => codes.join(", "),
@@ -149,14 +153,14 @@ fn warn_if_not_open(standing: &CurrentReport, findings: &[FindingName]) {
 }
 
 /// Parses a finding's code. If only its upper and lower case is wrong, the error has the right spelling.
-fn code(text: &str) -> Result<FindingName, String> {
+fn parse_code(text: &str) -> Result<FindingName, String> {
     let name = FindingName::parse(text)
         .ok_or_else(|| "a code is letters, digits and underscores".to_owned())?;
     if FindingCode::parse(text).is_some() {
         return Ok(name);
     }
-    let same = |known: &FindingCode| known.as_str().eq_ignore_ascii_case(text);
-    match FindingCode::ALL.into_iter().find(same) {
+    let is_same = |known: &FindingCode| known.as_str().eq_ignore_ascii_case(text);
+    match FindingCode::ALL.into_iter().find(is_same) {
         Some(known) => Err(format!(
             "there is no code `{text}`; did you mean `{known}`?"
         )),

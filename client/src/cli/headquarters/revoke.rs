@@ -69,7 +69,7 @@ impl Act for Revoke {
 
 /// The oldest valid signing key of a card's holder.
 async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<KeyReference> {
-    let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
+    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys = roles.map(|role| holder::holders(&session.election, &leaves, &Place::Role(role)));
     let is_own = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
@@ -101,8 +101,8 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
 }
 
 async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReference> {
-    let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
-    let mut keys = holder::known(&session.election, &leaves);
+    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
+    let mut keys = holder::known_keys(&session.election, &leaves);
     keys.retain(|key| key.id == id);
     match keys.split_first() {
         Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),

@@ -47,7 +47,7 @@ pub(crate) struct AddUnit {
     #[arg(long, value_name = "ID", conflicts_with = "pool")]
     county: Option<String>,
     /// The delegates that a precinct elects.
-    #[arg(long, value_name = "NUMBER", value_parser = delegates, requires = "county")]
+    #[arg(long, value_name = "NUMBER", value_parser = parse_delegates, requires = "county")]
     delegates: Option<Delegates>,
     /// How many people may vote in the precinct, if only votes are counted.
     #[arg(
@@ -96,7 +96,7 @@ pub(crate) struct Merge {
     /// The precinct that reports for both.
     into: UnitId,
     /// The number of delegates that both elect together.
-    #[arg(long, value_name = "NUMBER", value_parser = delegates)]
+    #[arg(long, value_name = "NUMBER", value_parser = parse_delegates)]
     delegates: Option<Delegates>,
     /// How many people may vote in both, if only votes are counted.
     #[arg(long, value_name = "NUMBER", conflicts_with = "delegates")]
@@ -150,7 +150,7 @@ impl Act for AddUnit {
         session
             .output
             .say("the unit gets no cards; --print-cards FILE makes them, now or later");
-        Ok(change(session, self.why, Amendment::Add(unit)))
+        Ok(roster_leaf(session, self.why, Amendment::Add(unit)))
     }
 }
 
@@ -176,7 +176,7 @@ impl AddUnit {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
                 county: super::publish::county(session, county)?,
-                size: size(session, self.delegates, self.voters)?,
+                size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },
             (None, Some(pool)) => Kind::Satellite { pool },
@@ -234,7 +234,7 @@ impl AddUnit {
 impl Act for CloseUnit {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
-        Ok(change(session, self.why, Amendment::Close(self.unit)))
+        Ok(roster_leaf(session, self.why, Amendment::Close(self.unit)))
     }
 }
 
@@ -249,13 +249,13 @@ impl Act for Merge {
         session.check_unit(&self.from);
         session.check_unit(&self.into);
         self.check_sheets(session).await?;
-        let size = size(session, self.delegates, self.voters)?.unwrap_or_default();
+        let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
         let merge = Amendment::Merge {
             from: self.from,
             into: self.into,
             delegates: Delegates::new(size).unwrap_or_default(),
         };
-        Ok(change(session, self.why, merge))
+        Ok(roster_leaf(session, self.why, merge))
     }
 }
 
@@ -289,11 +289,15 @@ impl Merge {
 impl Act for Withdraw {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_group(&self.group)?;
-        Ok(change(session, self.why, Amendment::Withdraw(self.group)))
+        Ok(roster_leaf(
+            session,
+            self.why,
+            Amendment::Withdraw(self.group),
+        ))
     }
 }
 
-fn change(session: &SigningSession, why: ReasonFlag, amendment: Amendment) -> Leaf {
+fn roster_leaf(session: &SigningSession, why: ReasonFlag, amendment: Amendment) -> Leaf {
     Leaf::Roster(RosterChange {
         header: session.header(),
         amendment,
@@ -303,13 +307,13 @@ fn change(session: &SigningSession, why: ReasonFlag, amendment: Amendment) -> Le
 
 /// The size of a precinct in the roster: its delegates or, if only votes are counted, the number of people who may vote
 /// there, if known.
-fn size(
+fn precinct_size(
     session: &SigningSession,
     delegates: Option<Delegates>,
     voters: Option<u64>,
 ) -> Outcome<Option<u64>> {
-    let awards = session.rules().award().is_some();
-    match (awards, delegates, voters) {
+    let has_awards = session.rules().award().is_some();
+    match (has_awards, delegates, voters) {
         (true, Some(delegates), _) => Ok(Some(delegates.get())),
         (true, None, _) => Err(
             Failure::new(Exit::Usage, "the number of delegates was not given")
@@ -324,7 +328,7 @@ fn size(
     }
 }
 
-fn delegates(text: &str) -> Result<Delegates, String> {
+fn parse_delegates(text: &str) -> Result<Delegates, String> {
     Delegates::parse(text)
         .filter(|count| (1..=MAX_DELEGATES).contains(&count.get()))
         .ok_or_else(|| format!("a number from 1 to {MAX_DELEGATES}"))

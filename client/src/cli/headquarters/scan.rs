@@ -10,7 +10,7 @@ use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
-use super::{half_signed, not_done, sign_or_save};
+use super::{not_done, read_half_signed, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
@@ -69,23 +69,24 @@ impl Scan {
             .as_ref()
             .map(|picture| MailedImage::of(photo::MEDIA_TYPE, picture));
         let session = self.signers.open(output).await?;
-        let (text, before) = match (&self.note, &self.unit, &self.of) {
+        let (text, signatures) = match (&self.note, &self.unit, &self.of) {
             (Some(file), ..) => {
-                let (says, text, before) = half_signed::<ScanRelease>(file, &session.election)?;
-                if says.copy != copy {
+                let (release, text, signatures) =
+                    read_half_signed::<ScanRelease>(file, &session.election)?;
+                if release.copy != copy {
                     let what = "the signed note names another copy";
                     let now = "give the same file in --copy as the other person";
                     return Err(Failure::new(Exit::Usage, what).now(now));
                 }
                 session
                     .output
-                    .say(&format!("a copy of the sheet of {}", says.unit));
-                (text, before)
+                    .say(&format!("a copy of the sheet of {}", release.unit));
+                (text, signatures)
             }
-            (None, Some(unit), Some(of)) => {
+            (None, Some(unit), Some(original_name)) => {
                 session.check_unit(unit);
                 (
-                    signed_text(&release_of(&session, unit, of, copy)?),
+                    signed_text(&new_release(&session, unit, original_name, copy)?),
                     Vec::new(),
                 )
             }
@@ -93,7 +94,7 @@ impl Scan {
         };
         if let (Some(file), Some(picture)) = (&self.copy, &picture) {
             refuse_original(file, picture, self.of.as_deref(), &text)?;
-            show(&session, picture)?;
+            save_for_review(&session, picture)?;
         }
         let question = if self.take_back {
             "Take the copy back?"
@@ -101,18 +102,24 @@ impl Scan {
             "Are all names and signatures covered in that file?"
         };
         let next = |note: &str| format!("tally scan --note {note} --copy FILE --key FILE");
-        match sign_or_save(&session, question, &text, before, next)? {
+        match sign_or_save(&session, question, &text, signatures, next)? {
             Some(note) => send(output, &desks, &note, picture.as_deref()).await,
             None => Ok(Exit::Done),
         }
     }
 }
 
-/// Refuses a copy that is the photograph in the signed text, or looks like the file `of`.
-fn refuse_original(copy: &Path, picture: &[u8], of: Option<&str>, text: &str) -> Outcome<()> {
+/// Refuses a copy that is the photograph in the signed text, or looks like the file `original_name`.
+fn refuse_original(
+    copy: &Path,
+    picture: &[u8],
+    original_name: Option<&str>,
+    text: &str,
+) -> Outcome<()> {
     let hash = b64::encode_hash(&sha256(&files::read(copy)?));
-    let is_file = parse_signed_text::<ScanRelease>(text).is_some_and(|says| says.original == hash);
-    let original = of.and_then(|of| std::fs::read(of).ok());
+    let is_file =
+        parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
+    let original = original_name.and_then(|original_name| std::fs::read(original_name).ok());
     let original = original.and_then(|bytes| photo::upright(&bytes).ok());
     if is_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
         let what = format!(
@@ -126,15 +133,15 @@ fn refuse_original(copy: &Path, picture: &[u8], of: Option<&str>, text: &str) ->
 }
 
 /// Saves the exact file that everybody will see, and tells the signer where it is.
-fn show(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
+fn save_for_review(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
     let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
     let file = session.outbox.disk().path().join(name);
     std::fs::write(&file, picture).or_unwritable(&file)?;
-    let said = format!(
+    let message = format!(
         "Everybody will see exactly this file; open it now:\n  {}",
         file.display()
     );
-    session.aloud().say(&said);
+    session.prompt_output().say(&message);
     Ok(())
 }
 
@@ -142,8 +149,8 @@ fn show(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
 async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<&[u8]>) -> Outcome {
     let signatures = note.signatures().len();
     let note = String::from_utf8_lossy(note.bytes()).into_owned();
-    let asked = desks.ask(None, &DeskRequest::Scan { note }).await;
-    asked.map_err(|error| {
+    let answer = desks.ask(None, &DeskRequest::Scan { note }).await;
+    answer.map_err(|error| {
         if matches!(&error, NotDone::Refused { code, .. } if code == "not_recorded") {
             let what = "no report of this precinct names this photograph; nothing was changed";
             return Failure::new(Exit::Refused, what)
@@ -153,8 +160,8 @@ async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<
     })?;
     let mut facts = Facts::default();
     if let Some(picture) = picture {
-        let sent = desks.send_image(picture).await;
-        let hash = sent.map_err(|error| not_done("the copy was not sent", &error))?;
+        let upload = desks.send_image(picture).await;
+        let hash = upload.map_err(|error| not_done("the copy was not sent", &error))?;
         facts = facts.with("copy", hash.to_hex());
     }
     let headline = match (picture, signatures) {
@@ -169,15 +176,15 @@ async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<
     output.facts("tally.scan/v1", headline, &facts)
 }
 
-fn release_of(
+fn new_release(
     session: &SigningSession,
     unit: &UnitId,
-    of: &str,
+    original_name: &str,
     copy: Option<MailedImage>,
 ) -> Outcome<ScanRelease> {
-    let original = match Hash::from_hex(of) {
+    let original = match Hash::from_hex(original_name) {
         Some(hash) => hash,
-        None => sha256(&files::read(of.as_ref())?),
+        None => sha256(&files::read(original_name.as_ref())?),
     };
     let header = session.header();
     Ok(ScanRelease {

@@ -58,7 +58,7 @@ impl SignNote {
             )
             .now("sign each note with a separate command"));
         }
-        let notes = self.notes.iter().map(|file| read(file));
+        let notes = self.notes.iter().map(|file| read_acts(file));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
         let signers = Signers {
             keys: self.keys,
@@ -69,11 +69,11 @@ impl SignNote {
         let mut exit = Exit::Done;
         for acts in &notes {
             // If one note is refused, continue with the others: a stolen key must be revoked.
-            let ended = add_signature(&mut session, acts).await?;
-            exit = if exit == Exit::Done { ended } else { exit };
+            let act_exit = add_signature(&mut session, acts).await?;
+            exit = if exit == Exit::Done { act_exit } else { exit };
             // If a unit was not added, the keys that follow could go to another unit with its id.
             let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
-            if adds_unit && ended != Exit::Done && notes.len() > 1 {
+            if adds_unit && act_exit != Exit::Done && notes.len() > 1 {
                 warn("the unit is not added, so the notes after it were not signed or sent");
                 break;
             }
@@ -83,8 +83,8 @@ impl SignNote {
 }
 
 /// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
-fn read(file: &Path) -> Outcome<Acts> {
-    let no_note = || {
+fn read_acts(file: &Path) -> Outcome<Acts> {
+    let not_a_note = || {
         Failure::new(
             Exit::Usage,
             format!("`{}` is not a signed note", file.display()),
@@ -92,33 +92,34 @@ fn read(file: &Path) -> Outcome<Acts> {
         .now("copy the file again that --sign-only wrote, without changes")
     };
     let act = |bytes: &[u8]| {
-        let note = SignedNote::parse(bytes).map_err(|error| no_note().because(&error))?;
+        let note = SignedNote::parse(bytes).map_err(|error| not_a_note().because(&error))?;
         if note.text().starts_with(ScanRelease::HEAD) {
             let what = format!("`{}` releases a scanned sheet", file.display());
             return Err(Failure::new(Exit::Usage, what)
                 .now("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
         }
-        let leaf = Leaf::parse(&note).map_err(|error| no_note().because(&error))?;
-        let before = note.signatures().to_vec();
-        Ok(PendingAct { leaf, before })
+        let leaf = Leaf::parse(&note).map_err(|error| not_a_note().because(&error))?;
+        let signatures = note.signatures().to_vec();
+        Ok(PendingAct { leaf, signatures })
     };
     let bytes = files::read(file)?;
-    let notes = split(&as_written(&bytes));
+    let notes = split_notes(&as_written(&bytes));
     let mut acts = notes.iter().map(|note| act(note));
-    let first = acts.next().ok_or_else(no_note)??;
+    let first = acts.next().ok_or_else(not_a_note)??;
     let named = acts.collect::<Outcome<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
-    let shown = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
-    let is_alike =
-        |act: &PendingAct| shown(&act.leaf).is_some_and(|it| Some(it) == shown(&first.leaf));
+    let kind_and_reason = |leaf: &Leaf| Some((leaf.kind(), effect::gate(leaf)?.reason.clone()));
+    let is_alike = |act: &PendingAct| {
+        kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
+    };
     if !named.iter().all(is_alike) {
-        return Err(no_note().why("it has several notes of different acts"));
+        return Err(not_a_note().why("it has several notes of different acts"));
     }
     Ok(Acts { first, named })
 }
 
 /// Splits a file into notes. A note ends with its signature lines.
-fn split(bytes: &[u8]) -> Vec<Vec<u8>> {
+fn split_notes(bytes: &[u8]) -> Vec<Vec<u8>> {
     let mut notes: Vec<Vec<u8>> = Vec::new();
     let mut was_signature = false;
     for line in bytes.split_inclusive(|byte| *byte == b'\n') {
@@ -141,10 +142,10 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
                 .now("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
         );
     }
-    let before = acts.first.before.iter();
-    let names: Vec<&str> = before.map(|line| line.name.as_str()).collect();
-    let signed = format!("signed so far by {}", names.join(" and "));
-    session.output.say(&signed);
+    let signatures = acts.first.signatures.iter();
+    let names: Vec<&str> = signatures.map(|line| line.name.as_str()).collect();
+    let message = format!("signed so far by {}", names.join(" and "));
+    session.output.say(&message);
     if !matches!(
         leaf,
         Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Amend(_) | Leaf::Enrol(_)
@@ -152,10 +153,10 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
         session.unlock_reader().await?;
     }
     certify::show_certified(session, leaf).await?;
-    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.reached())
+    if let (Leaf::Submission(report), Some(connections)) = (leaf, session.live_connections())
         && current_report::is_settled(connections, &report.unit).await
     {
-        warn(current_report::SETTLED);
+        warn(current_report::SETTLED_WARNING);
     }
     let question = if session.keys.is_empty() {
         "Send it unchanged?"

@@ -30,8 +30,8 @@ impl Act for Void {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         session.check_unit(&self.unit);
         let (of, current) = self.of.find(session, &self.unit).await?;
-        let beside = current.iter().flat_map(|report| &report.beside);
-        for entry in beside.filter(|record| record.standing == "attests") {
+        let others = current.iter().flat_map(|report| &report.other_records);
+        for entry in others.filter(|record| record.standing == "attests") {
             warn(&format!(
                 "the second entry in leaf {} stays; a new report that differs from it goes under review \
                  until its signer corrects it or reviewers decide",

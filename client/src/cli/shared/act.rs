@@ -41,8 +41,8 @@ pub(crate) enum NamedScopes {
 /// The flags of one act, and the flags that all acts share.
 #[derive(Debug, Args)]
 #[command(
-    about = command::<A>().get_about().cloned().unwrap_or_default(),
-    after_help = command::<A>().get_after_help().cloned().unwrap_or_default()
+    about = act_command::<A>().get_about().cloned().unwrap_or_default(),
+    after_help = act_command::<A>().get_after_help().cloned().unwrap_or_default()
 )]
 pub(crate) struct SignedAct<A: Args> {
     #[command(flatten)]
@@ -52,7 +52,7 @@ pub(crate) struct SignedAct<A: Args> {
 }
 
 /// The act's own help. Without it clap would show the help of the flattened flags.
-fn command<A: Args>() -> Command {
+fn act_command<A: Args>() -> Command {
     A::augment_args(Command::new(""))
 }
 
@@ -74,21 +74,21 @@ impl<A: Act> SignedAct<A> {
             };
             let mut with_named = scopes == NamedScopes::Follow;
             let mut answer = session.effect_to_sign(&leaf, request(with_named)).await?;
-            if scopes == NamedScopes::Offer && wants_named(&session, answer.as_ref())? {
+            if scopes == NamedScopes::Offer && ask_to_include_named(&session, answer.as_ref())? {
                 with_named = true;
                 answer = session.effect_to_sign(&leaf, request(true)).await?;
             }
-            let acts = acts(&session, leaf, answer.as_ref(), with_named);
+            let acts = pending_acts(&session, leaf, answer.as_ref(), with_named);
             session.settle(A::QUESTION, &acts, answer.as_ref()).await
         })
     }
 }
 
 /// Asks whether to publish what was withheld by name too.
-fn wants_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
-    let answer = answer.filter(|it| it.refusal.is_empty() && warnings::stop(it).is_none());
+fn ask_to_include_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
+    let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
-    let names: Vec<String> = exceptions.map(effect::exception).collect();
+    let names: Vec<String> = exceptions.map(effect::exception_text).collect();
     if session.options.yes || session.options.dry_run || names.is_empty() {
         return Ok(false);
     }
@@ -97,7 +97,7 @@ fn wants_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<
 }
 
 /// The acts that the nodes have listed. Each names the leaf that its effect was computed with.
-fn acts(
+fn pending_acts(
     session: &SigningSession,
     leaf: Leaf,
     answer: Option<&ActEffect>,
@@ -110,7 +110,7 @@ fn acts(
         Some(answer) => answer.acts.iter().skip(1).map(|it| &it.scope).collect(),
         None => Vec::new(),
     };
-    let seen = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
+    let seen_leaf = answer.and_then(|it| Hash::from_hex(&it.acts.first()?.leaf));
     // Nothing overtakes the other acts, so they keep a random id.
     let is_decision = effect::gate(&leaf).is_some()
         || matches!(
@@ -124,12 +124,12 @@ fn acts(
                 | Leaf::Amend(_)
                 | Leaf::Close(_)
         );
-    let pending = |leaf: Leaf| match seen.filter(|_| is_decision) {
-        Some(seen) => PendingAct::from(leaf.naming(&LeafHash::from_hash(seen))),
+    let pending = |leaf: Leaf| match seen_leaf.filter(|_| is_decision) {
+        Some(seen_leaf) => PendingAct::from(leaf.naming(&LeafHash::from_hash(seen_leaf))),
         None => leaf.into(),
     };
     let named = scopes.into_iter().filter(|_| with_named);
-    let named = named.filter_map(|scope| by_name(session, &leaf, scope));
+    let named = named.filter_map(|scope| act_for_scope(session, &leaf, scope));
     Acts {
         named: named.map(pending).collect(),
         first: pending(leaf),
@@ -137,7 +137,7 @@ fn acts(
 }
 
 /// The same publish or hold for a narrower scope.
-fn by_name(session: &SigningSession, leaf: &Leaf, scope: &str) -> Option<Leaf> {
+fn act_for_scope(session: &SigningSession, leaf: &Leaf, scope: &str) -> Option<Leaf> {
     let gate = Gate {
         header: session.header(),
         scope: Scope::parse(scope).filter(|scope| *scope != Scope::All)?,

@@ -16,34 +16,34 @@ use super::{Outcome, Remote, SigningSession, trust, warn};
 use crate::cli::on_network;
 
 /// How long a command that also works offline waits for the nodes.
-const PATIENCE: Duration = Duration::from_secs(2);
+const FETCH_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Copies the receipt of an amendment into the folder of `--bundle`, from which cards and guides are printed. Returns
 /// what the user must know about saved bundles.
-pub(crate) fn update_bundle(session: &SigningSession, sent: &SendResult) -> String {
-    const FETCH: &str =
+pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> String {
+    const FETCH_ADVICE: &str =
         "`tally election bundle DIR` updates a saved bundle. Printed cards stay valid.";
     let folder = session.options.remote.trust.bundle.as_ref();
     // The bundle of an archive must not be ahead of its log.
     let folder = folder.filter(|folder| !folder.join("..").join(CHECKPOINT).exists());
-    let copied = folder.and_then(|folder| {
+    let copied_to = folder.and_then(|folder| {
         let outbox = session.outbox.disk().path();
-        let receipt = std::fs::read(outbox.join(format!("{}.receipt", sent.entry))).ok()?;
+        let receipt = std::fs::read(outbox.join(format!("{}.receipt", result.entry))).ok()?;
         let name = bundle::amendment_name(Bundle::amendment_in(&receipt)?.index());
         std::fs::write(folder.join(name), receipt).ok()?;
         Some(folder.display())
     });
-    match copied {
+    match copied_to {
         Some(folder) => {
-            format!("The bundle in `{folder}` has the change.\nOn other machines, {FETCH}")
+            format!("The bundle in `{folder}` has the change.\nOn other machines, {FETCH_ADVICE}")
         }
-        None => FETCH.to_owned(),
+        None => FETCH_ADVICE.to_owned(),
     }
 }
 
 /// What to do about the printed sheets, if an act has outdated them.
 pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
-    const PRINT: &str = "`tally election sheets --out FILE` prints new ones.";
+    const PRINT_ADVICE: &str = "`tally election sheets --out FILE` prints new ones.";
     if let Leaf::Roster(change) = leaf {
         return match &change.amendment {
             Amendment::Add(unit) => Some(advice_on_sheet(&unit.id)),
@@ -60,11 +60,11 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
         .any(|subject| matches!(subject, EditSubject::NewGroup(_)))
     {
         return Some(format!(
-            "Printed sheets lack a candidate now, and have one spare row. {PRINT}"
+            "Printed sheets lack a candidate now, and have one spare row. {PRINT_ADVICE}"
         ));
     }
     let is_printed = subjects.any(|subject| *subject != EditSubject::Telephone);
-    is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT}"))
+    is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT_ADVICE}"))
 }
 
 /// How to print the sheet of one unit.
@@ -73,7 +73,7 @@ pub(crate) fn advice_on_sheet(unit: &UnitId) -> String {
 }
 
 /// The log's leaves from the first node that sends them. They are not verified.
-pub(crate) async fn leaves(connections: &Connections) -> Option<Vec<Leaf>> {
+pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>> {
     for (node, _) in connections.addresses().enumerate() {
         if let Ok(entries) = fetch::fetch_log(connections, node).await {
             let parsed = entries.iter().map(|entry| Leaf::parse_entry(entry));
@@ -88,8 +88,8 @@ pub(crate) fn open(remote: &Remote) -> Outcome<Arc<Election>> {
     let saved = trust::open_folder(&remote.trust)?.election;
     let fetched = on_network(async {
         let connections = remote.network.connect()?;
-        let fetching = bundle::fetch(&connections, Fingerprint::of(*saved.genesis()));
-        Ok(tokio::time::timeout(PATIENCE, fetching).await)
+        let request = bundle::fetch(&connections, Fingerprint::of(*saved.genesis()));
+        Ok(tokio::time::timeout(FETCH_TIMEOUT, request).await)
     });
     match fetched {
         Ok(Ok(Ok((_, newer)))) if newer.edits().len() > saved.edits().len() => {

@@ -13,10 +13,10 @@ use receipt::Fingerprint;
 use super::{Advise, Exit, Failure, OrFail, Outcome, Output, files};
 
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
-pub(crate) const LARGEST: usize = 256 * 1024 * 1024;
+pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
 
 /// Parses headquarters' telephone number.
-pub(crate) fn telephone(text: &str) -> Result<Telephone, &'static str> {
+pub(crate) fn parse_telephone(text: &str) -> Result<Telephone, &'static str> {
     Telephone::parse(text).ok_or("a telephone number is written like 515-555-0100")
 }
 
@@ -93,7 +93,7 @@ impl Trust {
     /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
     pub(crate) fn remark(&self, output: Output) {
-        remark_on(self.fingerprint, output);
+        warn_if_short(self.fingerprint, output);
     }
 }
 
@@ -107,8 +107,8 @@ pub(crate) struct Remote {
 }
 
 /// As [`Trust::remark`], for a fingerprint alone.
-pub(crate) fn remark_on(fingerprint: Option<Fingerprint>, output: Output) {
-    if fingerprint.is_some_and(|given| given.is_short()) {
+pub(crate) fn warn_if_short(fingerprint: Option<Fingerprint>, output: Output) {
+    if fingerprint.is_some_and(|code| code.is_short()) {
         output.say(
             "the fingerprint given is a short code, and two elections can be made with the same one; \
              `tally election fingerprint` prints the long one to compare",

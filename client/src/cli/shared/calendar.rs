@@ -25,11 +25,11 @@ impl Calendar {
     }
 
     /// Writes the night's date and the time zone into the nodes' configurations.
-    pub(crate) fn write(&self, written: &Written, opens: UnixSeconds) -> Outcome<()> {
+    pub(crate) fn write(&self, election_files: &Written, opens: UnixSeconds) -> Outcome<()> {
         let Some((day, zone)) = self.day_and_zone(opens) else {
             return Ok(());
         };
-        ceremony::write_calendar(written, &day, &zone)
+        ceremony::write_calendar(election_files, &day, &zone)
             .or_fail(Exit::Failed, "the election was not written")
     }
 

@@ -24,7 +24,7 @@ pub(crate) struct SecondPages {
 
 impl SecondPages {
     /// Both addresses. It warns if they are not fit for a live election.
-    pub(crate) fn beside(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
+    pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
         let trimmed = |address: &str| address.trim_end_matches('/').to_owned();
         let (first, second) = (trimmed(first), self.second_pages.as_deref().map(trimmed));
         if second
@@ -38,13 +38,13 @@ impl SecondPages {
             .now("give a second name that leads to other machines"));
         }
         if election.kind() == ElectionKind::Live {
-            for plain in second
+            for url in second
                 .iter()
                 .chain([&first])
                 .filter(|it| it.starts_with("http:"))
             {
                 warn(&format!(
-                    "`{plain}` is not encrypted; give an address with https:// for a live election"
+                    "`{url}` is not encrypted; give an address with https:// for a live election"
                 ));
             }
             if second.is_none() {
@@ -77,8 +77,8 @@ impl CardAddresses {
 }
 
 pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
-    let wrong = "give an address such as `https://report.example`";
-    let address = reqwest::Url::parse(text).map_err(|_| wrong)?;
+    let advice = "give an address such as `https://report.example`";
+    let address = reqwest::Url::parse(text).map_err(|_| advice)?;
     let is_web = matches!(address.scheme(), "https" | "http") && address.fragment().is_none();
-    is_web.then(|| text.to_owned()).ok_or(wrong)
+    is_web.then(|| text.to_owned()).ok_or(advice)
 }

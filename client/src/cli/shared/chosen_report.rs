@@ -24,19 +24,21 @@ impl ChosenReport {
         session: &SigningSession,
         unit: &UnitId,
     ) -> Outcome<(LeafHash, Option<CurrentReport>)> {
-        let given = match &self.of {
+        let given_hash = match &self.of {
             Some(name) => Some(name.find(session).await?.hash),
             None => None,
         };
-        match (given, &session.connections) {
+        match (given_hash, &session.connections) {
             (Some(hash), None) => Ok((hash, None)),
             (Some(hash), Some(connections)) => {
                 // The hash was given, so the act can be signed even if no node responds.
-                let standing = current_report::find(connections, unit).await.ok().flatten();
-                match standing {
-                    Some(standing) if standing.hash == hash => {
-                        session.aloud().say(&standing.words(session.rules()));
-                        Ok((hash, Some(standing)))
+                let current = current_report::find(connections, unit).await.ok().flatten();
+                match current {
+                    Some(current) if current.hash == hash => {
+                        session
+                            .prompt_output()
+                            .say(&current.describe(session.rules()));
+                        Ok((hash, Some(current)))
                     }
                     Some(_) | None => {
                         warn(&format!("that leaf is not the current report of {unit}"));
@@ -45,9 +47,11 @@ impl ChosenReport {
                 }
             }
             (None, Some(connections)) => {
-                let standing = current_report::find_some(connections, unit).await?;
-                session.aloud().say(&standing.words(session.rules()));
-                Ok((standing.hash, Some(standing)))
+                let current = current_report::require(connections, unit).await?;
+                session
+                    .prompt_output()
+                    .say(&current.describe(session.rules()));
+                Ok((current.hash, Some(current)))
             }
             (None, None) => Err(Failure::new(
                 Exit::Usage,

@@ -20,27 +20,29 @@ pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
 }
 
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
-pub(crate) fn how_won(rules: &Rules, roster: &Roster) -> Vec<String> {
-    const NAMED: usize = 8;
+pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
+    const MAX_NAMES: usize = 8;
     let parts = rules.parts().filter(|part| {
         rules.has_contests() || part.method() != Method::default() || part.delegation().is_some()
     });
     let lines = parts.map(|part| {
         let name = part.contest().map_or_else(|| rules.title(), |it| &it.name);
         let method = match part.method_in_words() {
-            words if !words.is_empty() => words.join(", "),
+            terms if !terms.is_empty() => terms.join(", "),
             _ if part.is_question() => "a question without a threshold".to_owned(),
             _ => "1 seat, the most votes win".to_owned(),
         };
-        let own = roster.part(rules, part);
-        let split = own.precincts().filter(|unit| part.is_split_in(unit));
+        let part_roster = roster.part(rules, part);
+        let split = part_roster
+            .precincts()
+            .filter(|unit| part.is_split_in(unit));
         let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
-        let more = split.len().saturating_sub(NAMED);
-        split.truncate(NAMED);
+        let more = split.len().saturating_sub(MAX_NAMES);
+        split.truncate(MAX_NAMES);
         split.extend((more > 0).then(|| format!("{more} more")));
         let split = (!split.is_empty())
             .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
-        let precincts = counted(own.precincts().count(), "precinct");
+        let precincts = counted(part_roster.precincts().count(), "precinct");
         let partial = if part.method().is_partial() {
             "; this count does NOT decide it"
         } else {

@@ -7,7 +7,7 @@ use merkle::{LeafHash, leaf_hash};
 use proto::v1;
 use receipt::{Election, Leaf};
 
-use super::args::LARGEST;
+use super::args::MAX_ANSWER_BYTES;
 use super::describe::{self, row};
 use super::{Exit, Failure, Outcome, Wording, findings, trust, warn};
 
@@ -19,13 +19,13 @@ pub(crate) struct CurrentReport {
     pub(crate) hash: LeafHash,
     pub(crate) seq: u64,
     /// `received`, `verified` or `held`.
-    pub(crate) word: String,
+    pub(crate) state: String,
     /// Whether the publishers have released its figures.
     pub(crate) released: bool,
     /// The open findings, which a review would settle.
-    pub(crate) open: Vec<v1::Finding>,
+    pub(crate) open_findings: Vec<v1::Finding>,
     /// The unit's other reports and records: each leaf, and its relation to the current report.
-    pub(crate) beside: Vec<v1::Beside>,
+    pub(crate) other_records: Vec<v1::Beside>,
     /// The leaves of the unit, with the effects that each had when it was recorded.
     trail: Vec<v1::TrailEntry>,
     /// The figures that count.
@@ -37,43 +37,45 @@ pub(crate) async fn find(
     connections: &Connections,
     unit: &UnitId,
 ) -> Outcome<Option<CurrentReport>> {
-    let trace = trace(connections, unit, false)
+    let trace = fetch_trace(connections, unit, false)
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
-    let (Some(found), Some(head)) = (&trace.result, &trace.head) else {
+    let (Some(result), Some(head)) = (&trace.result, &trace.head) else {
         return Ok(None);
     };
-    let noted = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
+    let entry_at = |index: u64| trace.trail.iter().find(|entry| entry.leaf_index == index);
     // The act signs this hash, so it is computed from the note that was shown.
-    let hash = noted(head.leaf_index)
+    let hash = entry_at(head.leaf_index)
         .map(|entry| leaf_hash(&entry.note))
         .filter(|hash| hash.as_bytes().as_slice() == &*head.leaf_hash)
-        .ok_or_else(|| contradiction("the hash of the current report does not match the note"))?;
-    let figures = match noted(trace.figures_leaf) {
+        .ok_or_else(|| {
+            inconsistent_node("the hash of the current report does not match the note")
+        })?;
+    let figures = match entry_at(trace.figures_leaf) {
         Some(entry) => entry.note.to_vec(),
-        None => entry(connections, trace.figures_leaf).await?,
+        None => fetch_entry(connections, trace.figures_leaf).await?,
     };
     let figures = Leaf::parse_entry(&figures).ok();
     let worksheet = figures.and_then(|(leaf, _)| leaf.worksheet());
-    let worksheet =
-        worksheet.ok_or_else(|| contradiction("the leaf that should have the figures has none"))?;
+    let worksheet = worksheet
+        .ok_or_else(|| inconsistent_node("the leaf that should have the figures has none"))?;
     let open = trace.findings.iter().filter(|one| one.state == "open");
     Ok(Some(CurrentReport {
         leaf_index: head.leaf_index,
         hash,
         seq: head.seq,
-        word: found.standing.clone(),
-        released: found.released,
-        open: open.cloned().collect(),
-        beside: trace.beside,
+        state: result.standing.clone(),
+        released: result.released,
+        open_findings: open.cloned().collect(),
+        other_records: trace.beside,
         trail: trace.trail,
         worksheet,
     }))
 }
 
 /// A unit as it is on the roster now, by the first node that answers. Warns if its reports no longer count.
-pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit> {
-    let trace = trace(connections, id, true).await.ok()?;
+pub(crate) async fn fetch_unit(connections: &Connections, id: &UnitId) -> Option<Unit> {
+    let trace = fetch_trace(connections, id, true).await.ok()?;
     let unit = Unit::parse_line(&trace.roster_line).ok();
     let unit = unit.filter(|unit| unit.id == *id)?;
     if !trace.open {
@@ -86,17 +88,17 @@ pub(crate) async fn unit(connections: &Connections, id: &UnitId) -> Option<Unit>
 }
 
 /// What to say before a report is signed for a unit that [is settled](is_settled).
-pub(crate) const SETTLED: &str = "this precinct's figures were confirmed, or the results are certified: this report \
+pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed, or the results are certified: this report \
      changes no figure unless reviewers at headquarters decide so";
 
 /// Whether a node says that a report for this unit would wait for reviewers.
 pub(crate) async fn is_settled(connections: &Connections, id: &UnitId) -> bool {
-    trace(connections, id, true)
+    fetch_trace(connections, id, true)
         .await
         .is_ok_and(|it| it.settled)
 }
 
-async fn trace(
+async fn fetch_trace(
     connections: &Connections,
     id: &UnitId,
     local: bool,
@@ -108,7 +110,7 @@ async fn trace(
     };
     let ask = |channel| async {
         v1::trace_client::TraceClient::new(channel)
-            .max_decoding_message_size(LARGEST)
+            .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_unit(connections.request(request.clone()))
             .await
     };
@@ -117,14 +119,14 @@ async fn trace(
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
     let (mut answers, nodes) = (Vec::new(), connections.addresses().count());
-    let asking = connections.any_that(ask, |trace| {
+    let request_all = connections.any_that(ask, |trace| {
         answers.push(trace);
         let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());
         (answers.len() > nodes / 2)
             .then_some(())
             .ok_or_else(too_few)
     });
-    let outcome = asking.await;
+    let outcome = request_all.await;
     let newest = answers.into_iter().max_by_key(|trace| {
         let head = trace.head.as_ref().map(|head| head.leaf_index);
         (trace.tree_size, head)
@@ -134,18 +136,18 @@ async fn trace(
 
 /// How many nodes make a majority. A caller that names fewer addresses than the election has nodes needs most of those.
 pub(crate) fn majority(connections: &Connections, election: &Election) -> usize {
-    let of_addresses = (connections.addresses().count() / 2).saturating_add(1);
-    of_addresses.min(election.latest().manifest().receipt_quorum())
+    let address_majority = (connections.addresses().count() / 2).saturating_add(1);
+    address_majority.min(election.latest().manifest().receipt_quorum())
 }
 
-fn contradiction(why: &str) -> Failure {
+fn inconsistent_node(why: &str) -> Failure {
     Failure::new(Exit::Invalid, "a node contradicts itself about the unit")
         .why(why)
         .now("ask another node with --nodes, and tell headquarters")
 }
 
 /// Fetches the current report of a unit; fails if there is none.
-pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
+pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
             .now("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
@@ -153,7 +155,7 @@ pub(crate) async fn find_some(connections: &Connections, unit: &UnitId) -> Outco
 }
 
 /// Fetches the exact bytes of a leaf.
-pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<u8>> {
+pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcome<Vec<u8>> {
     let request = v1::GetEntriesRequest {
         from: index,
         limit: 1,
@@ -178,10 +180,10 @@ pub(crate) async fn entry(connections: &Connections, index: u64) -> Outcome<Vec<
 
 impl CurrentReport {
     /// Whether a leaf had one of these effects on the unit when it was recorded.
-    pub(crate) fn did(&self, leaf: u64, any_of: &[&str]) -> bool {
+    pub(crate) fn had_effect(&self, leaf: u64, effects: &[&str]) -> bool {
         let entry = self.trail.iter().rfind(|entry| entry.leaf_index == leaf);
         let mut events = entry.into_iter().flat_map(|entry| &entry.effects);
-        events.any(|event| any_of.contains(&event.as_str()))
+        events.any(|event| effects.contains(&event.as_str()))
     }
 
     /// The newest signed notes about the unit.
@@ -190,26 +192,26 @@ impl CurrentReport {
     }
 
     /// The current report in words, to read before a decision about it.
-    pub(crate) fn words(&self, rules: &Rules) -> String {
+    pub(crate) fn describe(&self, rules: &Rules) -> String {
         let mut lines = vec![format!(
             "Current report: leaf {}, {}, report {} of the precinct, {}",
             self.leaf_index,
-            describe::leaf_words(&self.hash),
+            describe::leaf_code(&self.hash),
             self.seq,
-            describe::standing(&self.word)
+            describe::state_text(&self.state)
         )];
         lines.extend(describe::columns(rules, &self.worksheet));
-        for other in &self.beside {
+        for other in &self.other_records {
             let leaf = format!(
                 "leaf {}, {}",
                 other.leaf_index,
-                describe::other_record(&other.standing)
+                describe::other_record_text(&other.standing)
             );
             lines.push(row("also recorded", leaf));
         }
-        let wording = Wording::of(rules);
-        for finding in &self.open {
-            lines.push(row("open", findings::words(finding, &wording)));
+        let wording = Wording::from_rules(rules);
+        for finding in &self.open_findings {
+            lines.push(row("open", findings::describe(finding, &wording)));
         }
         if self.released {
             lines.push(row("published", "yes"));
@@ -223,7 +225,7 @@ pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> V
     let mut differences = caucus::differences(rules, before, after);
     // Sorted by row, in the order in which a person compares sheets.
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));
-    let wording = Wording::of(rules);
+    let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
         let Difference { cell, head, other } = difference;
         let what = describe::cell(rules, cell, &wording);

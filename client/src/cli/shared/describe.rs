@@ -18,10 +18,10 @@ use receipt::{Election, Leaf, ShortCode};
 use super::{Wording, findings};
 
 /// The width of the column with the names.
-const NAMES: usize = 17;
+const NAME_WIDTH: usize = 17;
 
 /// A precinct's state as a node sends it, in words for people. A state of a later release keeps its name.
-pub(crate) fn standing(wire: &str) -> &str {
+pub(crate) fn state_text(wire: &str) -> &str {
     match Standing::parse(wire) {
         Some(known) => known.in_words(),
         None => wire,
@@ -29,7 +29,7 @@ pub(crate) fn standing(wire: &str) -> &str {
 }
 
 /// What a leaf beside the current report is, in words for people. A state of a later release keeps its name.
-pub(crate) fn other_record(wire: &str) -> &str {
+pub(crate) fn other_record_text(wire: &str) -> &str {
     match wire {
         "agrees" => "another report with the same figures",
         "differs" => "another report with other figures",
@@ -57,9 +57,9 @@ pub(crate) const fn holder(slot: Slot) -> &'static str {
 }
 
 /// Describes a leaf: first its kind, then one line for each fact.
-pub(crate) fn says(leaf: &Leaf, election: &Election, wording: &Wording) -> Vec<String> {
-    let teller = Teller { election, wording };
-    let mut lines = teller.act(leaf);
+pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) -> Vec<String> {
+    let describer = Describer { election, wording };
+    let mut lines = describer.act(leaf);
     // The reason of a certification is not a person's text. It names the totals, which have their own line.
     let certifies = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
     if let Some(reason) = leaf.reason().filter(|_| wording.is_json() || !certifies) {
@@ -78,8 +78,8 @@ pub(crate) fn summary(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Stri
         None => format!("{} ({})", unit.name, unit.id),
     };
     // The heading already has the number of people, which the form of Iowa 2020 lists first.
-    let told = usize::from(rules.form().column(ColumnId::ATTENDEES).is_some());
-    let columns = columns(rules, worksheet).into_iter().skip(told);
+    let skipped_rows = usize::from(rules.form().column(ColumnId::ATTENDEES).is_some());
+    let columns = columns(rules, worksheet).into_iter().skip(skipped_rows);
     let lines = std::iter::once(heading).chain(columns);
     lines.collect::<Vec<_>>().join("\n")
 }
@@ -90,20 +90,20 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
         worksheet: worksheet.clone(),
         evidence: Vec::new(),
     };
-    attested_columns(rules, &figures.attested(), &Wording::of(rules))
+    attested_columns(rules, &figures.attested(), &Wording::from_rules(rules))
 }
 
 /// The name of a cell.
 pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
-    let named = |row| {
+    let row_name = |row| {
         rules
             .row_name(row)
             .filter(|_| rules.has_contests() || !wording.is_json())
     };
     match &cell.group {
-        Some(row) if let Some(name) = named(row) => format!("{name}, {column}"),
+        Some(row) if let Some(name) = row_name(row) => format!("{name}, {column}"),
         Some(group) => format!("{group} {column}"),
         None => column.to_owned(),
     }
@@ -137,13 +137,13 @@ pub(crate) fn scope(election: &Election, scope: &Scope, wording: &Wording) -> St
 }
 
 /// The short code of a leaf, as printed on receipts.
-pub(crate) fn leaf_words(hash: &LeafHash) -> String {
+pub(crate) fn leaf_code(hash: &LeafHash) -> String {
     format!("code {}", ShortCode::of_leaf(hash))
 }
 
 /// A line with a name and its value.
 pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
-    format!("  {name:<NAMES$} {}", value.as_ref())
+    format!("  {name:<NAME_WIDTH$} {}", value.as_ref())
         .trim_end()
         .to_owned()
 }
@@ -152,13 +152,13 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
 fn game(tie: &Tie, wording: &Wording) -> String {
     let groups = tie.groups().iter().map(|it| wording.row(it.as_str()));
     let groups: Vec<&str> = groups.collect();
-    let (about, verdict) = match tie.kind() {
+    let (prize, verdict) = match tie.kind() {
         TieKind::Award => ("a delegate more", "won by"),
         TieKind::Reduce => ("a delegate fewer", "lost by"),
         TieKind::Merge => ("who must realign", "lost by"),
     };
     format!(
-        "{about} between {}: {verdict} {} by {}",
+        "{prize} between {}: {verdict} {} by {}",
         groups.join(", "),
         wording.row(tie.settled_for().as_str()),
         tie.by()
@@ -168,15 +168,22 @@ fn game(tie: &Tie, wording: &Wording) -> String {
 /// The room's numbers, the columns and the games of chance. Groups with zero people are left out; `?` is an unreadable
 /// cell.
 fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
-    let shown =
+    let cell_text =
         |cell: &Option<u64>| cell.map_or_else(|| "?".to_owned(), |number| number.to_string());
-    let single = |sheet: &Worksheet<_>, column: &Column| {
-        let number = sheet.get(&Cell::total(column.id)).map(shown);
+    let total_row = |sheet: &Worksheet<_>, column: &Column| {
+        let number = sheet.get(&Cell::total(column.id)).map(cell_text);
         row(&column.name, number.unwrap_or_default())
     };
-    let (whole, form) = (&figures.worksheet, rules.form());
-    let mut lines: Vec<String> = form.room().iter().map(|it| single(whole, it)).collect();
-    for (part, sheet) in rules.parts().filter_map(|it| Some((it, whole.part(it)?))) {
+    let (full_sheet, form) = (&figures.worksheet, rules.form());
+    let mut lines: Vec<String> = form
+        .room()
+        .iter()
+        .map(|it| total_row(full_sheet, it))
+        .collect();
+    for (part, sheet) in rules
+        .parts()
+        .filter_map(|it| Some((it, full_sheet.part(it)?)))
+    {
         lines.extend(part.contest().map(|contest| contest.name.clone()));
         lines.extend(form.columns().iter().map(|column| {
             let cells = sheet.column(column.id).iter();
@@ -186,20 +193,20 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
                 // The contest's name is in the line above.
                 let name = part.group(group).filter(|_| !wording.is_json());
                 let name = name.map_or(group.as_str(), |it| &it.name);
-                Some(format!("{name} {}", shown(number)))
+                Some(format!("{name} {}", cell_text(number)))
             });
-            let between = wording.pick(", ", "  ");
-            row(&column.name, cells.collect::<Vec<_>>().join(between))
+            let separator = wording.pick(", ", "  ");
+            row(&column.name, cells.collect::<Vec<_>>().join(separator))
         }));
         lines.extend(
             part.own_numbers()
                 .iter()
                 .filter(|_| rules.has_contests())
-                .map(|column| single(&sheet, column)),
+                .map(|column| total_row(&sheet, column)),
         );
     }
     lines.extend(
-        whole
+        full_sheet
             .ties
             .iter()
             .map(|tie| row("chance", game(tie, wording))),
@@ -208,12 +215,12 @@ fn attested_columns(rules: &Rules, figures: &AttestedFigures, wording: &Wording)
 }
 
 /// Describes leaves with the election's names of units and groups.
-struct Teller<'a> {
+struct Describer<'a> {
     election: &'a Election,
     wording: &'a Wording,
 }
 
-impl Teller<'_> {
+impl Describer<'_> {
     fn act(&self, leaf: &Leaf) -> Vec<String> {
         match leaf {
             Leaf::Manifest(manifest) => vec![
@@ -234,22 +241,22 @@ impl Teller<'_> {
                 let unit = self.unit(&void.unit);
                 vec![
                     format!("Void the current report of {unit}; the log keeps it"),
-                    row(self.wording.pick("report", "goes"), leaf_words(&void.of)),
+                    row(self.wording.pick("report", "goes"), leaf_code(&void.of)),
                 ]
             }
             Leaf::Dispute(dispute) => self.dispute(dispute),
             Leaf::Answer(answer) => {
-                let right = match answer.upheld {
+                let verdict = match answer.upheld {
                     Answered::Yes => "was right",
                     Answered::No => "was not right",
                 };
                 vec![
-                    format!("Answer a dispute: the campaign {right}"),
-                    row("dispute", leaf_words(&answer.to)),
+                    format!("Answer a dispute: the campaign {verdict}"),
+                    row("dispute", leaf_code(&answer.to)),
                 ]
             }
-            Leaf::Recanvass(again) => self.again("Recanvass", again),
-            Leaf::Recount(again) => self.again("Recount", again),
+            Leaf::Recanvass(recount) => self.recount("Recanvass", recount),
+            Leaf::Recount(recount) => self.recount("Recount", recount),
             Leaf::Publish(gate) => vec![format!(
                 "Show the results of {} on the result pages and feeds",
                 scope(self.election, &gate.scope, self.wording)
@@ -257,9 +264,9 @@ impl Teller<'_> {
             Leaf::Hold(gate) => self.hold(&gate.scope),
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
-            Leaf::Revoke(revoke) => revoked(revoke, self.wording),
+            Leaf::Revoke(revoke) => revocation(revoke, self.wording),
             Leaf::Roster(change) => vec![self.amendment(&change.amendment)],
-            Leaf::Amend(amend) => amend::says(amend, self.election),
+            Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
             Leaf::Close(close) => match close.certified() {
                 Some(totals) => vec![
                     "Certify the results; reports from here on are marked as late".to_owned(),
@@ -273,14 +280,14 @@ impl Teller<'_> {
     }
 
     fn attest(&self, attest: &Attest) -> Vec<String> {
-        let how = match attest.channel {
+        let source = match attest.channel {
             Channel::Paper => "read from the paper sheet",
             Channel::Phone => "taken down by telephone",
             Channel::Photo => "read from a photograph of the sheet",
             Channel::Room => "written down in the room",
         };
         let what = self.wording.pick("Second entry", "Second record");
-        let heading = format!("{what} of {}, {how}", self.unit(&attest.unit));
+        let heading = format!("{what} of {}, {source}", self.unit(&attest.unit));
         std::iter::once(heading)
             .chain(sheet(self.rules(), &attest.figures, self.wording))
             .collect()
@@ -292,7 +299,7 @@ impl Teller<'_> {
             let cell = self::cell(self.rules(), cell, self.wording);
             row("should be", format!("{cell}: {claimed}"))
         });
-        [heading, row("disputed", leaf_words(&dispute.of))]
+        [heading, row("disputed", leaf_code(&dispute.of))]
             .into_iter()
             .chain(cells)
             .collect()
@@ -308,7 +315,7 @@ impl Teller<'_> {
     }
 
     fn enrol(&self, enrol: &Enrol) -> Vec<String> {
-        let place = match &enrol.place {
+        let holder_text = match &enrol.place {
             Place::Slot { unit, slot } if self.wording.is_json() => {
                 format!("slot {slot} of {}", self.unit(unit))
             }
@@ -319,7 +326,7 @@ impl Teller<'_> {
         let replaces = enrol.replaces.as_ref();
         let replaces = replaces.map(|key| row("replaces", key.to_string()));
         let key = format!("{} {}", enrol.key.name(), enrol.key.id());
-        [format!("{verb} a key for {place}"), row("key", key)]
+        [format!("{verb} a key for {holder_text}"), row("key", key)]
             .into_iter()
             .chain(replaces)
             .collect()
@@ -327,7 +334,7 @@ impl Teller<'_> {
 
     fn submission(&self, submission: &Submission) -> Vec<String> {
         let unit = self.unit(&submission.unit);
-        let how = match submission.channel {
+        let source = match submission.channel {
             None => "",
             Some(Channel::Paper) => ", keyed from the paper sheet",
             Some(Channel::Phone) => ", taken down by telephone",
@@ -339,9 +346,9 @@ impl Teller<'_> {
         } else {
             format!("Report {}, a correction,", submission.seq)
         };
-        let mut lines = vec![format!("{number} of {unit}{how}")];
+        let mut lines = vec![format!("{number} of {unit}{source}")];
         let corrects = submission.supersedes.as_ref();
-        lines.extend(corrects.map(|leaf| row("in place of", leaf_words(leaf))));
+        lines.extend(corrects.map(|leaf| row("in place of", leaf_code(leaf))));
         let voucher = submission.voucher.as_ref();
         lines.extend(voucher.map(|code| {
             row(
@@ -369,13 +376,13 @@ impl Teller<'_> {
             },
             row(
                 self.wording.pick("current report", "stands"),
-                leaf_words(&review.of),
+                leaf_code(&review.of),
             ),
         ];
         if let Decision::Take(leaf) = &review.decision {
-            lines.push(row("figures from", leaf_words(leaf)));
+            lines.push(row("figures from", leaf_code(leaf)));
         }
-        let named = match review.decision {
+        let label = match review.decision {
             Decision::Accept => "settles",
             Decision::Take(_) | Decision::Ask | Decision::Hold => "about",
         };
@@ -384,29 +391,33 @@ impl Teller<'_> {
             .iter()
             .map(|code| match FindingCode::parse(code.as_str()) {
                 Some(known) if !self.wording.is_json() => {
-                    row(named, format!("{} [{known}]", findings::sentence(known)))
+                    row(label, format!("{} [{known}]", findings::sentence(known)))
                 }
                 Some(known) => {
-                    let words = caucus::Finding::new(known, Vec::new(), String::new()).for_chair();
-                    row(named, format!("{}: {words}", code.as_str()))
+                    let text = caucus::Finding::new(known, Vec::new(), String::new()).for_chair();
+                    row(label, format!("{}: {text}", code.as_str()))
                 }
-                None => row(named, code.as_str()),
+                None => row(label, code.as_str()),
             });
         lines.extend(codes);
         lines
     }
 
-    fn again(&self, what: &str, again: &CountAgain) -> Vec<String> {
-        let adopt = match again.adopt {
+    fn recount(&self, kind: &str, recount: &CountAgain) -> Vec<String> {
+        let adopt = match recount.adopt {
             Answered::Yes => self.wording.pick(
                 "these figures become the precinct's",
                 "these figures become the unit's",
             ),
             Answered::No => "recorded beside the current figures",
         };
-        let heading = format!("{what} of {}: {adopt}", self.unit(&again.unit));
+        let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
         std::iter::once(heading)
-            .chain(sheet(self.rules(), &again.figures.attested(), self.wording))
+            .chain(sheet(
+                self.rules(),
+                &recount.figures.attested(),
+                self.wording,
+            ))
             .collect()
     }
 
@@ -452,7 +463,7 @@ impl Teller<'_> {
     }
 }
 
-fn revoked(revoke: &Revoke, wording: &Wording) -> Vec<String> {
+fn revocation(revoke: &Revoke, wording: &Wording) -> Vec<String> {
     let earlier = match revoke.earlier {
         Earlier::Doubt => wording.pick(
             "in doubt: its precincts come under review; their figures still count",

@@ -14,7 +14,10 @@ use super::describe::row;
 use super::{Output, Wording, warnings};
 
 /// Asks the nodes for the effect of an act. `None` if no node answers, or all run a release without effects.
-pub(crate) async fn ask(connections: &Connections, request: GetEffectRequest) -> Option<ActEffect> {
+pub(crate) async fn request_effect(
+    connections: &Connections,
+    request: GetEffectRequest,
+) -> Option<ActEffect> {
     let answer = connections.any(|channel| async {
         let mut client = v1::effects_client::EffectsClient::new(channel);
         client
@@ -24,13 +27,13 @@ pub(crate) async fn ask(connections: &Connections, request: GetEffectRequest) ->
     answer.await.ok()
 }
 
-/// As [`ask`], for the text of one act, or for the state if it is empty.
+/// As [`request_effect`], for the text of one act, or for the state if it is empty.
 pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEffect> {
     let request = GetEffectRequest {
         text: text.to_owned(),
         ..GetEffectRequest::default()
     };
-    ask(connections, request).await
+    request_effect(connections, request).await
 }
 
 /// The state of the election.
@@ -46,29 +49,29 @@ pub(crate) const fn lacks_warnings(answer: &ActEffect) -> bool {
 /// Makes later requests carry the reading key's signature, if `leaf` publishes or withholds. Under an embargo nodes
 /// answer about these acts without it, but leave out the totals. Requests are signed only after a refusal, and the effect
 /// of a close is refused.
-pub(crate) async fn sign_in(connections: &Connections, leaf: &Leaf) {
+pub(crate) async fn authenticate_reader(connections: &Connections, leaf: &Leaf) {
     if let Some(Gate { header, reason, .. }) = gate(leaf).cloned() {
         fetch(connections, &Leaf::Close(Close { header, reason }).text()).await;
     }
 }
 
 /// Prints the state after acts that were signed earlier, and warns of the scopes that each has left as they were.
-pub(crate) async fn say_state(output: Output, connections: &Connections, acts: &[Leaf]) {
+pub(crate) async fn print_state(output: Output, connections: &Connections, acts: &[Leaf]) {
     let is_wide = |leaf: &Leaf| gate(leaf).is_some_and(|it| !matches!(it.scope, Scope::Unit(_)));
-    let mut left = acts.len();
+    let mut remaining = acts.len();
     for leaf in acts {
-        left = left.saturating_sub(1);
-        if left > 0 && !is_wide(leaf) {
+        remaining = remaining.saturating_sub(1);
+        if remaining > 0 && !is_wide(leaf) {
             continue;
         }
         let Some(answer) = &fetch(connections, &leaf.text()).await else {
             return;
         };
         for warning in &answer.warnings {
-            warnings::say(warning, &Wording::default());
+            warnings::print(warning, &Wording::default());
         }
-        if left == 0 {
-            output.say(&Effect { leaf, answer }.state().join("\n"));
+        if remaining == 0 {
+            output.say(&EffectView { leaf, answer }.state().join("\n"));
         }
     }
 }
@@ -83,12 +86,12 @@ pub(crate) const fn gate(leaf: &Leaf) -> Option<&Gate> {
 }
 
 /// The nodes' answer about an act.
-pub(crate) struct Effect<'e> {
+pub(crate) struct EffectView<'e> {
     pub(crate) leaf: &'e Leaf,
     pub(crate) answer: &'e ActEffect,
 }
 
-impl Effect<'_> {
+impl EffectView<'_> {
     /// What the act will change.
     pub(crate) fn changes(&self, wording: &Wording) -> Vec<String> {
         let answer = self.answer;
@@ -102,7 +105,10 @@ impl Effect<'_> {
         };
         let mut rows = night_changes(before, after, wording);
         if gate(self.leaf).is_some() && before.published == after.published {
-            rows.push(row("published", format!("stays at {}", published(after))));
+            rows.push(row(
+                "published",
+                format!("stays at {}", published_text(after)),
+            ));
         }
         rows.extend(self.unit_rows());
         rows.extend(answer.totals.iter().map(total_row));
@@ -138,22 +144,25 @@ impl Effect<'_> {
         let (reported, units, review) = (night.reported, night.units, night.under_review);
         let progress = format!("{reported} of {units} precincts, {review} under review");
         rows.push(row("reported", progress));
-        rows.push(row("published", published(night)));
-        rows.push(row("night", phase(night, &Wording::default())));
+        rows.push(row("published", published_text(night)));
+        rows.push(row("night", phase_text(night, &Wording::default())));
         // Only elections with an embargo have this role.
         if night.keys.contains_key(Role::Reader.as_str()) {
-            rows.push(row("embargo", embargo(night)));
+            rows.push(row("embargo", embargo_text(night)));
         }
-        let staying = self.answer.warnings.iter();
-        let staying = staying.map(|it| warnings::words(it, &Wording::default()));
-        rows.extend(staying.map(|staying| format!("  {staying}")));
+        let warning_lines = self.answer.warnings.iter();
+        let warning_lines = warning_lines.map(|it| warnings::describe(it, &Wording::default()));
+        rows.extend(warning_lines.map(|warning_lines| format!("  {warning_lines}")));
         rows
     }
 
     fn unit_rows(&self) -> Vec<String> {
-        let listed = &self.answer.units;
-        let mut rows: Vec<String> = listed.iter().map(|it| row("precinct", unit(it))).collect();
-        let listed = u64::try_from(listed.len()).unwrap_or(u64::MAX);
+        let units = &self.answer.units;
+        let mut rows: Vec<String> = units
+            .iter()
+            .map(|it| row("precinct", unit_change(it)))
+            .collect();
+        let listed = u64::try_from(units.len()).unwrap_or(u64::MAX);
         let more = self.answer.unit_count.saturating_sub(listed);
         rows.extend((more > 0).then(|| row("", format!("and {more} more precincts"))));
         rows
@@ -161,7 +170,7 @@ impl Effect<'_> {
 }
 
 /// A scope that was published or withheld by name.
-pub(crate) fn exception(exception: &Exception) -> String {
+pub(crate) fn exception_text(exception: &Exception) -> String {
     let Exception {
         scope,
         name,
@@ -218,31 +227,34 @@ fn night_changes(before: &NightState, after: &NightState, wording: &Wording) -> 
         .map(|(name, old, new)| row(name, format!("{old} -> {new} precincts")))
         .collect();
     if before.published != after.published {
-        let change = format!("{} -> {}", before.published, published(after));
+        let change = format!("{} -> {}", before.published, published_text(after));
         rows.push(row("published", change));
     }
-    let [old, new] = [before, after].map(|night| phase(night, wording));
+    let [old, new] = [before, after].map(|night| phase_text(night, wording));
     if old != new {
-        rows.push(row("night", change(old, new)));
+        rows.push(row("night", change_text(old, new)));
     }
     if before.embargoed != after.embargoed {
-        rows.push(row("embargo", change(embargo(before), embargo(after))));
+        rows.push(row(
+            "embargo",
+            change_text(embargo_text(before), embargo_text(after)),
+        ));
     }
     for (role, new) in &after.keys {
         let old = before.keys.get(role).filter(|old| *old != new);
-        rows.extend(old.map(|old| row(&format!("{role} keys"), change(old, new))));
+        rows.extend(old.map(|old| row(&format!("{role} keys"), change_text(old, new))));
     }
     rows
 }
 
-fn published(night: &NightState) -> String {
+fn published_text(night: &NightState) -> String {
     format!(
         "{} of {} reported precincts",
         night.published, night.reported
     )
 }
 
-const fn embargo(night: &NightState) -> &'static str {
+const fn embargo_text(night: &NightState) -> &'static str {
     if night.embargoed {
         "in force"
     } else {
@@ -250,7 +262,7 @@ const fn embargo(night: &NightState) -> &'static str {
     }
 }
 
-fn phase(night: &NightState, wording: &Wording) -> &'static str {
+fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
     match (night.closed, night.certification.as_str()) {
         // The night may not have opened yet.
         (false, _) => wording.pick("not closed", "open"),
@@ -263,7 +275,7 @@ fn phase(night: &NightState, wording: &Wording) -> &'static str {
     }
 }
 
-fn unit(unit: &UnitEffect) -> String {
+fn unit_change(unit: &UnitEffect) -> String {
     let state = |standing: &str, report: u64| match Standing::parse(standing) {
         None => "not on the roster".to_owned(),
         Some(standing @ Standing::Silent) => standing.in_words().to_owned(),
@@ -271,16 +283,16 @@ fn unit(unit: &UnitEffect) -> String {
     };
     let before = state(&unit.standing_before, unit.report_before);
     let after = state(&unit.standing_after, unit.report_after);
-    let shown = match (unit.report_after, unit.published) {
+    let suffix = match (unit.report_after, unit.published) {
         (0, _) => "",
         (_, true) => "; published",
         (_, false) => "; not published",
     };
-    let change = change(&before, &after);
-    format!("{} ({}): {change}{shown}", unit.name, unit.unit)
+    let change = change_text(&before, &after);
+    format!("{} ({}): {change}{suffix}", unit.name, unit.unit)
 }
 
-fn change<T: Display + PartialEq + Copy>(before: T, after: T) -> String {
+fn change_text<T: Display + PartialEq + Copy>(before: T, after: T) -> String {
     if before == after {
         after.to_string()
     } else {

@@ -8,13 +8,13 @@ use receipt::leaf::{Evidence, MAX_EVIDENCE, MediaType};
 use super::{Exit, Failure, Outcome, files};
 
 /// Hashes files and removes duplicates, in the order in which notes list them.
-pub(crate) fn of_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
+pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
     let mut evidence = paths
         .iter()
-        .map(|path| of_file(path))
+        .map(|path| from_file(path))
         .collect::<Outcome<Vec<_>>>()?;
-    evidence.sort_by_cached_key(|one| note::b64::encode_hash(&one.hash));
-    evidence.dedup_by_key(|one| one.hash);
+    evidence.sort_by_cached_key(|item| note::b64::encode_hash(&item.hash));
+    evidence.dedup_by_key(|item| item.hash);
     if evidence.len() > MAX_EVIDENCE {
         return Err(Failure::new(Exit::Usage, "too many files for one sheet")
             .now(format!("give at most {MAX_EVIDENCE} files")));
@@ -22,7 +22,7 @@ pub(crate) fn of_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
     Ok(evidence)
 }
 
-fn of_file(file: &Path) -> Outcome<Evidence> {
+fn from_file(file: &Path) -> Outcome<Evidence> {
     let bytes = files::read(file)?;
     let extension = file
         .extension()

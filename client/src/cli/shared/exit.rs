@@ -32,9 +32,9 @@ pub(crate) enum Exit {
 }
 
 impl Exit {
-    /// [`Exit::Done`] if `well`, else this exit.
-    pub(crate) const fn unless(self, well: bool) -> Exit {
-        if well { Exit::Done } else { self }
+    /// [`Exit::Done`] if `is_ok`, else this exit.
+    pub(crate) const fn unless(self, is_ok: bool) -> Exit {
+        if is_ok { Exit::Done } else { self }
     }
 }
 

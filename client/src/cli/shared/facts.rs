@@ -4,7 +4,7 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 /// The longest line to which single words are joined.
-const LINE: usize = 80;
+const LINE_WIDTH: usize = 80;
 
 /// Facts in the order in which they are shown.
 #[derive(Debug, Default)]
@@ -21,14 +21,14 @@ impl Facts {
     /// Adds a fact. The output for people omits it if it is empty.
     #[must_use]
     pub(crate) fn with(mut self, name: &'static str, value: impl Serialize) -> Facts {
-        self.0.push((name, Fact::of(value)));
+        self.0.push((name, Fact::new(value)));
         self
     }
 
     /// Adds a fact unless it is empty.
     #[must_use]
     pub(crate) fn with_any(mut self, name: &'static str, value: impl Serialize) -> Facts {
-        let fact = Fact::of(value);
+        let fact = Fact::new(value);
         if !fact.lines().is_empty() {
             self.0.push((name, fact));
         }
@@ -37,8 +37,8 @@ impl Facts {
 
     /// Adds a list of things, each with its own facts.
     #[must_use]
-    pub(crate) fn with_each(mut self, name: &'static str, all: Vec<Facts>) -> Facts {
-        self.0.push((name, Fact::Each(all)));
+    pub(crate) fn with_each(mut self, name: &'static str, items: Vec<Facts>) -> Facts {
+        self.0.push((name, Fact::Each(items)));
         self
     }
 
@@ -58,19 +58,19 @@ impl Facts {
 }
 
 impl Fact {
-    fn of(value: impl Serialize) -> Fact {
+    fn new(value: impl Serialize) -> Fact {
         Fact::One(serde_json::to_value(value).unwrap_or_default())
     }
 
     fn lines(&self) -> Vec<String> {
         match self {
-            Fact::One(value) => lines_of(value),
-            Fact::Each(all) => all.iter().flat_map(Facts::lines).collect(),
+            Fact::One(value) => value_lines(value),
+            Fact::Each(items) => items.iter().flat_map(Facts::lines).collect(),
         }
     }
 }
 
-fn lines_of(value: &Value) -> Vec<String> {
+fn value_lines(value: &Value) -> Vec<String> {
     match value {
         Value::Null => Vec::new(),
         Value::Bool(true) => vec!["yes".to_owned()],
@@ -78,11 +78,12 @@ fn lines_of(value: &Value) -> Vec<String> {
         Value::String(text) => text.lines().map(str::to_owned).collect(),
         Value::Array(values) => {
             let mut lines: Vec<String> = Vec::new();
-            for next in values.iter().flat_map(lines_of) {
+            for next in values.iter().flat_map(value_lines) {
                 match lines.last_mut() {
                     // Single words share a line; texts with spaces do not.
                     Some(last)
-                        if !next.contains(' ') && last.len().saturating_add(next.len()) < LINE =>
+                        if !next.contains(' ')
+                            && last.len().saturating_add(next.len()) < LINE_WIDTH =>
                     {
                         last.push_str(", ");
                         last.push_str(&next);

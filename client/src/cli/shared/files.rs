@@ -14,9 +14,12 @@ use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
 /// Reads all bytes of a file; `-` is standard input.
 pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
     read_input(path).or_unreadable(path)?.ok_or_else(|| {
-        let (path, most) = (path.display(), LARGEST_INPUT >> 20);
-        Failure::new(Exit::Usage, format!("`{path}` is larger than {most} MiB"))
-            .now("check that it is the right file; no file of an election is so large")
+        let (path, max_mib) = (path.display(), LARGEST_INPUT >> 20);
+        Failure::new(
+            Exit::Usage,
+            format!("`{path}` is larger than {max_mib} MiB"),
+        )
+        .now("check that it is the right file; no file of an election is so large")
     })
 }
 
@@ -55,8 +58,8 @@ pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
 
 /// Tells the user if the election's copy of a file differs from the file in line ends, spaces or accents. The copy is
 /// signed, and anyone who compares the two would find a difference.
-pub(crate) fn say_how_kept(output: Output, path: &Path, kept: &str) -> Outcome<()> {
-    if path != Path::new("-") && read(path)? != kept.as_bytes() {
+pub(crate) fn report_normalisation(output: Output, path: &Path, stored_text: &str) -> Outcome<()> {
+    if path != Path::new("-") && read(path)? != stored_text.as_bytes() {
         output.say(&format!(
             "`{}` has other line ends, spaces or accents than the election's copy of it; both say the same, \
              and the copy is what is signed",
@@ -67,23 +70,23 @@ pub(crate) fn say_how_kept(output: Output, path: &Path, kept: &str) -> Outcome<(
 }
 
 /// A folder that file systems create in their root.
-const OF_THE_DISK: &str = "lost+found";
+const LOST_AND_FOUND: &str = "lost+found";
 
 /// An empty folder to fill. It may exist before, for example as the mount point of a disk.
 pub(crate) struct Room<'p> {
     path: &'p Path,
-    was_there: bool,
+    existed: bool,
 }
 
 impl<'p> Room<'p> {
     /// Refuses a folder that contains files.
     pub(crate) fn at(path: &'p Path) -> Outcome<Room<'p>> {
-        let was_there = path.exists();
-        if was_there && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
+        let existed = path.exists();
+        if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
             let what = format!("`{}` is not empty", path.display());
             return Err(Failure::new(Exit::Usage, what).now("give a new folder, or an empty one"));
         }
-        Ok(Room { path, was_there })
+        Ok(Room { path, existed })
     }
 
     /// Removes everything that was written, as far as possible. A folder that existed before is kept.
@@ -95,15 +98,15 @@ impl<'p> Room<'p> {
                 std::fs::remove_file(path)
             };
         }
-        if !self.was_there {
+        if !self.existed {
             let _ = std::fs::remove_dir(self.path);
         }
     }
 
     fn contents(path: &Path) -> std::io::Result<Vec<PathBuf>> {
-        let listed = std::fs::read_dir(path)?.map(|entry| Ok(entry?.path()));
-        let mut paths: Vec<PathBuf> = listed.collect::<std::io::Result<_>>()?;
-        paths.retain(|path| path.file_name().is_some_and(|name| name != OF_THE_DISK));
+        let entries = std::fs::read_dir(path)?.map(|entry| Ok(entry?.path()));
+        let mut paths: Vec<PathBuf> = entries.collect::<std::io::Result<_>>()?;
+        paths.retain(|path| path.file_name().is_some_and(|name| name != LOST_AND_FOUND));
         Ok(paths)
     }
 }
@@ -121,34 +124,34 @@ pub(crate) fn make_private_folder(path: &Path) -> Outcome<()> {
 }
 
 /// The file in which a folder keeps the mode that it had before an embargo closed it.
-const MODE_BEFORE: &str = ".mode-before-embargo";
+const SAVED_MODE_FILE: &str = ".mode-before-embargo";
 
 /// Lets only its owner open a folder that gets figures under an embargo.
-pub(crate) fn close_folder(path: &Path) -> Outcome<()> {
+pub(crate) fn restrict_folder(path: &Path) -> Outcome<()> {
     make_folder(path)?;
-    let kept = path.join(MODE_BEFORE);
-    if !kept.exists() {
+    let mode_file = path.join(SAVED_MODE_FILE);
+    if !mode_file.exists() {
         let mode = path.metadata().or_unreadable(path)?.permissions().mode();
-        write_new(&kept, format!("{:o}\n", mode & 0o7777).as_bytes())?;
+        write_new(&mode_file, format!("{:o}\n", mode & 0o7777).as_bytes())?;
     }
     make_private_folder(path)
 }
 
-/// Undoes [`close_folder`], so that a web server can read the folder after the release.
-pub(crate) fn reopen_folder(path: &Path) -> Outcome<()> {
-    let kept = path.join(MODE_BEFORE);
-    let Ok(mode) = std::fs::read_to_string(&kept) else {
+/// Undoes [`restrict_folder`], so that a web server can read the folder after the release.
+pub(crate) fn unrestrict_folder(path: &Path) -> Outcome<()> {
+    let mode_file = path.join(SAVED_MODE_FILE);
+    let Ok(mode) = std::fs::read_to_string(&mode_file) else {
         return Ok(());
     };
     let mode = Permissions::from_mode(u32::from_str_radix(mode.trim(), 8).unwrap_or(0o700));
     std::fs::set_permissions(path, mode).or_unwritable(path)?;
-    std::fs::remove_file(&kept).or_unwritable(&kept)
+    std::fs::remove_file(&mode_file).or_unwritable(&mode_file)
 }
 
 /// Fails with this advice if the file exists.
-pub(crate) fn expect_absent(path: &Path, now: &str) -> Outcome<()> {
+pub(crate) fn expect_absent(path: &Path, advice: &str) -> Outcome<()> {
     if path.exists() {
-        return Err(Failure::new(Exit::Usage, format!("`{}` exists", path.display())).now(now));
+        return Err(Failure::new(Exit::Usage, format!("`{}` exists", path.display())).now(advice));
     }
     Ok(())
 }

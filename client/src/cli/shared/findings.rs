@@ -6,8 +6,8 @@ use proto::v1;
 use super::Wording;
 
 /// What was found, about whom, with which numbers, and the code that `tally review` takes.
-pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
-    let figures = details_of(finding);
+pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
+    let figures = details(finding);
     let Some(code) = FindingCode::parse(&finding.code) else {
         return finding.for_headquarters.clone();
     };
@@ -37,8 +37,8 @@ pub(crate) fn words(finding: &v1::Finding, wording: &Wording) -> String {
     }
 }
 
-/// As [`words`], for a finding of which only the code is known.
-pub(crate) fn of_code(code: &str) -> String {
+/// As [`describe`], for a finding of which only the code is known.
+pub(crate) fn describe_code(code: &str) -> String {
     let known = FindingCode::parse(code);
     known.map_or_else(
         || code.to_owned(),
@@ -49,7 +49,7 @@ pub(crate) fn of_code(code: &str) -> String {
 /// What a code means, without the advice for the chair.
 pub(crate) fn sentence(code: FindingCode) -> String {
     use FindingCode as Code;
-    const OWN: [(FindingCode, &str); 8] = [
+    const SENTENCES: [(FindingCode, &str); 8] = [
         (
             Code::AttestDiffers,
             "a second entry differs from the report",
@@ -74,8 +74,8 @@ pub(crate) fn sentence(code: FindingCode) -> String {
             "nearly all other precincts of the county have reported",
         ),
     ];
-    if let Some((_, own)) = OWN.iter().find(|(known, _)| *known == code) {
-        return (*own).to_owned();
+    if let Some((_, text)) = SENTENCES.iter().find(|(known, _)| *known == code) {
+        return (*text).to_owned();
     }
     let for_chair = Finding::new(code, Vec::new(), String::new()).by_its_code();
     for_chair.split(';').next().unwrap_or_default().to_owned()
@@ -90,7 +90,7 @@ pub(crate) fn cell_name(cell: &v1::CellPair, wording: &Wording) -> String {
 }
 
 /// Nodes of earlier releases send the details only in their text, after the code and the ids.
-fn details_of(finding: &v1::Finding) -> &str {
+fn details(finding: &v1::Finding) -> &str {
     match finding.details.as_str() {
         "" => finding
             .for_headquarters
@@ -103,7 +103,7 @@ fn details_of(finding: &v1::Finding) -> &str {
 /// Each cell with its two numbers. Nodes of earlier releases send them only as text, which is shown as it is.
 fn differences(finding: &v1::Finding, other: &str, wording: &Wording) -> String {
     if finding.differences.is_empty() {
-        return wording.with_names(details_of(finding));
+        return wording.with_names(details(finding));
     }
     let line = |it: &v1::CellPair| {
         format!(
@@ -140,7 +140,7 @@ mod tests {
             ..v1::Finding::default()
         };
         assert_eq!(
-            words(&sent, &Wording::of(&Rules::iowa_2020())),
+            describe(&sent, &Wording::from_rules(&Rules::iowa_2020())),
             "a second entry differs from the report \
              (Joe Biden, final alignment: report 30, second entry 21) [E_attest_differs]"
         );
@@ -149,9 +149,9 @@ mod tests {
     #[test]
     fn of_code_keeps_an_unknown_code() {
         assert_eq!(
-            of_code("E_viable_unrewarded"),
+            describe_code("E_viable_unrewarded"),
             "a viable group was given no delegate [E_viable_unrewarded]"
         );
-        assert_eq!(of_code("E_later"), "E_later");
+        assert_eq!(describe_code("E_later"), "E_later");
     }
 }

@@ -21,9 +21,9 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
                 "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none",
             ));
     }
-    let found = guess.found.iter().filter(|[_, column, _]| column != "-");
+    let columns = guess.found.iter().filter(|[_, column, _]| column != "-");
     let guesses =
-        found.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
+        columns.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
     let what = "the columns were guessed and must be confirmed";
     let failure = Failure::new(Exit::Usage, what).why_each(guesses);
     Err(failure

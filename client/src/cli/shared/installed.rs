@@ -11,7 +11,7 @@ pub(crate) fn share(program: &Path) -> Option<PathBuf> {
 /// The first page of the manual: the package's, or the one that `ops/manual` has built beside a checkout's programs.
 pub(crate) fn manual() -> Option<PathBuf> {
     let program = std::env::current_exe().ok()?;
-    let above = program.parent()?.parent()?;
-    let pages = ["share/doc/tally/manual", "manual"].map(|it| above.join(it).join("index.html"));
+    let prefix = program.parent()?.parent()?;
+    let pages = ["share/doc/tally/manual", "manual"].map(|it| prefix.join(it).join("index.html"));
     pages.into_iter().find(|page| page.is_file())
 }

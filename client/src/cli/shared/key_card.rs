@@ -19,9 +19,9 @@ pub(crate) enum CardContent {
 }
 
 /// Reads a card at the terminal, or from standard input if there is no terminal.
-pub(crate) fn read(output: Output, show: bool) -> Outcome<CardContent> {
+pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
     let text = if output.can_ask() {
-        ask(show)?
+        ask_groups(echo)?
     } else {
         files::read_text(Path::new("-"))?
     };
@@ -39,8 +39,8 @@ pub(crate) fn read(output: Output, show: bool) -> Outcome<CardContent> {
 }
 
 /// Reads the key of a card and checks it against the key of that name in the roll or manifest.
-pub(crate) fn signer(output: Output, election: &Election, named: &str) -> Outcome<SignerKey> {
-    let name = full_name(election, named)?;
+pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> Outcome<SignerKey> {
+    let name = full_name(election, short_name)?;
     output.say(&format!("the card of {name}:"));
     let key = match read(output, false)? {
         CardContent::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
@@ -61,8 +61,8 @@ pub(crate) fn signer(output: Output, election: &Election, named: &str) -> Outcom
         CardContent::Typed(card) => SignerKey::from_seed(name, card.seed),
     };
     let name = key.verifier().name();
-    let listed = signers::known(election, name.as_str());
-    if listed.is_some_and(|(listed, _)| listed == *key.verifier()) {
+    let known_key = signers::known(election, name.as_str());
+    if known_key.is_some_and(|(known_key, _)| known_key == *key.verifier()) {
         return Ok(key);
     }
     // A key that was enrolled on the night is not in the bundle, so its card must confirm the key
@@ -85,28 +85,31 @@ pub(crate) fn signer(output: Output, election: &Election, named: &str) -> Outcom
 }
 
 /// Fails if a typed key does not have the id that is printed on its card.
-pub(crate) fn check_id(key: &SignerKey, printed: KeyId) -> Outcome<()> {
-    let typed = key.verifier().id();
-    if typed == printed {
+pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> Outcome<()> {
+    let typed_id = key.verifier().id();
+    if typed_id == printed_id {
         return Ok(());
     }
     Err(Failure::new(Exit::Usage, "this is not the card's key")
         .why(format!(
-            "what was typed has the key id {typed}, the card {printed}"
+            "what was typed has the key id {typed_id}, the card {printed_id}"
         ))
         .now("compare the name and every group with the card"))
 }
 
 /// Completes the name of a key. People may give all of it, `P-0001/b`, `hq/operator-1`, or only a unit for its chair.
-fn full_name(election: &Election, named: &str) -> Outcome<KeyName> {
-    let whole = format!("{}/", election.id());
-    let name = match (named.starts_with(&whole), named.contains('/')) {
-        (true, _) => named.to_owned(),
-        (false, true) => format!("{whole}{named}"),
-        (false, false) => format!("{whole}{named}/a"),
+fn full_name(election: &Election, short_name: &str) -> Outcome<KeyName> {
+    let prefix = format!("{}/", election.id());
+    let name = match (short_name.starts_with(&prefix), short_name.contains('/')) {
+        (true, _) => short_name.to_owned(),
+        (false, true) => format!("{prefix}{short_name}"),
+        (false, false) => format!("{prefix}{short_name}/a"),
     };
     KeyName::parse(&name)
-        .or_fail(Exit::Usage, format!("`{named}` is not the name of a card"))
+        .or_fail(
+            Exit::Usage,
+            format!("`{short_name}` is not the name of a card"),
+        )
         .now("give the name on the card, or only the unit for the chair's card")
 }
 
@@ -116,7 +119,7 @@ fn is_scanned(text: &str) -> bool {
 
 /// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner types the whole code
 /// at the prompt for the first group.
-fn ask(show: bool) -> Outcome<String> {
+fn ask_groups(echo: bool) -> Outcome<String> {
     let mut groups: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
@@ -126,20 +129,20 @@ fn ask(show: bool) -> Outcome<String> {
             Some(form) => format!("group {number} of {}", form.groups()),
             None => "group 1".to_owned(),
         };
-        let fits = move |typed: &String| match form {
+        let validate = move |typed: &String| match form {
             Some(form) => form.check_group(number, typed),
             None if is_scanned(typed) => Ok(()),
             None => CardForm::of_first(typed).map(drop),
         };
-        let typed = if show {
+        let typed = if echo {
             dialoguer::Input::new()
                 .with_prompt(prompt)
-                .validate_with(fits)
+                .validate_with(validate)
                 .interact_text()
         } else {
             dialoguer::Password::new()
                 .with_prompt(prompt)
-                .validate_with(fits)
+                .validate_with(validate)
                 .interact()
         }?;
         if is_scanned(&typed) {

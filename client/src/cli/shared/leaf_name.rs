@@ -35,7 +35,7 @@ pub(crate) fn leaf_name(text: &str) -> Result<LeafName, String> {
     if let Some(index) = caucus::parse_number(text) {
         return Ok(LeafName::Index(index));
     }
-    if let Some(hash) = hash(text) {
+    if let Some(hash) = parse_hash(text) {
         return Ok(LeafName::Hash(LeafHash::from_hash(hash)));
     }
     if text.is_empty() {
@@ -44,7 +44,7 @@ pub(crate) fn leaf_name(text: &str) -> Result<LeafName, String> {
     Ok(LeafName::Receipt(PathBuf::from(text)))
 }
 
-fn hash(text: &str) -> Option<Hash> {
+fn parse_hash(text: &str) -> Option<Hash> {
     note::b64::decode_hash(text).or_else(|| Hash::from_hex(text))
 }
 
@@ -57,10 +57,10 @@ impl LeafName {
                 hash: *hash,
                 leaf: None,
             }),
-            (LeafName::Hash(hash), Some(connections)) => by_hash(hash, connections).await,
+            (LeafName::Hash(hash), Some(connections)) => fetch_by_hash(hash, connections).await,
             (LeafName::Index(index), Some(connections)) => {
-                let entry = current_report::entry(connections, *index).await?;
-                Ok(FoundLeaf::of(&entry))
+                let entry = current_report::fetch_entry(connections, *index).await?;
+                Ok(FoundLeaf::from_entry(&entry))
             }
             (LeafName::Index(index), None) => Err(Failure::new(
                 Exit::Usage,
@@ -72,7 +72,7 @@ impl LeafName {
 }
 
 impl FoundLeaf {
-    fn of(entry: &[u8]) -> FoundLeaf {
+    fn from_entry(entry: &[u8]) -> FoundLeaf {
         FoundLeaf {
             hash: leaf_hash(entry),
             leaf: Leaf::parse_entry(entry).ok().map(|(leaf, _)| leaf),
@@ -91,8 +91,9 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
         )
         .now("`tally outbox list` lists the leaves of the reports in this outbox")?;
     trust::require_known_kind(&unverified, election)?;
-    let receipt = verified(&unverified, election).map_err(|why| trust::does_not_hold(file, why))?;
-    Ok(FoundLeaf::of(receipt.entry()))
+    let receipt =
+        verified(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
+    Ok(FoundLeaf::from_entry(receipt.entry()))
 }
 
 /// The nodes' answer to a request for a leaf's receipt.
@@ -127,18 +128,20 @@ pub(crate) async fn fetch_receipt(
 }
 
 /// The request for a leaf by its hash.
-pub(crate) fn of_hash(hash: &LeafHash) -> v1::get_receipt_request::Leaf {
+pub(crate) fn hash_request(hash: &LeafHash) -> v1::get_receipt_request::Leaf {
     v1::get_receipt_request::Leaf::LeafHash(hash.as_bytes().to_vec().into())
 }
 
-async fn by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<FoundLeaf> {
-    let entry = match fetch_receipt(connections, of_hash(hash), v1::Level::Receipt).await? {
+async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<FoundLeaf> {
+    let entry = match fetch_receipt(connections, hash_request(hash), v1::Level::Receipt).await? {
         FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
-        FoundReceipt::Pending(index) => Some(current_report::entry(connections, index).await?),
+        FoundReceipt::Pending(index) => {
+            Some(current_report::fetch_entry(connections, index).await?)
+        }
         FoundReceipt::Unknown => None,
     };
     entry
-        .map(|entry| FoundLeaf::of(&entry))
+        .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)
         .ok_or_else(|| {
             Failure::new(Exit::Usage, "no node has a leaf with this hash")

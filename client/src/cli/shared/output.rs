@@ -37,13 +37,13 @@ impl Output {
         self,
         schema: &str,
         value: &T,
-        words: impl FnOnce() -> String,
+        text: impl FnOnce() -> String,
     ) -> Outcome {
         if self.is_step {
             return Ok(Exit::Done);
         }
         if !self.json {
-            return print(&printable::text(&words()));
+            return print(&printable::text(&text()));
         }
         let line = serde_json::to_string(&WithSchema { schema, value })
             .or_fail(Exit::Failed, "cannot write JSON")?;
@@ -77,7 +77,7 @@ impl Output {
         if self.json {
             let _ = self.result("tally.error/v1", failure, String::new);
         } else {
-            complain(Priority::Error, &failure.to_string());
+            print_diagnostic(Priority::Error, &failure.to_string());
         }
     }
 
@@ -86,14 +86,14 @@ impl Output {
         !self.json && io::stdin().is_terminal() && io::stderr().is_terminal()
     }
 
-    /// The failure after a question that was not answered with yes. `without_terminal` is the advice if there is
+    /// The failure after a question that was not answered with yes. `advice` is shown if there is
     /// no terminal. A person who has said no is not told how to skip the question.
-    pub(crate) fn declined(self, what: impl Into<String>, without_terminal: &str) -> Failure {
+    pub(crate) fn declined(self, what: impl Into<String>, advice: &str) -> Failure {
         let failure = Failure::new(Exit::Interrupted, what);
         if self.can_ask() {
             failure
         } else {
-            failure.now(without_terminal)
+            failure.now(advice)
         }
     }
 
@@ -133,8 +133,8 @@ pub(crate) fn without_nulls(mut object: Value) -> Value {
 /// Prints lines to standard output. Control characters are replaced only on a terminal, so files and programs get the
 /// exact text. An empty text prints nothing.
 pub(crate) fn print(text: &str) -> Outcome {
-    let shown = io::stdout().is_terminal().then(|| printable::text(text));
-    let text = shown.as_deref().unwrap_or(text);
+    let escaped = io::stdout().is_terminal().then(|| printable::text(text));
+    let text = escaped.as_deref().unwrap_or(text);
     let end = if text.is_empty() || text.ends_with('\n') {
         ""
     } else {
@@ -158,11 +158,11 @@ pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
 
 /// Prints a warning, also with `--quiet`.
 pub(crate) fn warn(text: &str) {
-    complain(Priority::Warning, &format!("warning: {text}"));
+    print_diagnostic(Priority::Warning, &format!("warning: {text}"));
 }
 
 /// Prints lines to standard error. In the system journal each line has its priority.
-fn complain(priority: Priority, text: &str) {
+fn print_diagnostic(priority: Priority, text: &str) {
     let text = printable::text(text);
     let marked = journal::is_journal(&io::stderr()).then(|| priority.mark(&text));
     let text = marked.as_deref().unwrap_or(&text);

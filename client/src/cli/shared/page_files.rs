@@ -7,18 +7,18 @@ use pages::{PageFiles, policy};
 use super::warn;
 
 /// The endings of compressed copies. They are not written, because web servers compress files themselves.
-const PACKED: [&str; 2] = [".br", ".gz"];
+const COMPRESSED: [&str; 2] = [".br", ".gz"];
 
 /// Every file by its name, without the compressed copies.
 pub(crate) fn unpacked() -> impl Iterator<Item = (String, Vec<u8>)> {
-    let names = PageFiles::iter().filter(|name| !PACKED.iter().any(|end| name.ends_with(end)));
+    let names = PageFiles::iter().filter(|name| !COMPRESSED.iter().any(|end| name.ends_with(end)));
     names.filter_map(|name| Some((name.to_string(), PageFiles::get(&name)?.data.into_owned())))
 }
 
 /// A file as `tally pages export` writes it for these nodes.
 pub(crate) fn exported(name: &str, file: &[u8], nodes: &[String]) -> Vec<u8> {
     if Path::new(name).extension().is_some_and(|it| it == "html") {
-        page(&String::from_utf8_lossy(file), nodes).into_bytes()
+        with_nodes(&String::from_utf8_lossy(file), nodes).into_bytes()
     } else if name == "worker.js" {
         // Browsers fetch the pages again when this file has changed.
         [file, format!("\n// {}\n", nodes.join(" ")).as_bytes()].concat()
@@ -31,7 +31,8 @@ pub(crate) fn exported(name: &str, file: &[u8], nodes: &[String]) -> Vec<u8> {
 pub(crate) fn exported_nodes(html: &str) -> Option<Vec<String>> {
     let (_, rest) = html.split_once("<meta name=\"tally-nodes\" content=\"")?;
     let (nodes, _) = rest.split_once('"')?;
-    let is_plain = |sign: char| sign.is_ascii_alphanumeric() || "-._:[]".contains(sign);
+    let is_plain =
+        |character: char| character.is_ascii_alphanumeric() || "-._:[]".contains(character);
     let address = |node: &str| {
         let is_address = node.strip_prefix("https://")?.chars().all(is_plain);
         is_address.then(|| node.to_owned())
@@ -40,7 +41,7 @@ pub(crate) fn exported_nodes(html: &str) -> Option<Vec<String>> {
 }
 
 /// Adds the nodes' addresses to a page, and a policy that allows requests only to them.
-fn page(html: &str, nodes: &[String]) -> String {
+fn with_nodes(html: &str, nodes: &[String]) -> String {
     let charset = "<meta charset=\"utf-8\">";
     let first = nodes.first().map_or("", String::as_str);
     let head = format!(
@@ -71,7 +72,7 @@ mod tests {
     fn a_page_from_elsewhere_talks_to_the_nodes_and_to_nobody_else() {
         let nodes = ["https://n1.example:7100", "https://n2.example"].map(ToOwned::to_owned);
         let html = "<head>\n<meta charset=\"utf-8\">\n<a href=\"/v1/exports/csv\">";
-        let page = page(html, &nodes);
+        let page = with_nodes(html, &nodes);
         let connect = "connect-src 'self' https://n1.example:7100 https://n2.example;";
         assert!(page.contains(connect), "{page}");
         assert!(

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 use super::Output;
 
 /// The time before the first line, and between two lines.
-const PAUSE: Duration = Duration::from_secs(2);
+const INTERVAL: Duration = Duration::from_secs(2);
 
 /// A step with fewer items is slow only on an overloaded machine, and its output stays the same there.
-const FEW: usize = 100;
+const MIN_ITEMS: usize = 100;
 
 /// Prints a line every two seconds until it is dropped.
 #[derive(Debug)]
@@ -21,24 +21,24 @@ pub(crate) struct Progress {
 }
 
 impl Progress {
-    /// Begins a step, such as `making the keys of`, for this many `things`.
-    pub(crate) fn start(output: Output, step: &str, items: usize, things: &str) -> Self {
-        let (running, ended) = mpsc::channel();
+    /// Begins a step, such as `making the keys of`, for this many items. `noun` names them.
+    pub(crate) fn start(output: Output, step: &str, items: usize, noun: &str) -> Self {
+        let (running, stop_signal) = mpsc::channel();
         let done = Arc::new(AtomicUsize::new(0));
-        let (step, counted) = (format!("{step} {items} {things}"), Arc::clone(&done));
-        let begun = Instant::now();
-        let show = move || {
-            while ended.recv_timeout(PAUSE) == Err(RecvTimeoutError::Timeout) {
-                let seconds = begun.elapsed().as_secs();
-                output.say(&match counted.load(Ordering::Relaxed) {
+        let (step, counter) = (format!("{step} {items} {noun}"), Arc::clone(&done));
+        let start = Instant::now();
+        let report = move || {
+            while stop_signal.recv_timeout(INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                let seconds = start.elapsed().as_secs();
+                output.say(&match counter.load(Ordering::Relaxed) {
                     0 => format!("{step}: {seconds} s so far"),
                     done => format!("{step}: {done} done after {seconds} s"),
                 });
             }
         };
-        if items >= FEW {
+        if items >= MIN_ITEMS {
             // Without the thread the step still runs.
-            drop(std::thread::Builder::new().spawn(show));
+            drop(std::thread::Builder::new().spawn(report));
         }
         Self {
             done,
@@ -47,7 +47,7 @@ impl Progress {
     }
 
     /// Begins the step that makes the keys of a roster's units.
-    pub(crate) fn of_keys(output: Output, roster: &caucus::Roster) -> Self {
+    pub(crate) fn for_keys(output: Output, roster: &caucus::Roster) -> Self {
         Self::start(output, "making the keys of", roster.unit_count(), "units")
     }
 

@@ -24,114 +24,114 @@ pub(crate) trait Questions {
     fn say(&mut self, text: &str);
 }
 
-/// Asks for every figure of a sheet. `typed` has the earlier answers. `keep` is called after each answer, so that no
+/// Asks for every figure of a sheet. `earlier` has the earlier answers. `save` is called after each answer, so that no
 /// answer is lost.
-pub(crate) fn sheet(
-    asked: &mut impl Questions,
+pub(crate) fn ask_sheet(
+    questions: &mut impl Questions,
     unit: &Unit,
     rules: &Rules,
-    typed: RawWorksheet,
-    mut keep: impl FnMut(&RawWorksheet) -> Outcome<()>,
+    earlier: RawWorksheet,
+    mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
 ) -> Outcome<RawWorksheet> {
     let mut raw = RawWorksheet {
         unit: unit.id.to_string(),
-        ..typed
+        ..earlier
     };
-    asked.say(&format!("{} ({})", unit.name, unit.id));
+    questions.say(&format!("{} ({})", unit.name, unit.id));
     let form = rules.form();
     for column in form.room() {
         let before = raw.room.get(column.id.as_str()).copied();
-        let number = asked.number(&column.name, before)?;
+        let number = questions.number(&column.name, before)?;
         raw.room.insert(column.id.to_string(), number);
-        keep(&raw)?;
+        save(&raw)?;
     }
     if rules.has_contests() {
-        return contests(asked, rules.of_unit(unit), raw, keep);
+        return ask_contests(questions, rules.of_unit(unit), raw, save);
     }
     // The delegates are asked for last, after the award has been calculated from the counts.
-    let is_given =
+    let is_award =
         |column: &&Column| rules.award().is_some() && form.result().columns().eq([column.id]);
-    let counted = form.columns().iter().filter(|column| !is_given(column));
-    for (place, column) in counted.enumerate() {
-        if place == 1
-            && let Some(needed) = needed(unit, rules, &raw)
+    let count_columns = form.columns().iter().filter(|column| !is_award(column));
+    for (index, column) in count_columns.enumerate() {
+        if index == 1
+            && let Some(threshold) = threshold(unit, rules, &raw)
         {
-            asked.say(&format!("a group needs {needed} people to be viable"));
+            questions.say(&format!("a group needs {threshold} people to be viable"));
         }
         for group in rules.groups() {
-            ask(asked, &mut raw, group, column)?;
-            keep(&raw)?;
+            ask_cell(questions, &mut raw, group, column)?;
+            save(&raw)?;
         }
     }
     if rules.award().is_none() {
         return Ok(raw);
     }
-    games(asked, unit, rules, &mut raw, &mut keep)?;
-    let last = self::counted(&raw, unit, rules);
+    ask_games(questions, unit, rules, &mut raw, &mut save)?;
+    let last = counts_so_far(&raw, unit, rules);
     let last = last.map(|sheet| Alignments::of(rules, &sheet).last);
-    for column in form.columns().iter().filter(is_given) {
+    for column in form.columns().iter().filter(is_award) {
         for group in rules.groups() {
-            let nobody = last
+            let is_empty = last
                 .as_ref()
                 .is_some_and(|last| last.get(&group.id) == People::ZERO);
-            if nobody {
+            if is_empty {
                 row(&mut raw, group).insert(column.id.to_string(), 0);
             } else {
-                ask(asked, &mut raw, group, column)?;
+                ask_cell(questions, &mut raw, group, column)?;
             }
-            keep(&raw)?;
+            save(&raw)?;
         }
     }
     Ok(raw)
 }
 
 /// Asks for the cells of each contest of a unit's sheet.
-fn contests(
-    asked: &mut impl Questions,
+fn ask_contests(
+    questions: &mut impl Questions,
     rules: &Rules,
     mut raw: RawWorksheet,
-    mut keep: impl FnMut(&RawWorksheet) -> Outcome<()>,
+    mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
 ) -> Outcome<RawWorksheet> {
     for part in rules.parts() {
         let Some(contest) = part.contest() else {
             continue;
         };
-        asked.say(&contest.name);
+        questions.say(&contest.name);
         for column in rules.form().columns() {
             for group in part.groups() {
                 let (id, name) = (part.whole_group(&group.id), group.name.clone());
-                ask(asked, &mut raw, &caucus::Group { id, name }, column)?;
-                keep(&raw)?;
+                ask_cell(questions, &mut raw, &caucus::Group { id, name }, column)?;
+                save(&raw)?;
             }
         }
         let (id, name) = (contest.id.row(), contest.name.clone());
         let own_row = caucus::Group { id, name };
         for column in part.own_numbers() {
-            ask(asked, &mut raw, &own_row, column)?;
-            keep(&raw)?;
+            ask_cell(questions, &mut raw, &own_row, column)?;
+            save(&raw)?;
         }
     }
     Ok(raw)
 }
 
 /// Asks for one cell.
-fn ask(
-    asked: &mut impl Questions,
+fn ask_cell(
+    questions: &mut impl Questions,
     raw: &mut RawWorksheet,
     group: &caucus::Group,
     column: &Column,
 ) -> Outcome<()> {
     let cells = row(raw, group);
     let before = cells.get(column.id.as_str()).copied();
-    let number = asked.number(&format!("{}, {}", column.name, group.name), before)?;
+    let number = questions.number(&format!("{}, {}", column.name, group.name), before)?;
     cells.insert(column.id.to_string(), number);
     Ok(())
 }
 
 /// How many people a group needs to be viable, if the answers so far determine it.
-fn needed(unit: &Unit, rules: &Rules, raw: &RawWorksheet) -> Option<People> {
+fn threshold(unit: &Unit, rules: &Rules, raw: &RawWorksheet) -> Option<People> {
     rules.award()?;
-    let people = rules.attendees(&counted(raw, unit, rules)?);
+    let people = rules.attendees(&counts_so_far(raw, unit, rules)?);
     let elect = caucus::delegates_to_elect(rules, unit, people);
     caucus::threshold(rules, elect, people).people()
 }
@@ -142,50 +142,50 @@ fn row<'a>(raw: &'a mut RawWorksheet, group: &caucus::Group) -> &'a mut RawRow {
 
 /// Calculates the award from the counts, shows it, and asks for each game of chance that is due. Keeps games that were
 /// typed before if they are still due.
-fn games(
-    asked: &mut impl Questions,
+fn ask_games(
+    questions: &mut impl Questions,
     unit: &Unit,
     rules: &Rules,
     raw: &mut RawWorksheet,
-    keep: &mut impl FnMut(&RawWorksheet) -> Outcome<()>,
+    save: &mut impl FnMut(&RawWorksheet) -> Outcome<()>,
 ) -> Outcome<()> {
-    let Some(mut counted) = counted(raw, unit, rules) else {
+    let Some(mut counts) = counts_so_far(raw, unit, rules) else {
         // Invalid counts are reported at the end, together with all other errors.
         return Ok(());
     };
-    if !still_due(unit, rules, &counted) {
+    if !games_still_due(unit, rules, &counts) {
         raw.ties.clear();
-        counted.ties.clear();
-        keep(raw)?;
+        counts.ties.clear();
+        save(raw)?;
     }
-    while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counted) {
-        asked.say(&remarks::due(&tie));
-        let Some(game) = game(asked, rules, &tie)? else {
+    while let Award::TieToBreak(tie) = caucus::award(rules, unit, &counts) {
+        questions.say(&remarks::game_due(&tie));
+        let Some(game) = ask_game(questions, rules, &tie)? else {
             break;
         };
         raw.ties.push(game);
-        keep(raw)?;
-        match self::counted(raw, unit, rules) {
-            Some(again) if again.ties.len() > counted.ties.len() => counted = again,
+        save(raw)?;
+        match counts_so_far(raw, unit, rules) {
+            Some(updated) if updated.ties.len() > counts.ties.len() => counts = updated,
             Some(_) | None => break,
         }
     }
-    asked.say("The award for these counts:");
-    for line in caucus::worked(rules, unit, &counted) {
-        asked.say(&format!("  {line}"));
+    questions.say("The award for these counts:");
+    for line in caucus::worked(rules, unit, &counts) {
+        questions.say(&format!("  {line}"));
     }
     Ok(())
 }
 
 /// Whether the games typed before still belong to these counts: without them the same game must be due.
-fn still_due(unit: &Unit, rules: &Rules, counted: &Worksheet) -> bool {
-    if counted.ties.is_empty() {
+fn games_still_due(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
+    if counts.ties.is_empty() {
         return true;
     }
-    let mut without = counted.clone();
-    without.ties.clear();
-    match caucus::award(rules, unit, &without) {
-        Award::TieToBreak(tie) => counted
+    let mut without_games = counts.clone();
+    without_games.ties.clear();
+    match caucus::award(rules, unit, &without_games) {
+        Award::TieToBreak(tie) => counts
             .ties
             .iter()
             .any(|typed| typed.kind() == tie.kind && typed.groups() == tie.groups),
@@ -197,7 +197,7 @@ fn still_due(unit: &Unit, rules: &Rules, counted: &Worksheet) -> bool {
 }
 
 /// The counts so far as a sheet, with zeros for delegates and for missing answers.
-fn counted(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Worksheet> {
+fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Worksheet> {
     let mut counts = raw.clone();
     for group in rules.groups() {
         let cells = row(&mut counts, group);
@@ -212,30 +212,34 @@ fn counted(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Worksheet> 
 }
 
 /// Asks for the result of one game of chance; `None` if it was not played.
-fn game(asked: &mut impl Questions, rules: &Rules, tie: &TieToBreak) -> Outcome<Option<RawTie>> {
+fn ask_game(
+    questions: &mut impl Questions,
+    rules: &Rules,
+    tie: &TieToBreak,
+) -> Outcome<Option<RawTie>> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
-    let how = chances.iter().map(|chance| match chance {
+    let methods = chances.iter().map(|chance| match chance {
         Chance::Coin => "by a coin",
         Chance::Straws => "by straws or lots",
         Chance::Cards => "by the highest card",
     });
-    let how = how.chain(["it was not played, or the result is unknown"]);
-    let how: Vec<String> = how.map(str::to_owned).collect();
+    let methods = methods.chain(["it was not played, or the result is unknown"]);
+    let methods: Vec<String> = methods.map(str::to_owned).collect();
     let Some(by) = chances
-        .get(asked.choose("how it was settled", &how)?)
+        .get(questions.choose("how it was settled", &methods)?)
         .copied()
     else {
         return Ok(None);
     };
     let name = |group| describe::group(rules, group);
-    let who = match tie.kind {
+    let question = match tie.kind {
         caucus::TieKind::Award => "who was given the delegate",
         caucus::TieKind::Reduce => "who gave a delegate up",
         caucus::TieKind::Merge => "who had to realign",
     };
     let choices: Vec<String> = tie.groups.iter().map(name).collect();
-    let place = asked.choose(who, &choices)?;
-    let settled_for = tie.groups.get(place).map(ToString::to_string);
+    let index = questions.choose(question, &choices)?;
+    let settled_for = tie.groups.get(index).map(ToString::to_string);
     Ok(settled_for.map(|settled_for| RawTie {
         kind: tie.kind,
         groups: tie.groups.iter().map(ToString::to_string).collect(),
@@ -246,12 +250,12 @@ fn game(asked: &mut impl Questions, rules: &Rules, tie: &TieToBreak) -> Outcome<
 
 /// Asks for every cell of a sheet for a second record. It calculates and compares nothing, because the record must have
 /// the figures as they are on the sheet.
-pub(crate) fn attested(
-    asked: &mut impl Questions,
+pub(crate) fn ask_attested(
+    questions: &mut impl Questions,
     unit: &Unit,
     rules: &Rules,
 ) -> Outcome<AttestedSheet> {
-    asked.say(&format!(
+    questions.say(&format!(
         "{} ({}); - where a cell cannot be read",
         unit.name, unit.id
     ));
@@ -260,13 +264,13 @@ pub(crate) fn attested(
         ..AttestedSheet::default()
     };
     for column in rules.form().room() {
-        let cell = asked.cell(&column.name)?;
+        let cell = questions.cell(&column.name)?;
         sheet.room.insert(column.id.to_string(), cell);
     }
     let form = rules.form();
     for part in rules.of_unit(unit).parts() {
         if let Some(contest) = part.contest() {
-            asked.say(&contest.name);
+            questions.say(&contest.name);
         }
         let groups = part.groups().iter();
         let groups = groups.map(|it| (part.whole_group(&it.id), &it.name, form.columns()));
@@ -275,7 +279,7 @@ pub(crate) fn attested(
             .map(|it| (it.id.row(), &it.name, part.own_numbers()));
         for (id, name, columns) in groups.chain(own_row) {
             for column in columns {
-                let cell = asked.cell(&format!("{}, {name}", column.name))?;
+                let cell = questions.cell(&format!("{}, {name}", column.name))?;
                 let row = sheet.groups.entry(id.to_string()).or_default();
                 row.insert(column.id.to_string(), cell);
             }
@@ -292,7 +296,7 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     /// The terminal; fails if there is none.
-    pub(crate) fn of(output: Output) -> Outcome<Terminal> {
+    pub(crate) fn new(output: Output) -> Outcome<Terminal> {
         if output.can_ask() {
             return Ok(Terminal { output });
         }

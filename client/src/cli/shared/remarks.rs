@@ -4,9 +4,9 @@
 use caucus::{Finding, FindingCode, GroupId, Severity, TieToBreak};
 
 /// Describes a game of chance that must be played.
-pub(crate) fn due(tie: &TieToBreak) -> String {
+pub(crate) fn game_due(tie: &TieToBreak) -> String {
     let groups: Vec<&str> = tie.groups.iter().map(GroupId::as_str).collect();
-    let about = match tie.kind {
+    let outcome = match tie.kind {
         caucus::TieKind::Award => "given one more delegate",
         caucus::TieKind::Reduce => "to give one delegate up",
         caucus::TieKind::Merge => "to realign, as more groups are viable than there are delegates",
@@ -16,27 +16,27 @@ pub(crate) fn due(tie: &TieToBreak) -> String {
         more => format!("{more} of them are"),
     };
     format!(
-        "{} are exactly equal, and {prizes} {about}: a game of chance is due",
+        "{} are exactly equal, and {prizes} {outcome}: a game of chance is due",
         groups.join(" and ")
     )
 }
 
 /// One line for a finding: its severity, the text, and the code to give on the telephone.
 pub(crate) fn finding_line(finding: &Finding) -> String {
-    let weight = match finding.severity() {
+    let severity = match finding.severity() {
         Severity::Error => "wrong",
         Severity::Warning => "odd",
         Severity::Evidence => "note",
     };
     // The sentence of a form's own check does not say which figures it is about.
-    let is_of_form = matches!(finding.code, FindingCode::Must | FindingCode::Should);
-    let figures = if is_of_form {
+    let is_form_check = matches!(finding.code, FindingCode::Must | FindingCode::Should);
+    let figures = if is_form_check {
         format!(" ({})", finding.figures)
     } else {
         String::new()
     };
     format!(
-        "{weight}: {}{figures} [{}]",
+        "{severity}: {}{figures} [{}]",
         finding.for_chair(),
         finding.code.as_str()
     )

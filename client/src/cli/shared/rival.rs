@@ -15,35 +15,35 @@ use super::{Exit, current_report, describe};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
     /// It is the current report.
-    Stands,
+    Current,
     /// The current report has the same figures.
     SameFigures {
         /// The leaf of the current report.
-        standing: u64,
+        current_leaf: u64,
     },
     /// A correction has replaced it.
     Replaced,
     /// The current report has other figures, and this report does not correct it.
     Rival,
     /// The precinct has no current report, and this one waits for reviewers.
-    Waits,
+    AwaitsReview,
     /// It does not count: it waits for reviewers or was voided, or its unit does not meet.
-    Nowhere,
+    NotCounted,
 }
 
 /// Says how a second entry compares with the current report. Under an embargo, its author learns this only after sending.
-pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<String> {
+pub(crate) async fn compare_attestation(client: &Client, leaf: &Leaf) -> Option<String> {
     let Leaf::Attest(attest) = leaf else {
         return None;
     };
-    let found = current_report::find(client.connections(), &attest.unit).await;
-    let Some(current) = found.ok()? else {
+    let lookup = current_report::find(client.connections(), &attest.unit).await;
+    let Some(current) = lookup.ok()? else {
         return Some(
             "\nThe precinct has no report yet. The nodes compare your numbers when it arrives."
                 .to_owned(),
         );
     };
-    let state = describe::standing(&current.word);
+    let state = describe::state_text(&current.state);
     let Some(worksheet) = leaf.worksheet() else {
         return Some(format!(
             "\nThe nodes compare the cells that you could read. The precinct is {state}."
@@ -51,28 +51,31 @@ pub(crate) async fn of_attestation(client: &Client, leaf: &Leaf) -> Option<Strin
     };
     let rules = client.election().latest().rules();
     let changes = current_report::changes(rules, &current.worksheet, &worksheet).join("\n  ");
-    let is_kept = rules.has_safeguards() && rules.embargo().is_some();
-    let kept = if is_kept && current.word == "held" {
+    let is_irreplaceable = rules.has_safeguards() && rules.embargo().is_some();
+    let note = if is_irreplaceable && current.state == "held" {
         "\nIn this election a secretary's new entry does not replace one that differed: reviewers decide."
     } else {
         ""
     };
     Some(if changes.is_empty() {
-        format!("\nYour numbers agree with the current report. The precinct is {state}.{kept}")
+        format!("\nYour numbers agree with the current report. The precinct is {state}.{note}")
     } else {
         format!(
             "\nYour numbers DIFFER from the current report (report -> yours). The precinct is {state}.\n  {changes}\n\
-             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{kept}"
+             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{note}"
         )
     })
 }
 
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.
-pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Option<RivalStatus> {
+pub(crate) async fn fetch_status(
+    client: &Client,
+    receipted: &Receipted<Receipt>,
+) -> Option<RivalStatus> {
     let Leaf::Submission(report) = receipted.receipt.leaf() else {
         return None;
     };
-    let own = receipted.receipt.leaf_hash();
+    let own_hash = receipted.receipt.leaf_hash();
     match (receipted.effect, receipted.head) {
         (
             Effect::Recorded
@@ -82,26 +85,26 @@ pub(crate) async fn look(client: &Client, receipted: &Receipted<Receipt>) -> Opt
             | Effect::Applied,
             _,
         ) => return None,
-        (Effect::Rival, None) => return Some(RivalStatus::Waits),
-        (Effect::AlreadyRecorded, None) => return Some(RivalStatus::Nowhere),
-        (Effect::AlreadyRecorded, Some(head)) if head.hash == own => return None,
+        (Effect::Rival, None) => return Some(RivalStatus::AwaitsReview),
+        (Effect::AlreadyRecorded, None) => return Some(RivalStatus::NotCounted),
+        (Effect::AlreadyRecorded, Some(head)) if head.hash == own_hash => return None,
         (Effect::AlreadyRecorded | Effect::Rival, _) => {}
     }
-    let found = current_report::find(client.connections(), &report.unit).await;
+    let lookup = current_report::find(client.connections(), &report.unit).await;
     // The current report could not be fetched. The client then assumes that the two differ.
-    let Ok(Some(standing)) = found else {
+    let Ok(Some(current)) = lookup else {
         return Some(RivalStatus::Rival);
     };
     let index = receipted.receipt.index().get();
-    Some(if standing.hash == own {
-        RivalStatus::Stands
-    } else if standing.did(index, &["stray"]) {
-        RivalStatus::Nowhere
-    } else if standing.worksheet == report.figures.worksheet {
+    Some(if current.hash == own_hash {
+        RivalStatus::Current
+    } else if current.had_effect(index, &["stray"]) {
+        RivalStatus::NotCounted
+    } else if current.worksheet == report.figures.worksheet {
         RivalStatus::SameFigures {
-            standing: standing.leaf_index,
+            current_leaf: current.leaf_index,
         }
-    } else if standing.did(index, &["reported", "corrected", "superseded"]) {
+    } else if current.had_effect(index, &["reported", "corrected", "superseded"]) {
         RivalStatus::Replaced
     } else {
         RivalStatus::Rival
@@ -112,29 +115,31 @@ impl RivalStatus {
     /// The exit of the command.
     pub(crate) const fn exit(self) -> Exit {
         match self {
-            RivalStatus::Stands | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {
+            RivalStatus::Current | RivalStatus::SameFigures { .. } | RivalStatus::Replaced => {
                 Exit::Done
             }
-            RivalStatus::Rival | RivalStatus::Waits | RivalStatus::Nowhere => Exit::Conflict,
+            RivalStatus::Rival | RivalStatus::AwaitsReview | RivalStatus::NotCounted => {
+                Exit::Conflict
+            }
         }
     }
 
     /// The first line that the chair reads.
     pub(crate) fn verdict(self) -> String {
         match self {
-            RivalStatus::Stands => "Received: it counts for this unit.".to_owned(),
-            RivalStatus::SameFigures { standing } => format!(
-                "Already reported with the same figures: leaf {standing} counts for this unit."
+            RivalStatus::Current => "Received: it counts for this unit.".to_owned(),
+            RivalStatus::SameFigures { current_leaf } => format!(
+                "Already reported with the same figures: leaf {current_leaf} counts for this unit."
             ),
             RivalStatus::Replaced => "Received before: a correction has replaced it.".to_owned(),
             RivalStatus::Rival => {
                 "Received, but another report counts for this unit. Headquarters will look at both."
                     .to_owned()
             }
-            RivalStatus::Waits => {
+            RivalStatus::AwaitsReview => {
                 "Received, but it does not count yet: reviewers at headquarters decide.".to_owned()
             }
-            RivalStatus::Nowhere => {
+            RivalStatus::NotCounted => {
                 "Received before, but it does not count: it waits for reviewers or was voided, or this \
                                 unit does not meet. Call headquarters."
                     .to_owned()

@@ -36,16 +36,19 @@ impl Passphrases {
         if sources.is_empty() {
             return ask_and_open(output, path, &file);
         }
-        let mut last = None;
+        let mut last_error = None;
         for source in sources {
-            let passphrase = passphrase(&source)?;
+            let passphrase = read_passphrase(&source)?;
             match load(path)?.open(Some(&passphrase)) {
                 Ok(key) => return Ok(key),
-                Err(error @ keyfile::Error::WrongPassphrase { .. }) => last = Some(error),
+                Err(error @ keyfile::Error::WrongPassphrase { .. }) => last_error = Some(error),
                 Err(error) => return Err(failure(path, &error)),
             }
         }
-        Err(last.map_or_else(|| needed(path, &file), |error| failure(path, &error)))
+        Err(last_error.map_or_else(
+            || passphrase_needed(path, &file),
+            |error| failure(path, &error),
+        ))
     }
 
     /// Whether a person must type them, because no file has one.
@@ -54,15 +57,15 @@ impl Passphrases {
     }
 
     /// The passphrase as text, for a service that opens its keys by itself. It comes from the given file, else from the
-    /// first file in `beside`, else from the service manager or the terminal.
+    /// first file in `default_files`, else from the service manager or the terminal.
     pub(crate) fn text(
         &self,
         output: Output,
-        beside: impl Iterator<Item = PathBuf>,
+        default_files: impl Iterator<Item = PathBuf>,
     ) -> Outcome<String> {
-        let given = self.files.iter().cloned().chain(beside);
-        if let Some(file) = given.chain(keyfile::credential_file()).next() {
-            passphrase(&file)?;
+        let files = self.files.iter().cloned().chain(default_files);
+        if let Some(file) = files.chain(keyfile::credential_file()).next() {
+            read_passphrase(&file)?;
             return read_text(&file);
         }
         if !output.can_ask() {
@@ -122,7 +125,7 @@ impl Passphrases {
     /// Reads a passphrase for new keys: from a file, or typed twice.
     pub(crate) fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
         match self.files.as_slice() {
-            [file] => passphrase(file),
+            [file] => read_passphrase(file),
             [] if output.can_ask() => {
                 let typed = dialoguer::Password::new()
                     .with_prompt("passphrase")
@@ -169,7 +172,7 @@ fn salting() -> Salting {
 /// Reads a key file without decrypting it.
 pub(crate) fn read(path: &Path) -> Outcome<KeyFile> {
     let file = load(path)?;
-    warn_of(path, file.exposed());
+    warn_if_exposed(path, file.exposed());
     Ok(file)
 }
 
@@ -181,28 +184,28 @@ pub(crate) fn load(path: &Path) -> Outcome<KeyFile> {
 /// Reads another secret, such as a certificate authority's key or a voucher.
 pub(crate) fn read_text(path: &Path) -> Outcome<String> {
     let file = SecretFile::read(path).or_unreadable(path)?;
-    warn_of(path, file.exposed());
+    warn_if_exposed(path, file.exposed());
     let text = file.text().or_unreadable(path)?;
     Ok(text.to_owned())
 }
 
-fn passphrase(path: &Path) -> Outcome<Passphrase> {
+fn read_passphrase(path: &Path) -> Outcome<Passphrase> {
     let passphrase = Passphrase::read(path).or_fail(
         Exit::Usage,
         format!("there is no passphrase in `{}`", path.display()),
     )?;
-    warn_of(path, passphrase.exposed());
+    warn_if_exposed(path, passphrase.exposed());
     Ok(passphrase)
 }
 
 /// Warns if other users can read a secret file, and how to fix it. The file is still accepted: a chair's key may be on
 /// a memory stick without file permissions, and the report must be sent.
-fn warn_of(path: &Path, exposed: Option<&ExposedSecret>) {
+fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>) {
     /// How many warnings are printed, for example for a whole folder of keys.
-    const OFTEN: usize = 3;
-    static SAID: AtomicUsize = AtomicUsize::new(0);
+    const MAX_WARNINGS: usize = 3;
+    static WARNING_COUNT: AtomicUsize = AtomicUsize::new(0);
     if let Some(exposed) = exposed
-        && SAID.fetch_add(1, Ordering::Relaxed) < OFTEN
+        && WARNING_COUNT.fetch_add(1, Ordering::Relaxed) < MAX_WARNINGS
     {
         output::warn(&format!("`{}`: {exposed}", path.display()));
     }
@@ -215,9 +218,9 @@ pub(crate) fn write_new(path: &Path, text: &str) -> Outcome<()> {
 
 /// Asks again after a mistyped passphrase, so that the other signers need not type theirs again.
 fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKey> {
-    const FURTHER_TRIES: usize = 2;
+    const RETRIES: usize = 2;
     if !output.can_ask() {
-        return Err(needed(path, file));
+        return Err(passphrase_needed(path, file));
     }
     let attempt = || -> Outcome<Result<SecretKey, keyfile::Error>> {
         let typed = dialoguer::Password::new()
@@ -226,7 +229,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
         let file = load(path)?;
         Ok(Passphrase::parse(&typed).and_then(|passphrase| file.open(Some(&passphrase))))
     };
-    for _ in 0..FURTHER_TRIES {
+    for _ in 0..RETRIES {
         match attempt()? {
             Err(keyfile::Error::WrongPassphrase { .. } | keyfile::Error::BadPassphrase) => {
                 output::warn("wrong passphrase; type it again");
@@ -243,7 +246,7 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
     })
 }
 
-fn needed(path: &Path, file: &KeyFile) -> Failure {
+fn passphrase_needed(path: &Path, file: &KeyFile) -> Failure {
     Failure::new(
         Exit::Usage,
         format!("the key in `{}` is encrypted", path.display()),
@@ -254,16 +257,16 @@ fn needed(path: &Path, file: &KeyFile) -> Failure {
 
 /// Why a key file cannot be used.
 pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
-    let shown = path.display();
+    let file_name = path.display();
     match error {
         keyfile::Error::Read { source, .. } => {
-            Failure::new(Exit::Usage, format!("cannot read `{shown}`")).because(source)
+            Failure::new(Exit::Usage, format!("cannot read `{file_name}`")).because(source)
         }
         keyfile::Error::Write { source, .. } => {
-            Failure::new(Exit::Failed, format!("cannot write `{shown}`")).because(source)
+            Failure::new(Exit::Failed, format!("cannot write `{file_name}`")).because(source)
         }
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
-            Failure::new(Exit::Usage, format!("the key in `{shown}` was not opened"))
+            Failure::new(Exit::Usage, format!("the key in `{file_name}` was not opened"))
                 .because(error)
                 .now("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
@@ -273,7 +276,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         | keyfile::Error::OtherKey { .. }
         | keyfile::Error::OtherKind { .. }
         | keyfile::Error::BadPassphrase => {
-            Failure::new(Exit::Usage, format!("`{shown}` is not a secret key"))
+            Failure::new(Exit::Usage, format!("`{file_name}` is not a secret key"))
                 .because(error)
                 .now("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }

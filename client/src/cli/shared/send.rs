@@ -44,7 +44,7 @@ pub(crate) struct SendResult {
 
 impl SendResult {
     /// A note that is saved in the outbox but not sent yet.
-    pub(crate) fn kept(
+    pub(crate) fn unsent(
         outbox: &Outbox<Directory>,
         name: &EntryName,
         note: &SignedNote,
@@ -68,7 +68,7 @@ impl SendResult {
     }
 
     /// Prints the outcome.
-    pub(crate) fn tell(&self, output: Output) -> Outcome {
+    pub(crate) fn print(&self, output: Output) -> Outcome {
         output.result("tally.sent/v1", self, || self.words.clone())?;
         Ok(self.exit)
     }
@@ -86,22 +86,22 @@ pub(crate) fn entry_name(note: &SignedNote) -> Outcome<EntryName> {
 }
 
 /// How many copies of one text with different signatures the outbox keeps. It is more than any act needs.
-const MOST_SIGNED_ANEW: u32 = 32;
+const MAX_COPIES: u32 = 32;
 
 /// Saves a note to disk, which must happen before it is sent. If the outbox has the same text with other signatures,
 /// both are kept.
-pub(crate) fn keep(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<EntryName> {
+pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<EntryName> {
     let first = entry_name(note)?;
     let mut name = first.clone();
-    let mut times: u32 = 1;
+    let mut copies: u32 = 1;
     loop {
         match outbox.keep(&name, note.bytes()) {
             Ok(()) => return Ok(name),
             Err(OutboxError::NameTaken(_))
-                if times < MOST_SIGNED_ANEW && is_text_of(outbox, &name, note) =>
+                if copies < MAX_COPIES && has_same_text(outbox, &name, note) =>
             {
-                times = times.saturating_add(1);
-                name = first.signed_anew(times);
+                copies = copies.saturating_add(1);
+                name = first.signed_anew(copies);
             }
             Err(error) => {
                 return Err(Failure::new(
@@ -116,13 +116,13 @@ pub(crate) fn keep(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
 }
 
 /// Whether the entry has the same text, with any signatures.
-fn is_text_of(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> bool {
+fn has_same_text(outbox: &Outbox<Directory>, name: &EntryName, note: &SignedNote) -> bool {
     let entries = outbox.find(name.as_str()).unwrap_or_default();
     entries
         .iter()
         .filter(|entry| entry.name == *name)
         .filter_map(|entry| SignedNote::parse(&entry.note).ok())
-        .any(|kept| kept.text() == note.text())
+        .any(|saved| saved.text() == note.text())
 }
 
 /// Sends a saved note and saves the outcome beside it.
@@ -134,36 +134,39 @@ pub(crate) async fn deliver(
     patience: Patience,
 ) -> Outcome<SendResult> {
     let client = client.clone().with_schedule(patience.schedule());
-    let known = client.connections();
-    let sent = SendResult::kept(outbox, name, note);
+    let connections = client.connections();
+    let result = SendResult::unsent(outbox, name, note);
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             // The receipt has been verified. The note is delivered once the receipt is saved.
             outbox
                 .keep_receipt(name, &receipted.bytes)
-                .map_err(|error| disk(&error))?;
-            let beside = rival::look(&client, &receipted).await;
+                .map_err(|error| outbox_failure(&error))?;
+            let rival_status = rival::fetch_status(&client, &receipted).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
-            let mut sent = receipted_sent(sent, &path, &receipted, beside);
+            let mut result = receipted_result(result, &path, &receipted, rival_status);
             if client.election().latest().rules().embargo().is_some()
                 && receipted.receipt.leaf().unit().is_some()
             {
-                sent.words
-                    .extend(rival::of_attestation(&client, receipted.receipt.leaf()).await);
-                let night = super::effect::night(known).await;
+                result
+                    .words
+                    .extend(rival::compare_attestation(&client, receipted.receipt.leaf()).await);
+                let night = super::effect::night(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
-                    sent.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
+                    result.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
                 }
             }
-            Ok(sent)
+            Ok(result)
         }
         Delivery::Refused { refusal, node, .. } => {
             outbox
                 .mark_refused(name, &refusal)
-                .map_err(|error| disk(&error))?;
-            let node = known.address(node).map_or("a node", NodeAddress::as_str);
-            let others = known.addresses().count() > 1;
-            Ok(refused_sent(sent, refusal, node, others))
+                .map_err(|error| outbox_failure(&error))?;
+            let node = connections
+                .address(node)
+                .map_or("a node", NodeAddress::as_str);
+            let has_others = connections.addresses().count() > 1;
+            Ok(refused_result(result, refusal, node, has_others))
         }
         Delivery::NotYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.recorded {
@@ -173,37 +176,41 @@ pub(crate) async fn deliver(
                 };
                 outbox
                     .mark_recorded(name, &recorded)
-                    .map_err(|error| disk(&error))?;
+                    .map_err(|error| outbox_failure(&error))?;
             }
-            Ok(not_yet_sent(sent, &not_yet, known))
+            Ok(pending_result(result, &not_yet, connections))
         }
     }
 }
 
-fn receipted_sent(
-    sent: SendResult,
+fn receipted_result(
+    result: SendResult,
     path: &Path,
     receipted: &Receipted<receipt::Receipt>,
-    beside: Option<RivalStatus>,
+    rival_status: Option<RivalStatus>,
 ) -> SendResult {
     let proof = &receipted.receipt;
-    let (exit, verdict) = match beside {
-        Some(beside) => (beside.exit(), beside.verdict()),
+    let (exit, verdict) = match rival_status {
+        Some(rival_status) => (rival_status.exit(), rival_status.verdict()),
         None => verdict(receipted.effect, proof.leaf().unit().is_some()),
     };
     // A rival stays a rival, even if the node only answers that it is already recorded.
-    let effect = if matches!(beside, Some(RivalStatus::Rival)) {
+    let effect = if matches!(rival_status, Some(RivalStatus::Rival)) {
         Effect::Rival
     } else {
         receipted.effect
     };
-    let is_same = matches!(beside, Some(RivalStatus::SameFigures { .. }));
+    let is_same = matches!(rival_status, Some(RivalStatus::SameFigures { .. }));
     let paper = if matches!(proof.leaf(), Leaf::Submission(_)) {
         "   write it on the paper sheet"
     } else {
         ""
     };
-    let nodes: Vec<&str> = proof.signers().iter().map(|one| one.id.as_str()).collect();
+    let nodes: Vec<&str> = proof
+        .signers()
+        .iter()
+        .map(|signer| signer.id.as_str())
+        .collect();
     SendResult {
         words: format!(
             "{verdict}\n  leaf     {}\n  code     {}{paper}\n  cosigned by {}\n  receipt  {}",
@@ -212,7 +219,7 @@ fn receipted_sent(
             nodes.join(", "),
             path.display(),
         ),
-        facts: sent
+        facts: result
             .facts
             .with("state", "receipted")
             .with("effect", effect)
@@ -227,13 +234,13 @@ fn receipted_sent(
         contradicts: receipted
             .head
             .filter(|_| effect == Effect::Rival && exit == Exit::Conflict),
-        ..sent
+        ..result
     }
 }
 
 /// The exit and first line if no other report counts for the unit.
-fn verdict(effect: Effect, of_unit: bool) -> (Exit, String) {
-    let (exit, words) = match (effect, of_unit) {
+fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
+    let (exit, text) = match (effect, has_unit) {
         (Effect::Recorded, true) => (Exit::Done, "Received."),
         (Effect::Recorded, false) | (Effect::Applied, _) => (Exit::Done, "Recorded."),
         (Effect::Corrected, _) => (Exit::Done, "Received: it replaces the previous report."),
@@ -248,10 +255,10 @@ fn verdict(effect: Effect, of_unit: bool) -> (Exit, String) {
             "Received, but this unit was closed, meets with another or is the test line: it does not count. Call headquarters.",
         ),
     };
-    (exit, words.to_owned())
+    (exit, text.to_owned())
 }
 
-fn refused_sent(sent: SendResult, refusal: Refused, node: &str, others: bool) -> SendResult {
+fn refused_result(result: SendResult, refusal: Refused, node: &str, others: bool) -> SendResult {
     let others = if others {
         " and most of the others"
     } else {
@@ -262,7 +269,7 @@ fn refused_sent(sent: SendResult, refusal: Refused, node: &str, others: bool) ->
             "Refused ({}): {}\n  now: {}\n  answered by {node}{others}; it stays in the outbox",
             refusal.code, refusal.message, refusal.advice,
         ),
-        facts: sent
+        facts: result
             .facts
             .with("state", "refused")
             .with_any("leaf_index", refusal.leaf_index)
@@ -271,15 +278,16 @@ fn refused_sent(sent: SendResult, refusal: Refused, node: &str, others: bool) ->
         state: "refused",
         exit: Exit::Refused,
         refusal: Some(refusal),
-        ..sent
+        ..result
     }
 }
 
-fn not_yet_sent(sent: SendResult, not_yet: &NotYet, known: &Connections) -> SendResult {
+fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connections) -> SendResult {
     let (state, mut facts, mut lines) = match &not_yet.recorded {
         Some((effect, leaf)) => (
             "recorded",
-            sent.facts
+            result
+                .facts
                 .with("effect", effect)
                 .with("leaf_index", leaf.index.get())
                 .with("leaf_hash", leaf.hash.to_hex()),
@@ -288,27 +296,29 @@ fn not_yet_sent(sent: SendResult, not_yet: &NotYet, known: &Connections) -> Send
                 leaf.index
             )],
         ),
-        None => (sent.state, sent.facts, Vec::new()),
+        None => (result.state, result.facts, Vec::new()),
     };
     facts = facts
         .with("state", state)
         .with("attempts", not_yet.attempts);
-    lines.push(sent.words);
-    for (node, trouble) in &not_yet.troubles {
-        let address = known.address(*node).map_or("a node", NodeAddress::as_str);
-        lines.push(format!("  {address}: {trouble}"));
+    lines.push(result.words);
+    for (node, error) in &not_yet.troubles {
+        let address = connections
+            .address(*node)
+            .map_or("a node", NodeAddress::as_str);
+        lines.push(format!("  {address}: {error}"));
     }
     lines.push("Try again with `tally outbox send`; sending twice is harmless.".to_owned());
     SendResult {
         facts,
         state,
         words: lines.join("\n"),
-        ..sent
+        ..result
     }
 }
 
 /// The failure if the outbox could not save the answer after sending. The note itself is saved.
-pub(crate) fn disk(error: &client_core::outbox::Error) -> Failure {
+pub(crate) fn outbox_failure(error: &client_core::outbox::Error) -> Failure {
     Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
         .because(error)
         .now("the report itself is in the outbox; `tally outbox send` fetches the answer again")

@@ -12,7 +12,7 @@ use super::{Outcome, Output, Passphrases, secrets};
 pub(crate) struct SessionKey {
     verifier: VerifierKey,
     file: PathBuf,
-    opened: OnceLock<SignerKey>,
+    secret: OnceLock<SignerKey>,
 }
 
 impl SessionKey {
@@ -25,7 +25,7 @@ impl SessionKey {
         Ok(Self {
             verifier: file.verifier().clone(),
             file: path.to_owned(),
-            opened: OnceLock::new(),
+            secret: OnceLock::new(),
         })
     }
 
@@ -34,16 +34,16 @@ impl SessionKey {
     }
 
     pub(crate) fn is_locked(&self) -> bool {
-        self.opened.get().is_none()
+        self.secret.get().is_none()
     }
 
     /// The secret key. The first call may ask for the passphrase.
     pub(crate) fn open(&self, output: Output) -> Outcome<&SignerKey> {
-        if let Some(key) = self.opened.get() {
+        if let Some(key) = self.secret.get() {
             return Ok(key);
         }
         let key = Passphrases::default().signer(output, &self.file)?;
-        Ok(self.opened.get_or_init(|| key))
+        Ok(self.secret.get_or_init(|| key))
     }
 }
 
@@ -52,7 +52,7 @@ impl From<SignerKey> for SessionKey {
         Self {
             verifier: key.verifier().clone(),
             file: PathBuf::new(),
-            opened: OnceLock::from(key),
+            secret: OnceLock::from(key),
         }
     }
 }

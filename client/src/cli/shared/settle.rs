@@ -8,7 +8,7 @@ use receipt::Leaf;
 use receipt::leaf::Scope;
 
 use super::describe::{self, row};
-use super::effect::{self, Effect};
+use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
 use super::{
@@ -16,13 +16,13 @@ use super::{
 };
 
 /// How many acts are on their way at the same time.
-const AT_ONCE: usize = 8;
+const MAX_IN_FLIGHT: usize = 8;
 
 /// An act, with the signatures that others have already made.
 #[derive(Debug, Clone)]
 pub(crate) struct PendingAct {
     pub(crate) leaf: Leaf,
-    pub(crate) before: Vec<SignatureLine>,
+    pub(crate) signatures: Vec<SignatureLine>,
 }
 
 /// What one confirmation signs.
@@ -35,8 +35,8 @@ pub(crate) struct Acts {
 
 impl From<Leaf> for PendingAct {
     fn from(leaf: Leaf) -> Self {
-        let before = Vec::new();
-        Self { leaf, before }
+        let signatures = Vec::new();
+        Self { leaf, signatures }
     }
 }
 
@@ -50,7 +50,7 @@ impl Acts {
 impl SigningSession {
     /// Asks the nodes for the effect of one act.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
-        effect::fetch(self.reached()?, &leaf.text()).await
+        effect::fetch(self.live_connections()?, &leaf.text()).await
     }
 
     /// Asks the nodes for the effect of an act that is about to be signed. `request` has its flags.
@@ -64,26 +64,28 @@ impl SigningSession {
     ) -> Outcome<Option<ActEffect>> {
         let text = leaf.text();
         let request = GetEffectRequest { text, ..request };
-        let Some(connections) = self.reached() else {
+        let Some(connections) = self.live_connections() else {
             return Ok(None);
         };
-        let answer = effect::ask(connections, request.clone()).await;
+        let answer = effect::request_effect(connections, request.clone()).await;
         let hides_totals = |it: &ActEffect| {
             let is_embargoed = it.before.as_ref().is_some_and(|night| night.embargoed);
             is_embargoed
                 && matches!(leaf, Leaf::Publish(_))
                 && it.refusal.is_empty()
-                && warnings::stop(it).is_none()
+                && warnings::blocking(it).is_none()
         };
         if !answer.as_ref().is_some_and(hides_totals) {
             return Ok(answer);
         }
         self.unlock_reader().await?;
-        let Some(connections) = self.reached() else {
+        let Some(connections) = self.live_connections() else {
             return Ok(answer);
         };
-        effect::sign_in(connections, leaf).await;
-        Ok(effect::ask(connections, request).await.or(answer))
+        effect::authenticate_reader(connections, leaf).await;
+        Ok(effect::request_effect(connections, request)
+            .await
+            .or(answer))
     }
 
     /// Describes acts and their effect, asks, signs and sends them, and prints the outcome with the state.
@@ -94,35 +96,35 @@ impl SigningSession {
         answer: Option<&ActEffect>,
     ) -> Outcome {
         let leaf = &acts.first.leaf;
-        let mut signers = self.check_signers(leaf, &acts.first.before)?;
+        let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
         for act in &acts.named {
-            self.check_signers(&act.leaf, &act.before)?;
+            self.check_signers(&act.leaf, &act.signatures)?;
         }
         let needed = answer.and_then(|it| usize::try_from(it.signers).ok());
         signers.needed = signers.needed.max(needed.unwrap_or_default());
         let wording = self.wording_for(leaf, answer).await;
-        let says = self.describe(acts, answer, &wording);
+        let description = self.describe(acts, answer, &wording);
         if !self.options.dry_run {
-            self.aloud().say(&says.join("\n"));
+            self.prompt_output().say(&description.join("\n"));
         }
         match answer {
-            Some(answer) => self.heed(answer, &signers, &wording)?,
+            Some(answer) => self.check_warnings(answer, &signers, &wording)?,
             None => self.warn_without_answer(leaf),
         }
         if self.options.dry_run {
-            return self.plan(leaf, &says, &signers, answer);
+            return self.print_dry_run(leaf, &description, &signers, answer);
         }
         let mut warnings = answer.iter().flat_map(|it| &it.warnings);
-        self.confirm(warnings.find_map(own_question).unwrap_or(question))?;
+        self.confirm(warnings.find_map(warning_question).unwrap_or(question))?;
         let notes = acts
             .all()
-            .map(|act| self.sign(&act.leaf, act.before.clone()));
+            .map(|act| self.sign(&act.leaf, act.signatures.clone()));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
         if let Some(file) = &self.options.sign_only {
-            return self.write(file, leaf, &notes, &signers);
+            return self.write_notes(file, leaf, &notes, &signers);
         }
-        let sent = self.send_all(&notes).await?;
-        self.with_state(sent, leaf).await.tell(self.output)
+        let result = self.send_all(&notes).await?;
+        self.with_state(result, leaf).await.print(self.output)
     }
 
     /// The session's wording, with the election's time zone if a warning or a certification has a time.
@@ -139,38 +141,38 @@ impl SigningSession {
     /// The acts and their effect in words.
     fn describe(&self, acts: &Acts, answer: Option<&ActEffect>, wording: &Wording) -> Vec<String> {
         let leaf = &acts.first.leaf;
-        let mut says = describe::says(leaf, &self.election, wording);
+        let mut description = describe::leaf_lines(leaf, &self.election, wording);
         let gates = acts.named.iter().filter_map(|act| effect::gate(&act.leaf));
         let names = gates.map(|gate| describe::scope(&self.election, &gate.scope, wording));
         let names: Vec<String> = names.collect();
         if !names.is_empty() {
-            says.push(row("also by name", names.join(", ")));
+            description.push(row("also by name", names.join(", ")));
         }
         // The nodes cannot preview these, because their effect depends on the signer.
         if matches!(leaf, Leaf::Submission(_) | Leaf::Attest(_)) {
-            return says;
+            return description;
         }
         // An earlier release computes the effect of the first act alone.
         let answer = answer.filter(|it| names.is_empty() || !effect::lacks_warnings(it));
-        says.extend(
+        description.extend(
             answer
                 .iter()
-                .flat_map(|answer| Effect { leaf, answer }.changes(wording)),
+                .flat_map(|answer| EffectView { leaf, answer }.changes(wording)),
         );
-        says
+        description
     }
 
     /// Prints what one of several acts changes, for commands that sign and send by themselves. Each effect is that of
     /// the act alone, so only the warnings that stay true are printed.
-    pub(crate) async fn say_effect(&self, leaf: &Leaf) {
+    pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            self.aloud()
-                .say(&Effect { leaf, answer }.changes(&wording).join("\n"));
+            self.prompt_output()
+                .say(&EffectView { leaf, answer }.changes(&wording).join("\n"));
             let warnings = answer.warnings.iter();
             warnings
                 .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
-                .for_each(|it| warnings::say(it, &wording));
+                .for_each(|it| warnings::print(it, &wording));
         }
     }
 
@@ -178,16 +180,21 @@ impl SigningSession {
     ///
     /// A script with `--yes` sends an act that will be refused, and gets the nodes' own refusal. A note for a file may
     /// be right by the time it is sent.
-    fn heed(&self, answer: &ActEffect, signers: &NoteSigners, wording: &Wording) -> Outcome<()> {
-        if let Some(warning) = warnings::stop(answer) {
+    fn check_warnings(
+        &self,
+        answer: &ActEffect,
+        signers: &NoteSigners,
+        wording: &Wording,
+    ) -> Outcome<()> {
+        if let Some(warning) = warnings::blocking(answer) {
             return Err(warnings::failure(warning, wording));
         }
         let options = &self.options;
         let is_script = options.yes && !self.keys.iter().any(SessionKey::is_locked);
         let lacks_signers = signers.names.len() < signers.needed && !answer.recorded;
         if !is_script && !options.dry_run && options.sign_only.is_none() {
-            if let Some(refused) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
-                return Err(warnings::failure(refused, wording));
+            if let Some(refusal) = answer.warnings.iter().find(|it| it.is(Code::Refused)) {
+                return Err(warnings::failure(refusal, wording));
             }
             if lacks_signers {
                 let what = format!(
@@ -204,7 +211,7 @@ impl SigningSession {
             ));
         }
         for warning in &answer.warnings {
-            warnings::say(warning, wording);
+            warnings::print(warning, wording);
         }
         if effect::lacks_warnings(answer) {
             warn("the nodes run an earlier release, which sends no warnings about an act");
@@ -235,25 +242,29 @@ impl SigningSession {
     }
 
     /// Adds the state after a recorded act to its outcome.
-    async fn with_state(&self, mut sent: SendResult, leaf: &Leaf) -> SendResult {
-        if sent.state != "receipted" {
-            return sent;
+    async fn with_state(&self, mut result: SendResult, leaf: &Leaf) -> SendResult {
+        if result.state != "receipted" {
+            return result;
         }
         if matches!(leaf, Leaf::Amend(_)) {
-            sent.words = format!("{}\n{}", sent.words, amended::update_bundle(self, &sent));
+            result.words = format!(
+                "{}\n{}",
+                result.words,
+                amended::update_bundle(self, &result)
+            );
         }
         if let Some(advice) = amended::advice_on_sheets(leaf) {
-            sent.words = format!("{}\n{advice}", sent.words);
+            result.words = format!("{}\n{advice}", result.words);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
-            let effect = Effect { leaf, answer };
-            sent.words = format!("{}\n{}", sent.words, effect.state().join("\n"));
-            sent.facts = sent
+            let effect = EffectView { leaf, answer };
+            result.words = format!("{}\n{}", result.words, effect.state().join("\n"));
+            result.facts = result
                 .facts
                 .with("night", &answer.before)
                 .with("exceptions", &answer.exceptions);
         }
-        sent
+        result
     }
 
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
@@ -261,25 +272,25 @@ impl SigningSession {
         let Some((first, named)) = notes.split_first() else {
             return Err(Failure::new(Exit::Usage, "there is nothing to send"));
         };
-        let mut sent = self.send(first).await?;
-        if named.is_empty() || sent.refusal.is_some() {
-            return Ok(sent);
+        let mut result = self.send(first).await?;
+        if named.is_empty() || result.refusal.is_some() {
+            return Ok(result);
         }
         let count = named.len();
-        if sent.state == "waiting" {
+        if result.state == "waiting" {
             for note in named {
-                send::keep(&self.outbox, note)?;
+                send::save(&self.outbox, note)?;
             }
-            sent.words = format!("{}\n{count} acts by name wait there too.", sent.words);
-            return Ok(sent);
+            result.words = format!("{}\n{count} acts by name wait there too.", result.words);
+            return Ok(result);
         }
         let quiet = Output {
             quiet: true,
             ..self.output
         };
         self.output.say(&format!("sending {count} acts by name"));
-        let sending = stream::iter(named).map(|note| self.send_saying(quiet, note));
-        let mut outcomes = sending.buffered(AT_ONCE);
+        let sends = stream::iter(named).map(|note| self.send_with_output(quiet, note));
+        let mut outcomes = sends.buffered(MAX_IN_FLIGHT);
         let mut recorded = 0_usize;
         while let Some(outcome) = outcomes.next().await {
             let outcome = outcome?;
@@ -287,17 +298,20 @@ impl SigningSession {
                 recorded = recorded.saturating_add(1);
             } else {
                 warn(&outcome.words);
-                sent.exit = outcome.exit;
+                result.exit = outcome.exit;
             }
         }
-        sent.words = format!("{}\n  by name  {recorded} of {count} recorded", sent.words);
-        sent.facts = sent.facts.with("by_name", recorded);
-        Ok(sent)
+        result.words = format!(
+            "{}\n  by name  {recorded} of {count} recorded",
+            result.words
+        );
+        result.facts = result.facts.with("by_name", recorded);
+        Ok(result)
     }
 }
 
 /// The question for a warning that changes what the act means.
-fn own_question(warning: &Warning) -> Option<&'static str> {
+fn warning_question(warning: &Warning) -> Option<&'static str> {
     if warning.is(Code::ClosesNight) {
         Some("Close the night and certify these results?")
     } else {

@@ -24,7 +24,7 @@ pub(crate) struct NoteSigners {
 
 impl NoteSigners {
     /// The signers, and how many are missing.
-    pub(crate) fn words(&self) -> String {
+    pub(crate) fn describe(&self) -> String {
         let names = self.names.join(" and ");
         match self.needed.saturating_sub(self.names.len()) {
             0 => names,
@@ -34,22 +34,22 @@ impl NoteSigners {
     }
 }
 
-/// Checks the existing signatures and the keys that will sign. If `ends_here`, the note is not sent yet, so signatures
+/// Checks the existing signatures and the keys that will sign. If `may_be_partial`, the note is not sent yet, so signatures
 /// may be missing.
 pub(crate) fn check(
     election: &Election,
     leaf: &Leaf,
-    before: &[SignatureLine],
+    signatures: &[SignatureLine],
     keys: &[SessionKey],
-    ends_here: bool,
+    may_be_partial: bool,
 ) -> Outcome<NoteSigners> {
-    let asked = leaf.signers();
+    let required = leaf.signers();
     let text = leaf.text();
-    for line in before {
+    for line in signatures {
         // A key of the same name that was enrolled on the night has another id and is not in the
         // bundle.
-        let listed = known(election, line.name.as_str());
-        if let Some((key, place)) = listed.filter(|(key, _)| key.claims(line)) {
+        let known_key = known(election, line.name.as_str());
+        if let Some((key, holder)) = known_key.filter(|(key, _)| key.claims(line)) {
             if !key.verifies(&text, line) {
                 return Err(Failure::new(
                     Exit::Invalid,
@@ -57,10 +57,13 @@ pub(crate) fn check(
                 )
                 .now("the note was changed after it was signed; create it again"));
             }
-            allowed(&asked, leaf.unit(), &place, line.name.as_str())?;
+            check_allowed(&required, leaf.unit(), &holder, line.name.as_str())?;
         }
     }
-    let mut signers: Vec<String> = before.iter().map(|line| line.name.to_string()).collect();
+    let mut signers: Vec<String> = signatures
+        .iter()
+        .map(|line| line.name.to_string())
+        .collect();
     for key in keys {
         let name = key.verifier().name().as_str();
         if signers.iter().any(|signer| signer == name) {
@@ -69,31 +72,31 @@ pub(crate) fn check(
                     .now("the second person must sign with another key"),
             );
         }
-        let place = match known(election, name) {
-            Some((known, place)) if known == *key.verifier() => Some(place),
+        let holder = match known(election, name) {
+            Some((known, holder)) if known == *key.verifier() => Some(holder),
             Some(_) | None => {
                 slot_of(election, name).map(|(unit, slot)| Place::Slot { unit, slot })
             }
         };
-        if let Some(place) = place {
-            allowed(&asked, leaf.unit(), &place, name)?;
+        if let Some(holder) = holder {
+            check_allowed(&required, leaf.unit(), &holder, name)?;
         }
         signers.push(name.to_owned());
     }
-    let needed = needed(election, leaf);
-    if signers.len() > asked.most() {
+    let needed = needed_signatures(election, leaf);
+    if signers.len() > required.most() {
         return Err(
             Failure::new(Exit::Usage, "too many signatures on this note").why(format!(
                 "only {} sign{} it",
-                who(&asked),
-                if asked.most() == 1 { "s" } else { "" }
+                required_text(&required),
+                if required.most() == 1 { "s" } else { "" }
             )),
         );
     }
-    if signers.len() < needed && !ends_here {
+    if signers.len() < needed && !may_be_partial {
         return Err(Failure::new(
             Exit::Usage,
-            format!("{} must sign this together", who(&asked)),
+            format!("{} must sign this together", required_text(&required)),
         )
         .why(format!("{} of {needed} signatures", signers.len()))
         .now(SIGN_TOGETHER));
@@ -105,7 +108,7 @@ pub(crate) fn check(
 }
 
 /// How many people must sign a leaf.
-fn needed(election: &Election, leaf: &Leaf) -> usize {
+fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
     if matches!(leaf, Leaf::Amend(_)) {
         let threshold = election.latest().manifest().authority.threshold;
         return usize::try_from(threshold).unwrap_or(usize::MAX);
@@ -113,24 +116,32 @@ fn needed(election: &Election, leaf: &Leaf) -> usize {
     leaf.signers().least()
 }
 
-fn allowed(asked: &Signers, unit: Option<&UnitId>, place: &Place, name: &str) -> Outcome<()> {
-    if asked.allows(unit, place) {
+fn check_allowed(
+    required: &Signers,
+    unit: Option<&UnitId>,
+    holder: &Place,
+    name: &str,
+) -> Outcome<()> {
+    if required.allows(unit, holder) {
         return Ok(());
     }
-    let is = match place {
+    let description = match holder {
         Place::Role(role) => format!("a key of role {role}"),
         Place::Slot { unit, slot } => format!("the key of {} of {unit}", describe::holder(*slot)),
     };
     Err(
         Failure::new(Exit::Usage, format!("`{name}` cannot sign this"))
-            .why(format!("it is {is}; {} may", who(asked)))
+            .why(format!(
+                "it is {description}; {} may",
+                required_text(required)
+            ))
             .now("`tally key show FILE` shows who owns a key"),
     )
 }
 
 /// The people who must sign an act.
-fn who(asked: &Signers) -> String {
-    match asked {
+fn required_text(required: &Signers) -> String {
+    match required {
         Signers::Authority => "keys of the authority".to_owned(),
         Signers::Chair => "one chair of the unit".to_owned(),
         Signers::OperatorOrSecretary => "one operator or the unit's secretary".to_owned(),
@@ -144,13 +155,13 @@ fn who(asked: &Signers) -> String {
 /// Finds a key of the manifest or the roll by its name.
 pub(crate) fn known(election: &Election, name: &str) -> Option<(VerifierKey, Place)> {
     let manifest = election.latest().manifest();
-    let of_role = |role: Role| {
+    let key_of_role = |role: Role| {
         let key = manifest
             .keys_of(role)
             .find(|key| key.name().as_str() == name);
         key.map(|key| (key.clone(), Place::Role(role)))
     };
-    Role::ALL.iter().copied().find_map(of_role).or_else(|| {
+    Role::ALL.iter().copied().find_map(key_of_role).or_else(|| {
         let (unit, slot) = slot_of(election, name)?;
         let key = election.latest().chair_key(&unit, slot)?;
         Some((key, Place::Slot { unit, slot }))

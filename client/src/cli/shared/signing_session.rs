@@ -73,7 +73,7 @@ pub(crate) struct SendOptions {
 #[derive(Debug, Args)]
 pub(crate) struct ReasonFlag {
     /// The reason, in one line. It is public in the log.
-    #[arg(long, value_parser = reason)]
+    #[arg(long, value_parser = parse_reason)]
     pub(crate) reason: StatedReason,
 }
 
@@ -85,7 +85,7 @@ pub(crate) struct SigningSession {
     pub(crate) election: Arc<Election>,
     pub(crate) connections: Option<Connections>,
     pub(crate) outbox: Outbox<Directory>,
-    is_reached: bool,
+    is_reachable: bool,
     clock: SystemClock,
 }
 
@@ -136,7 +136,7 @@ impl SendOptions {
         keys: Vec<SessionKey>,
     ) -> Outcome<SigningSession> {
         let outbox = self.kept.open()?;
-        let (opened, connections, is_reached) =
+        let (opened, connections, is_reachable) =
             trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
         if opened.election.kind() == receipt::ElectionKind::Rehearsal {
             output.say("REHEARSAL: nothing sent here counts");
@@ -148,7 +148,7 @@ impl SendOptions {
             election: opened.election,
             connections,
             outbox,
-            is_reached,
+            is_reachable,
             clock: SystemClock::start(),
         })
     }
@@ -171,7 +171,7 @@ impl SigningSession {
     pub(crate) async fn unlock_reader(&mut self) -> Outcome<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
         let may_need_key = is_locked && self.rules().embargo().is_some();
-        let Some(connections) = self.reached().filter(|_| may_need_key) else {
+        let Some(connections) = self.live_connections().filter(|_| may_need_key) else {
             return Ok(());
         };
         if effect::night(connections)
@@ -208,7 +208,7 @@ impl SigningSession {
         if self.output.json {
             Wording::json()
         } else {
-            Wording::of(self.rules())
+            Wording::from_rules(self.rules())
         }
     }
 
@@ -219,8 +219,8 @@ impl SigningSession {
     }
 
     /// A leaf in plain words.
-    pub(crate) fn says(&self, leaf: &Leaf) -> Vec<String> {
-        describe::says(leaf, &self.election, &self.wording())
+    pub(crate) fn leaf_lines(&self, leaf: &Leaf) -> Vec<String> {
+        describe::leaf_lines(leaf, &self.election, &self.wording())
     }
 
     /// Warns if a unit is not on the bundle's roster. It may be mistyped, or added tonight.
@@ -243,14 +243,14 @@ impl SigningSession {
     }
 
     /// The connections, if a node has answered when the session began.
-    pub(crate) fn reached(&self) -> Option<&Connections> {
-        self.connections.as_ref().filter(|_| self.is_reached)
+    pub(crate) fn live_connections(&self) -> Option<&Connections> {
+        self.connections.as_ref().filter(|_| self.is_reachable)
     }
 
     /// A unit with the changes of the night, such as a merge. If no node knows better, it is the bundle's.
     pub(crate) async fn unit(&self, id: &UnitId) -> Option<Unit> {
-        let current = match self.reached() {
-            Some(connections) => current_report::unit(connections, id).await,
+        let current = match self.live_connections() {
+            Some(connections) => current_report::fetch_unit(connections, id).await,
             None => None,
         };
         current.or_else(|| self.election.latest().roster().unit(id).cloned())
@@ -260,24 +260,24 @@ impl SigningSession {
     pub(crate) fn check_signers(
         &self,
         leaf: &Leaf,
-        before: &[SignatureLine],
+        earlier: &[SignatureLine],
     ) -> Outcome<NoteSigners> {
-        let ends_here = self.options.sign_only.is_some() || self.options.dry_run;
-        signers::check(&self.election, leaf, before, &self.keys, ends_here)
+        let may_be_partial = self.options.sign_only.is_some() || self.options.dry_run;
+        signers::check(&self.election, leaf, earlier, &self.keys, may_be_partial)
     }
 
     /// Describes a leaf in plain words. In a dry run the description is part of the result instead.
-    pub(crate) fn say(&self, leaf: &Leaf) {
+    pub(crate) fn print_leaf(&self, leaf: &Leaf) {
         if !self.options.dry_run {
-            self.aloud().say(&self.says(leaf).join("\n"));
+            self.prompt_output().say(&self.leaf_lines(leaf).join("\n"));
         }
     }
 
     /// The output for facts that a person needs to answer the question: `--quiet` does not hide them.
-    pub(crate) fn aloud(&self) -> Output {
-        let asks = !self.options.yes && self.output.can_ask();
+    pub(crate) fn prompt_output(&self) -> Output {
+        let will_ask = !self.options.yes && self.output.can_ask();
         Output {
-            quiet: self.output.quiet && !asks,
+            quiet: self.output.quiet && !will_ask,
             ..self.output
         }
     }
@@ -297,25 +297,25 @@ impl SigningSession {
     pub(crate) async fn sign_and_send(
         &self,
         leaf: &Leaf,
-        before: Vec<SignatureLine>,
+        earlier: Vec<SignatureLine>,
     ) -> Outcome<Option<SendResult>> {
-        let signers = self.check_signers(leaf, &before)?;
+        let signers = self.check_signers(leaf, &earlier)?;
         if self.options.dry_run {
-            self.plan(leaf, &self.says(leaf), &signers, None)?;
+            self.print_dry_run(leaf, &self.leaf_lines(leaf), &signers, None)?;
             return Ok(None);
         }
-        let note = self.sign(leaf, before)?;
+        let note = self.sign(leaf, earlier)?;
         if let Some(file) = &self.options.sign_only {
-            self.write(file, leaf, &[note], &signers)?;
+            self.write_notes(file, leaf, &[note], &signers)?;
             return Ok(None);
         }
         self.send(&note).await.map(Some)
     }
 
     /// The signed note of a leaf: the existing signatures and those of the keys here.
-    pub(crate) fn sign(&self, leaf: &Leaf, before: Vec<SignatureLine>) -> Outcome<SignedNote> {
+    pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> Outcome<SignedNote> {
         let text = leaf.text();
-        let mut signatures = before;
+        let mut signatures = earlier;
         signatures.extend(self.signatures(&text)?);
         let note = SignedNote::assemble(&text, signatures)
             .or_fail(Exit::Usage, "this act cannot be written as a note")?;
@@ -325,7 +325,7 @@ impl SigningSession {
     }
 
     /// Replaces a signing key of this session by a new one.
-    pub(crate) fn put_in_place_of(&mut self, old: &KeyReference, new: &SignerKey) {
+    pub(crate) fn replace_key(&mut self, old: &KeyReference, new: &SignerKey) {
         let is_old = |key: &&mut SessionKey| KeyReference::from(key.verifier()) == *old;
         for key in self.keys.iter_mut().filter(is_old) {
             *key = SignerKey::from_seed(new.verifier().name().clone(), new.seed()).into();
@@ -334,61 +334,61 @@ impl SigningSession {
 
     /// Saves a note in the outbox and sends it to the cluster.
     pub(crate) async fn send(&self, note: &SignedNote) -> Outcome<SendResult> {
-        self.send_saying(self.output, note).await
+        self.send_with_output(self.output, note).await
     }
 
     /// As [`Self::send`], with another output for its progress.
-    pub(crate) async fn send_saying(
+    pub(crate) async fn send_with_output(
         &self,
         output: Output,
         note: &SignedNote,
     ) -> Outcome<SendResult> {
-        let name = send::keep(&self.outbox, note)?;
+        let name = send::save(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
-            let mut sent = SendResult::kept(&self.outbox, &name, note);
-            sent.facts = sent.facts.with("state", sent.state).with("attempts", 0);
-            sent.words.push_str("\nSend it with `tally outbox send`.");
-            return Ok(sent);
+            let mut result = SendResult::unsent(&self.outbox, &name, note);
+            result.facts = result.facts.with("state", result.state).with("attempts", 0);
+            result.words.push_str("\nSend it with `tally outbox send`.");
+            return Ok(result);
         };
         output.say(&format!("saved as {name}; sending"));
         let client = Client::new(connections.clone(), Arc::clone(&self.election));
-        let mut sent =
+        let mut result =
             send::deliver(&self.outbox, &client, &name, note, self.options.patience).await?;
-        let too_few = sent.refusal.as_ref().map(|refusal| refusal.code.as_str());
-        if too_few == Some("too_few_signers") {
-            sent.words = format!(
+        let refusal_code = result.refusal.as_ref().map(|refusal| refusal.code.as_str());
+        if refusal_code == Some("too_few_signers") {
+            result.words = format!(
                 "{}\n  a second person must sign this note with\n  \
                  `tally sign {} --key FILE`",
-                sent.words,
+                result.words,
                 shell::path(self.outbox.disk().path().join(format!("{name}.note")))
             );
         }
-        Ok(sent)
+        Ok(result)
     }
 
     /// Prints the result of a dry run.
-    pub(super) fn plan(
+    pub(super) fn print_dry_run(
         &self,
         leaf: &Leaf,
-        says: &[String],
+        description: &[String],
         signers: &NoteSigners,
         answer: Option<&ActEffect>,
     ) -> Outcome {
-        let facts = facts_of(leaf)
-            .with("says", says)
+        let facts = leaf_facts(leaf)
+            .with("says", description)
             .with_any("warnings", answer.map(|it| &it.warnings))
             .with_any("acts", answer.map(|it| &it.acts))
             .with("signers", &signers.names)
             .with("signers_needed", signers.needed)
             .with("text", leaf.text());
         self.output.result("tally.planned/v1", &facts, || {
-            let (says, signers) = (says.join("\n"), signers.words());
-            format!("{says}\nwould be signed by {signers}; nothing was signed and nothing was sent")
+            let (description, signers) = (description.join("\n"), signers.describe());
+            format!("{description}\nwould be signed by {signers}; nothing was signed and nothing was sent")
         })
     }
 
     /// Writes notes into one file for the next signer, one after the other.
-    pub(super) fn write(
+    pub(super) fn write_notes(
         &self,
         file: &Path,
         leaf: &Leaf,
@@ -400,7 +400,7 @@ impl SigningSession {
         if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {
             self.output.say("both publishers need key files for this note; a signature at /desk does not count for it");
         }
-        let facts = facts_of(leaf)
+        let facts = leaf_facts(leaf)
             .with("note", file)
             .with("signers", &signers.names)
             .with("signers_needed", signers.needed);
@@ -413,20 +413,20 @@ impl SigningSession {
             };
             format!(
                 "signed by {}; nothing was sent\n  next {next}",
-                signers.words()
+                signers.describe()
             )
         })
     }
 }
 
-fn facts_of(leaf: &Leaf) -> Facts {
+fn leaf_facts(leaf: &Leaf) -> Facts {
     Facts::default()
         .with("act", leaf.kind().to_string())
         .with_any("unit", leaf.unit().map(ToString::to_string))
 }
 
 /// Parses the reason of an act.
-pub(crate) fn reason(text: &str) -> Result<StatedReason, String> {
+pub(crate) fn parse_reason(text: &str) -> Result<StatedReason, String> {
     StatedReason::parse(text)
         .ok_or_else(|| "a reason is 1 to 200 printable characters on one line".to_owned())
 }

@@ -9,16 +9,16 @@ pub(crate) fn table<'h>(
 ) -> String {
     let rows: Vec<Vec<String>> = rows.into_iter().map(Into::into).collect();
     let is_number = |cell: &String| {
-        let mut signs = cell.chars();
-        signs.all(|sign| sign.is_ascii_digit() || "-.?".contains(sign))
+        let mut characters = cell.chars();
+        characters.all(|character| character.is_ascii_digit() || "-.?".contains(character))
     };
     let mut table = Table::new();
     table.load_style(presets::NOTHING);
     table.set_header(header);
-    for (place, column) in table.column_iter_mut().enumerate() {
-        let cells = || rows.iter().filter_map(|row| row.get(place));
+    for (index, column) in table.column_iter_mut().enumerate() {
+        let cells = || rows.iter().filter_map(|row| row.get(index));
         if cells().all(is_number)
-            && cells().any(|cell| cell.contains(|sign: char| sign.is_ascii_digit()))
+            && cells().any(|cell| cell.contains(|character: char| character.is_ascii_digit()))
         {
             column.set_cell_alignment(CellAlignment::Right);
         }

@@ -13,7 +13,7 @@ use note::UnixSeconds;
 
 use super::{Exit, Failure, Outcome};
 
-const FORMS: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
+const FORMAT_ADVICE: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
 
 /// A moment from a flag, a plan or an answer: `2028-01-31 19:00`, `Jan 31 2028 7pm -06:00`, or seconds since 1970.
@@ -31,7 +31,7 @@ impl WrittenTime {
     /// Parses a text that may omit this day.
     pub(crate) fn parse_on(day: Date, text: &str) -> Result<Self, String> {
         match text.parse() {
-            Err(why) if why == FORMS => format!("{day} {text}").parse(),
+            Err(why) if why == FORMAT_ADVICE => format!("{day} {text}").parse(),
             parsed => parsed,
         }
     }
@@ -40,7 +40,7 @@ impl WrittenTime {
     pub(crate) fn resolve(&self, zone: &TimeZone) -> Outcome<UnixSeconds> {
         let (time, zone) = match &self.0 {
             Form::Exact(seconds) => return Ok(*seconds),
-            Form::Civil(time, own) => (*time, own.as_ref().unwrap_or(zone)),
+            Form::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
         };
         let unusable = |why: &str| {
             let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
@@ -52,7 +52,7 @@ impl WrittenTime {
                 .now("add its distance from UTC, such as -06:00"));
         }
         let seconds = moment.unambiguous().ok().and_then(unix_seconds);
-        seconds.ok_or_else(|| unusable("the year is out of range").now(FORMS))
+        seconds.ok_or_else(|| unusable("the year is out of range").now(FORMAT_ADVICE))
     }
 
     /// Whether the moment depends on the zone that [`WrittenTime::resolve`] gets.
@@ -64,7 +64,7 @@ impl WrittenTime {
     pub(crate) fn zone_or(&self, zone: &TimeZone) -> TimeZone {
         match &self.0 {
             Form::Exact(_) => TimeZone::UTC,
-            Form::Civil(_, own) => own.as_ref().unwrap_or(zone).clone(),
+            Form::Civil(_, text_zone) => text_zone.as_ref().unwrap_or(zone).clone(),
         }
     }
 }
@@ -84,9 +84,9 @@ pub(crate) fn local_in_words(time: &LocalTime) -> String {
 
 /// A time of a rule file, at its own distance from UTC.
 pub(crate) fn zoned(time: &LocalTime) -> Option<Zoned> {
-    let written: WrittenTime = time.to_string().parse().ok()?;
-    let zone = written.zone_or(&TimeZone::UTC);
-    Some(timestamp(written.resolve(&zone).ok()?).to_zoned(zone))
+    let parsed: WrittenTime = time.to_string().parse().ok()?;
+    let zone = parsed.zone_or(&TimeZone::UTC);
+    Some(timestamp(parsed.resolve(&zone).ok()?).to_zoned(zone))
 }
 
 /// Tells a person which opening and closing time a command understood.
@@ -107,9 +107,9 @@ impl FromStr for WrittenTime {
         let offset = zone.as_ref().and_then(|zone| zone.to_fixed_offset().ok());
         // No zone is that far behind UTC, so this is a span such as `19:00-21:00`.
         if offset.is_some_and(|offset| offset < jiff::tz::offset(-12)) {
-            return Err(FORMS.to_owned());
+            return Err(FORMAT_ADVICE.to_owned());
         }
-        let civil = date_and_time(clock).map(|time| Form::Civil(time, zone));
+        let civil = parse_date_time(clock).map(|time| Form::Civil(time, zone));
         // The rarer forms of RFC 3339 and RFC 9557, such as fractions of a second.
         let exact = || text.parse().ok().and_then(unix_seconds).map(Form::Exact);
         civil.or_else(|why| exact().ok_or(why)).map(WrittenTime)
@@ -138,14 +138,14 @@ fn split_zone(text: &str) -> (&str, Option<TimeZone>) {
     found.unwrap_or((text, None))
 }
 
-fn date_and_time(text: &str) -> Result<DateTime, String> {
+fn parse_date_time(text: &str) -> Result<DateTime, String> {
     let text = text.to_lowercase().replace(',', " ");
     let text = text.replace("a.m.", "am").replace("p.m.", "pm");
     let words = text.split_whitespace().filter(|word| *word != "at");
     let text = words.map(without_suffix).collect::<Vec<_>>().join(" ");
     let text = text.replace(" am", "am").replace(" pm", "pm");
-    let (day, time) = text.rsplit_once([' ', 't']).ok_or(FORMS)?;
-    Ok(date(day)?.to_datetime(time_of_day(time)?))
+    let (day, time) = text.rsplit_once([' ', 't']).ok_or(FORMAT_ADVICE)?;
+    Ok(parse_date(day)?.to_datetime(parse_time(time)?))
 }
 
 /// Turns `jan.` into `jan`, and `31st` into `31`.
@@ -156,7 +156,7 @@ fn without_suffix(word: &str) -> &str {
         .unwrap_or_else(|| word.trim_end_matches('.'))
 }
 
-fn date(text: &str) -> Result<Date, String> {
+fn parse_date(text: &str) -> Result<Date, String> {
     const DATES: [&str; 9] = [
         "%Y-%m-%d", "%Y/%m/%d", "%m/%d/%Y", "%d/%m/%Y", "%d.%m.%Y", "%b %d %Y", "%B %d %Y",
         "%d %b %Y", "%d %B %Y",
@@ -164,11 +164,11 @@ fn date(text: &str) -> Result<Date, String> {
     let with_weekday = |form| ["", "%a ", "%A "].map(|weekday| format!("{weekday}{form}"));
     let forms = DATES.into_iter().flat_map(with_weekday);
     // `%Y` also reads `28`, as the year 28.
-    let mut meanings = forms
+    let mut dates = forms
         .filter_map(|form| Date::strptime(form, text).ok())
         .filter(|date| date.year() >= 1970);
-    let first = meanings.next().ok_or(FORMS)?;
-    match meanings.find(|other| *other != first) {
+    let first = dates.next().ok_or(FORMAT_ADVICE)?;
+    match dates.find(|other| *other != first) {
         Some(other) => Err(format!(
             "`{text}` may be in {} or in {}; write {first} or {other}",
             first.strftime("%B"),
@@ -178,10 +178,10 @@ fn date(text: &str) -> Result<Date, String> {
     }
 }
 
-fn time_of_day(text: &str) -> Result<Time, String> {
+fn parse_time(text: &str) -> Result<Time, String> {
     let mut forms = ["%H:%M", "%H:%M:%S", "%I%p", "%I:%M%p", "%I:%M:%S%p"].into_iter();
     let time = forms.find_map(|form| Time::strptime(form, text).ok());
-    let time = time.ok_or(FORMS)?;
+    let time = time.ok_or(FORMAT_ADVICE)?;
     // An hour with two digits is on the 24-hour clock.
     if text.find(':') == Some(1) && !text.ends_with('m') && time.hour() > 0 {
         return Err(format!("`{text}` may be morning or evening; add AM or PM"));
@@ -233,16 +233,16 @@ mod tests {
             ("2/1/2028 7pm", "2028-02-01 or 2028-01-02"),
             ("2028-03-12 02:30", "the clocks change"),
             ("2028-11-05 01:30", "the clocks change"),
-            ("2028-01-31 7pm CST", FORMS),
-            ("Tuesday Jan 31 2028 7pm", FORMS),
-            ("2028-02-30 19:00", FORMS),
-            ("2028-01-31 19:00 AM", FORMS),
-            ("1/31/28 7pm", FORMS),
-            ("2028-01-12", FORMS),
-            ("2028-01-31 7pm-10", FORMS),
-            ("2028-01-31 19:00-21:00", FORMS),
-            ("7pm", FORMS),
-            ("", FORMS),
+            ("2028-01-31 7pm CST", FORMAT_ADVICE),
+            ("Tuesday Jan 31 2028 7pm", FORMAT_ADVICE),
+            ("2028-02-30 19:00", FORMAT_ADVICE),
+            ("2028-01-31 19:00 AM", FORMAT_ADVICE),
+            ("1/31/28 7pm", FORMAT_ADVICE),
+            ("2028-01-12", FORMAT_ADVICE),
+            ("2028-01-31 7pm-10", FORMAT_ADVICE),
+            ("2028-01-31 19:00-21:00", FORMAT_ADVICE),
+            ("7pm", FORMAT_ADVICE),
+            ("", FORMAT_ADVICE),
         ] {
             let refused = in_chicago(text).expect_err(text);
             assert!(refused.contains(why), "{text}: {refused}");

@@ -43,7 +43,7 @@ pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
 pub(crate) fn pin(trust: &Trust) -> Outcome<Option<Fingerprint>> {
     match (trust.fingerprint, &trust.bundle) {
-        (Some(given), _) => Ok(Some(given)),
+        (Some(fingerprint), _) => Ok(Some(fingerprint)),
         (None, Some(_)) => {
             let opened = open_folder(trust)?;
             Ok(Some(Fingerprint::of(*opened.election.genesis())))
@@ -66,7 +66,7 @@ pub(crate) fn open_at(
         .now("`tally election bundle DIR` fetches one from a node")?;
     let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
     let pin = fingerprint
-        .or_else(|| own_fingerprint(&bundle))
+        .or_else(|| bundle_fingerprint(&bundle))
         .ok_or_else(|| {
             let what = format!("there is no manifest in `{}`", folder.display());
             Failure::new(Exit::Usage, what)
@@ -85,7 +85,7 @@ pub(crate) fn open_at(
 }
 
 /// The fingerprint of the bundle's own first manifest.
-pub(crate) fn own_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
+pub(crate) fn bundle_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
     let first = bundle.manifests.iter().find(|bundled| {
         matches!(Leaf::parse(&bundled.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)
     });
@@ -102,8 +102,8 @@ pub(crate) async fn open_for_sending(
 ) -> Outcome<(VerifiedElection, Option<Connections>, bool)> {
     let Remote { network, trust } = remote;
     trust.remark(output);
-    let kept = kept_bundle(trust, outbox)?;
-    let pin = match (&kept, trust.fingerprint) {
+    let saved = saved_bundle(trust, outbox)?;
+    let pin = match (&saved, trust.fingerprint) {
         (_, Some(given)) => given,
         (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
         (None, None) => {
@@ -112,7 +112,7 @@ pub(crate) async fn open_for_sending(
                 .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
     };
-    let kept = match kept {
+    let saved = match saved {
         Some(opened) if network.nodes.is_empty() => {
             output.say("no nodes given: nothing will be sent");
             return Ok((opened, None, false));
@@ -122,7 +122,7 @@ pub(crate) async fn open_for_sending(
     let connections = network.connect()?;
     match bundle::fetch_to_keep(&connections, pin).await {
         Ok((bundle, election)) => {
-            keep_bundle(&bundle, &pin, outbox);
+            save_bundle(&bundle, &pin, outbox);
             let opened = VerifiedElection {
                 bundle,
                 election: Arc::new(election),
@@ -130,9 +130,9 @@ pub(crate) async fn open_for_sending(
             };
             Ok((opened, Some(connections), true))
         }
-        Err(error) => match (kept, error) {
+        Err(error) => match (saved, error) {
             (Some(opened), error) => {
-                say_why_saved(output, &error);
+                explain_fallback(output, &error);
                 Ok((opened, Some(connections), false))
             }
             (None, FetchError::NoAnswer(error)) => {
@@ -153,10 +153,10 @@ pub(crate) async fn open_for_sending(
 }
 
 /// Says why the saved bundle is used.
-fn say_why_saved(output: Output, error: &FetchError) {
+fn explain_fallback(output: Output, error: &FetchError) {
     match error {
         FetchError::NoAnswer(error) if awaits_init(error) => {
-            warn(&format!("{NOT_STARTED}; {START}"));
+            warn(&format!("{NOT_STARTED}; {START_ADVICE}"));
         }
         FetchError::NoAnswer(_) => output.say("no node sent the bundle; using the saved one"),
         FetchError::Malformed | FetchError::Untrusted(_) => {
@@ -167,11 +167,11 @@ fn say_why_saved(output: Output, error: &FetchError) {
 
 /// The folder of a fetched bundle. Its name has the short code, for either form of the fingerprint. The full
 /// fingerprint is checked when the bundle is opened.
-fn cache(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
+fn cache_folder(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
     outbox.join(format!("bundle-{}", fingerprint.code()))
 }
 
-fn kept_bundle(trust: &Trust, outbox: &Path) -> Outcome<Option<VerifiedElection>> {
+fn saved_bundle(trust: &Trust, outbox: &Path) -> Outcome<Option<VerifiedElection>> {
     if trust.bundle.is_some() {
         return open_folder(trust).map(Some);
     }
@@ -179,57 +179,60 @@ fn kept_bundle(trust: &Trust, outbox: &Path) -> Outcome<Option<VerifiedElection>
         return Ok(None);
     };
     // A saved bundle may be damaged or incomplete; then it is fetched again.
-    Ok(open_at(&cache(outbox, &fingerprint), Some(fingerprint)).ok())
+    Ok(open_at(&cache_folder(outbox, &fingerprint), Some(fingerprint)).ok())
 }
 
 /// Saves a bundle for use without a network. Errors are ignored, because the bundle can be fetched again.
-fn keep_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
-    let _ = bundle::write_folder(bundle, &cache(outbox, fingerprint));
+fn save_bundle(bundle: &Bundle, fingerprint: &Fingerprint, outbox: &Path) {
+    let _ = bundle::write_folder(bundle, &cache_folder(outbox, fingerprint));
 }
 
 const NOT_STARTED: &str = "the cluster has not been started";
-const START: &str = "an administrator must run `tally cluster init --key FILE`";
+const START_ADVICE: &str = "an administrator must run `tally cluster init --key FILE`";
 
 /// Whether every node has answered that it has no election.
 fn awaits_init(error: &connection::Error) -> bool {
-    matches!(error, connection::Error::AllFailed(troubles)
-        if troubles.iter().all(|(_, trouble)| trouble.is_without_election()))
+    matches!(error, connection::Error::AllFailed(errors)
+        if errors.iter().all(|(_, node_error)| node_error.is_without_election()))
 }
 
 /// The failure if no node gave an answer, with the reason of each node.
-pub(crate) fn no_answer(doing: &str, error: &connection::Error) -> Failure {
-    let connection::Error::AllFailed(troubles) = error else {
-        return Failure::new(Exit::NoAnswer, format!("cannot {doing}")).because(error);
+pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
+    let connection::Error::AllFailed(errors) = error else {
+        return Failure::new(Exit::NoAnswer, format!("cannot {action}")).because(error);
     };
-    if let Some(notice) = troubles.iter().find_map(|(_, trouble)| trouble.embargo()) {
-        return embargoed(doing, notice);
+    if let Some(notice) = errors
+        .iter()
+        .find_map(|(_, node_error)| node_error.embargo())
+    {
+        return embargoed(action, notice);
     }
-    let reached = troubles.iter().any(|(_, trouble)| match trouble {
+    let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
         Trouble::Unreachable(_) | Trouble::TimedOut => false,
         Trouble::Unavailable(_) | Trouble::Busy(_) | Trouble::Misbehaved(_) => true,
     });
     let (what, now) = if awaits_init(error) {
-        (format!("cannot {doing}: {NOT_STARTED}"), START)
-    } else if reached {
+        (format!("cannot {action}: {NOT_STARTED}"), START_ADVICE)
+    } else if is_reachable {
         (
-            format!("cannot {doing}: no node can answer at the moment"),
+            format!("cannot {action}: no node can answer at the moment"),
             "try again in a moment; `tally status` shows the state of the nodes",
         )
     } else {
         (
-            format!("cannot {doing}: no node answers"),
+            format!("cannot {action}: no node answers"),
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
         )
     };
-    let causes = troubles
+    let causes = errors
         .iter()
-        .map(|(address, trouble)| format!("{address}: {trouble}"));
+        .map(|(address, node_error)| format!("{address}: {node_error}"));
     Failure::new(Exit::NoAnswer, what).why_each(causes).now(now)
 }
 
 /// The failure if a node refuses figures that are under embargo.
-pub(crate) fn embargoed(doing: &str, notice: &str) -> Failure {
-    Failure::new(Exit::Refused, format!("cannot {doing}: the figures are under embargo")).why(notice).now(
+pub(crate) fn embargoed(action: &str, notice: &str) -> Failure {
+    Failure::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).now(
         "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
          readers and headquarters read everything, and campaigns nothing\n\
          a chair reads her own precinct, and so does a secretary once she has sent her entry",
@@ -237,7 +240,7 @@ pub(crate) fn embargoed(doing: &str, notice: &str) -> Failure {
 }
 
 /// The failure for a receipt that is not valid.
-pub(crate) fn does_not_hold(file: &Path, why: String) -> Failure {
+pub(crate) fn invalid_receipt(file: &Path, why: String) -> Failure {
     Failure::new(
         Exit::Invalid,
         format!("the receipt `{}` is not valid", file.display()),
@@ -247,7 +250,7 @@ pub(crate) fn does_not_hold(file: &Path, why: String) -> Failure {
 }
 
 /// What to do about a leaf of a later release.
-pub(crate) const UPDATE: &str =
+pub(crate) const UPDATE_ADVICE: &str =
     "update this program; if it is the newest release, do not trust these files";
 
 /// Fails if a receipt is for a leaf of a later release. Commands ask this before they call a receipt invalid.
@@ -260,7 +263,7 @@ pub(crate) fn require_known_kind(receipt: &UnverifiedReceipt, election: &Electio
         .why(format!(
             "its entry is of the kind `{kind}`, which this program does not know"
         ))
-        .now(UPDATE)),
+        .now(UPDATE_ADVICE)),
         Some(_) | None => Ok(()),
     }
 }

@@ -14,12 +14,12 @@ pub(crate) const EARLY_REMEDY: &str =
 pub(crate) const CLOSE_FIRST: &str = "two publishers must run `tally close --reason TEXT` first; then begin again with `tally certify`";
 
 /// Prints a warning with what to do about it, also with `--quiet`.
-pub(crate) fn say(warning: &Warning, wording: &Wording) {
-    warn(&words(warning, wording));
+pub(crate) fn print(warning: &Warning, wording: &Wording) {
+    warn(&describe(warning, wording));
 }
 
 /// A warning with what to do about it.
-pub(crate) fn words(warning: &Warning, wording: &Wording) -> String {
+pub(crate) fn describe(warning: &Warning, wording: &Wording) -> String {
     let sentence = sentence(warning, wording);
     match Code::parse(&warning.code).and_then(remedy) {
         Some(remedy) if sentence.ends_with('.') => format!("{sentence} {remedy}"),
@@ -29,7 +29,7 @@ pub(crate) fn words(warning: &Warning, wording: &Wording) -> String {
 }
 
 /// The reason why an act must not be signed, also with `--yes`.
-pub(crate) fn stop(answer: &ActEffect) -> Option<&Warning> {
+pub(crate) fn blocking(answer: &ActEffect) -> Option<&Warning> {
     answer.warnings.iter().find(|it| it.stops())
 }
 
@@ -56,11 +56,11 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
         format!("the nodes will refuse this: {text}")
     } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {
         let rules = warning.findings.iter();
-        let rules: Vec<String> = rules.map(|it| findings::words(it, wording)).collect();
+        let rules: Vec<String> = rules.map(|it| findings::describe(it, wording)).collect();
         format!("the new figures break a rule: {}", rules.join("; "))
     } else if warning.is(Code::UnderReviewFor) {
         let codes = warning.names.iter();
-        let reasons: Vec<String> = codes.map(|it| findings::of_code(it)).collect();
+        let reasons: Vec<String> = codes.map(|it| findings::describe_code(it)).collect();
         format!(
             "the precinct is under review afterwards: {}",
             reasons.join("; ")
@@ -149,11 +149,11 @@ mod tests {
             }],
             ..ActEffect::default()
         };
-        assert!(stop(&answer("confirm")).is_none());
+        assert!(blocking(&answer("confirm")).is_none());
         let wording = Wording::default();
-        let note = words(&answer("note").warnings[0], &wording);
+        let note = describe(&answer("note").warnings[0], &wording);
         assert_eq!(note, "the nodes' own words");
-        let failure = failure(stop(&answer("stop")).unwrap(), &wording);
+        let failure = failure(blocking(&answer("stop")).unwrap(), &wording);
         assert!(failure.to_string().contains("the nodes' own words"));
     }
 }

@@ -34,7 +34,7 @@ impl Wording {
     }
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
-    pub(crate) fn of(rules: &Rules) -> Self {
+    pub(crate) fn from_rules(rules: &Rules) -> Self {
         let groups = rules.parts().flat_map(|part| {
             let groups = part.groups().iter();
             groups.map(|group| part.whole_group(&group.id))
@@ -67,8 +67,8 @@ impl Wording {
 
     /// Asks the nodes for the election's time zone.
     pub(crate) async fn with_zone_of(mut self, network: &Network) -> Self {
-        let asked = async { network.desks().ok()?.time_zone().await };
-        let name = tokio::time::timeout(ZONE_DEADLINE, Box::pin(asked)).await;
+        let request = async { network.desks().ok()?.time_zone().await };
+        let name = tokio::time::timeout(ZONE_DEADLINE, Box::pin(request)).await;
         self.zone = name.ok().flatten().and_then(|it| calendar::zone(&it).ok());
         self
     }
@@ -129,7 +129,7 @@ mod tests {
 
     #[test]
     fn wording_names_cells_and_keeps_unknown_ids() {
-        let wording = Wording::of(&Rules::iowa_2020());
+        let wording = Wording::from_rules(&Rules::iowa_2020());
         assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
         assert_eq!(wording.cell("attendees"), "people present");
         assert_eq!(wording.cell("later extra"), "later, extra");

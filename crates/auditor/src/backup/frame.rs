@@ -8,20 +8,20 @@ pub(super) const BLOCK: usize = 512;
 pub(super) const END: [u8; 2 * BLOCK] = [0; 2 * BLOCK];
 
 /// The longest name of a file, in bytes; the longest path of a tile has under 40.
-const LONGEST_NAME: usize = 99;
+const MAX_NAME_BYTES: usize = 99;
 
 /// The largest size that fits into eleven octal digits.
-const LARGEST: u64 = 0o777_7777_7777;
+const MAX_SIZE: u64 = 0o777_7777_7777;
 
 /// The checksum field while the checksum is computed.
-const UNSUMMED: &[u8] = b"        ";
+const BLANK_CHECKSUM: &[u8] = b"        ";
 
 /// The block before a file; `None` if the name or the size does not fit into it.
 pub(super) fn header(name: &str, size: u64) -> Option<Vec<u8>> {
-    if name.len() > LONGEST_NAME || size > LARGEST {
+    if name.len() > MAX_NAME_BYTES || size > MAX_SIZE {
         return None;
     }
-    let unsummed = block(name, size, UNSUMMED);
+    let unsummed = block(name, size, BLANK_CHECKSUM);
     let sum: u32 = unsummed.iter().map(|byte| u32::from(*byte)).sum();
     Some(block(name, size, format!("{sum:06o}\0 ").as_bytes()))
 }
@@ -41,19 +41,19 @@ pub fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
 
 /// The zeros that fill the last block of a file of this size.
 pub(super) fn padding(size: u64) -> usize {
-    let over = usize::try_from(size % 512).unwrap_or(0);
-    BLOCK.saturating_sub(over) % BLOCK
+    let remainder = usize::try_from(size % 512).unwrap_or(0);
+    BLOCK.saturating_sub(remainder) % BLOCK
 }
 
 /// The size in a header; `None` if it is not the header that [`header`] makes for this name.
 pub(super) fn size_of(block: &[u8], name: &str) -> Option<u64> {
-    let digits = std::str::from_utf8(block.get(SIZE)?).ok()?;
+    let digits = std::str::from_utf8(block.get(SIZE_FIELD)?).ok()?;
     let size = u64::from_str_radix(digits, 8).ok()?;
     (header(name, size)? == block).then_some(size)
 }
 
 /// Where the digits of the size are.
-const SIZE: std::ops::Range<usize> = 124..135;
+const SIZE_FIELD: std::ops::Range<usize> = 124..135;
 
 fn block(name: &str, size: u64, sum: &[u8]) -> Vec<u8> {
     let mut block = Vec::with_capacity(BLOCK);

@@ -28,7 +28,7 @@ use crate::log::verify::Level;
 /// The name of the inventory's file.
 pub const INVENTORY: &str = "inventory";
 
-const HEAD: &str = "tally backup 1";
+const FIRST_LINE: &str = "tally backup 1";
 
 /// The contents of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -70,7 +70,7 @@ impl Inventory {
     /// The inventory as text.
     pub fn text(&self) -> String {
         let mut lines = vec![
-            HEAD.to_owned(),
+            FIRST_LINE.to_owned(),
             format!("election {}", self.election),
             format!("kind {}", self.kind),
             format!("genesis {}", b64::encode_hash(&self.genesis)),
@@ -85,15 +85,15 @@ impl Inventory {
             lines.push(format!("file {bytes} {} {path}", b64::encode_hash(hash)));
         }
         let text = lines.join("\n") + "\n";
-        let own = b64::encode_hash(&sha256(text.as_bytes()));
-        format!("{text}{INVENTORY} {own}\n")
+        let checksum = b64::encode_hash(&sha256(text.as_bytes()));
+        format!("{text}{INVENTORY} {checksum}\n")
     }
 
     /// Parses a text that [`Inventory::text`] made, and no other.
     pub fn parse(text: &str) -> Option<Self> {
         let mut lines = Lines(text.lines());
-        (lines.0.next()? == HEAD).then_some(())?;
-        let mut read = Self {
+        (lines.0.next()? == FIRST_LINE).then_some(())?;
+        let mut inventory = Self {
             election: ElectionId::parse(lines.value("election")?).ok()?,
             kind: ElectionKind::parse(lines.value("kind")?)?,
             genesis: b64::decode_hash(lines.value("genesis")?)?,
@@ -107,11 +107,13 @@ impl Inventory {
         };
         for line in lines.0 {
             if let Some(item) = line.strip_prefix("file ") {
-                read.files.push(item_of(item)?);
+                inventory.files.push(parse_item(item)?);
             }
         }
-        let ascending = read.files.is_sorted_by(|one, next| one.path < next.path);
-        (ascending && read.text() == text).then_some(read)
+        let ascending = inventory
+            .files
+            .is_sorted_by(|one, next| one.path < next.path);
+        (ascending && inventory.text() == text).then_some(inventory)
     }
 
     /// The bytes of all files together.
@@ -127,12 +129,12 @@ struct Lines<'t>(std::str::Lines<'t>);
 
 impl<'t> Lines<'t> {
     /// The rest of the next line, if it begins with this word.
-    fn value(&mut self, word: &str) -> Option<&'t str> {
-        self.0.next()?.strip_prefix(word)?.strip_prefix(' ')
+    fn value(&mut self, keyword: &str) -> Option<&'t str> {
+        self.0.next()?.strip_prefix(keyword)?.strip_prefix(' ')
     }
 }
 
-fn item_of(text: &str) -> Option<Item> {
+fn parse_item(text: &str) -> Option<Item> {
     let (bytes, rest) = text.split_once(' ')?;
     let (hash, path) = rest.split_once(' ')?;
     stays_inside(path).then_some(())?;
@@ -145,8 +147,9 @@ fn item_of(text: &str) -> Option<Item> {
 
 /// Whether a path leads to a file below the folder into which it is unpacked, wherever that folder is.
 pub(super) fn stays_inside(path: &str) -> bool {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-    let part = |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(plain);
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    let part =
+        |part: &str| !part.is_empty() && !part.starts_with('.') && part.bytes().all(is_plain);
     path != INVENTORY && path.split('/').all(part)
 }
 
@@ -185,10 +188,10 @@ mod tests {
         for bit in 0..text.len() * 8 {
             let mut flipped = text.clone();
             flipped[bit / 8] ^= 1 << (bit % 8);
-            let read = String::from_utf8(flipped)
+            let inventory = String::from_utf8(flipped)
                 .ok()
                 .and_then(|text| Inventory::parse(&text));
-            assert_eq!(read, None, "bit {bit}");
+            assert_eq!(inventory, None, "bit {bit}");
         }
     }
 

@@ -16,7 +16,7 @@ use super::inventory::{INVENTORY, Inventory, Item};
 use super::{DiskError, disk};
 
 /// The largest inventory: that of a hundred million leaves.
-const LARGEST_INVENTORY: u64 = 128 << 20;
+const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 
 /// What to do with the files while they are read.
 #[derive(Debug, Clone, Copy)]
@@ -76,9 +76,9 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
         let bytes = reader.item(item)?;
         match keep {
             Keep::Nothing => {}
-            Keep::Passing(folder) => drop(put(folder, item, &bytes)?),
+            Keep::Passing(folder) => drop(write_item(folder, item, &bytes)?),
             Keep::Durably(folder) => {
-                let written = put(folder, item, &bytes)?;
+                let written = write_item(folder, item, &bytes)?;
                 disk("sync", folder, written.sync_all())?;
             }
         }
@@ -88,8 +88,8 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
         return Err(damaged(END, Damage::Contents));
     }
     let mut more = Vec::new();
-    let behind = (&mut reader.input).take(1).read_to_end(&mut more);
-    if disk("read", file, behind)? > 0 {
+    let extra = (&mut reader.input).take(1).read_to_end(&mut more);
+    if disk("read", file, extra)? > 0 {
         return Err(damaged(END, Damage::Longer));
     }
     if let Keep::Durably(folder) = keep {
@@ -110,7 +110,7 @@ const END: &str = "end";
 const GZIP: &[u8] = &[0x1f, 0x8b];
 
 /// The bytes that were saved, decompressed if necessary.
-fn plain(file: File) -> io::Result<Box<dyn Read>> {
+fn decompress(file: File) -> io::Result<Box<dyn Read>> {
     let mut input = BufReader::with_capacity(1 << 20, file);
     if input.fill_buf()?.starts_with(GZIP) {
         let decoder = MultiGzDecoder::new(input);
@@ -127,13 +127,13 @@ struct Reader<'p> {
 impl<'p> Reader<'p> {
     fn open(file: &'p Path) -> Result<Self, ReadError> {
         let opened = disk("open", file, File::open(file))?;
-        let input = disk("read", file, plain(opened))?;
+        let input = disk("read", file, decompress(opened))?;
         Ok(Self { input, file })
     }
 
     fn inventory(&mut self) -> Result<Inventory, ReadError> {
         let size = self.header(INVENTORY, None)?;
-        if size > LARGEST_INVENTORY {
+        if size > MAX_INVENTORY_BYTES {
             return Err(damaged(INVENTORY, Damage::Inventory));
         }
         let text = self.contents(INVENTORY, size)?;
@@ -159,7 +159,7 @@ impl<'p> Reader<'p> {
     fn header(&mut self, part: &str, size: Option<u64>) -> Result<u64, ReadError> {
         let block = self.take(part, BLOCK)?;
         frame::size_of(&block, part)
-            .filter(|stated| size.is_none_or(|size| size == *stated))
+            .filter(|stored| size.is_none_or(|size| size == *stored))
             .ok_or_else(|| damaged(part, Damage::Header))
     }
 
@@ -175,26 +175,26 @@ impl<'p> Reader<'p> {
     fn take(&mut self, part: &str, length: usize) -> Result<Vec<u8>, ReadError> {
         let mut bytes = Vec::new();
         let limit = u64::try_from(length).unwrap_or(u64::MAX);
-        let got = (&mut self.input).take(limit).read_to_end(&mut bytes);
+        let length_read = (&mut self.input).take(limit).read_to_end(&mut bytes);
         // In a compressed backup, the decoder reports damage and an early end.
-        match got.as_ref().map_err(io::Error::kind) {
+        match length_read.as_ref().map_err(io::Error::kind) {
             Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(part, Damage::Cut)),
             Err(io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData) => {
                 return Err(damaged(part, Damage::Contents));
             }
             Ok(_) | Err(_) => {}
         }
-        if disk("read", self.file, got)? < length {
+        if disk("read", self.file, length_read)? < length {
             return Err(damaged(part, Damage::Cut));
         }
         Ok(bytes)
     }
 }
 
-fn put(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadError> {
+fn write_item(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadError> {
     let path = folder.join(&item.path);
-    if let Some(above) = path.parent() {
-        disk("make", above, std::fs::create_dir_all(above))?;
+    if let Some(parent) = path.parent() {
+        disk("make", parent, std::fs::create_dir_all(parent))?;
     }
     let mut file = disk("make", &path, File::create(&path))?;
     disk("write", &path, file.write_all(bytes))?;
@@ -209,8 +209,8 @@ fn sync_folders(folder: &Path) -> Result<(), ReadError> {
         folder,
         File::open(folder).and_then(|it| it.sync_all()),
     )?;
-    let listed = disk("list", folder, std::fs::read_dir(folder))?;
-    for entry in listed {
+    let entries = disk("list", folder, std::fs::read_dir(folder))?;
+    for entry in entries {
         let path = disk("list", folder, entry)?.path();
         if path.is_dir() {
             sync_folders(&path)?;

@@ -52,7 +52,7 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     if file.exists() {
         return Err(WriteError::Exists(file.to_owned()));
     }
-    let inventory = inventory_of(folder, facts)?;
+    let inventory = build_inventory(folder, facts)?;
     let mut unfinished = file.to_owned().into_os_string();
     unfinished.push(TEMPORARY);
     let unfinished = PathBuf::from(unfinished);
@@ -62,9 +62,9 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
         read(&unfinished, Keep::Nothing).map_err(WriteError::ReadBack)?;
         // The file is complete, synced and read back, so it can get its name.
         disk("rename", &unfinished, std::fs::rename(&unfinished, file))?;
-        let above = folder_of(file);
-        let synced = File::open(above).and_then(|it| it.sync_all());
-        Ok(disk("sync", above, synced)?)
+        let parent = folder_of(file);
+        let synced = File::open(parent).and_then(|it| it.sync_all());
+        Ok(disk("sync", parent, synced)?)
     });
     if packed.is_err() {
         let _ = std::fs::remove_file(&unfinished);
@@ -72,9 +72,9 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     packed.map(|()| inventory)
 }
 
-fn inventory_of(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
+fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
     let mut paths = Vec::new();
-    list(folder, "", &mut paths)?;
+    list_files(folder, "", &mut paths)?;
     paths.sort();
     let mut files = Vec::with_capacity(paths.len());
     for path in paths {
@@ -107,23 +107,23 @@ fn inventory_of(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteErro
 }
 
 /// The paths of all files below a folder.
-fn list(root: &Path, below: &str, found: &mut Vec<String>) -> Result<(), WriteError> {
-    let folder = root.join(below);
-    let listed = disk("list", &folder, std::fs::read_dir(&folder))?;
-    for entry in listed {
+fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
+    let folder = root.join(prefix);
+    let entries = disk("list", &folder, std::fs::read_dir(&folder))?;
+    for entry in entries {
         let entry = disk("list", &folder, entry)?;
         let name = entry.file_name().to_string_lossy().into_owned();
-        let path = match below {
+        let path = match prefix {
             "" => name,
-            below => format!("{below}/{name}"),
+            prefix => format!("{prefix}/{name}"),
         };
         if !stays_inside(&path) {
             return Err(WriteError::Foreign(path));
         }
         if disk("look at", &folder, entry.file_type())?.is_dir() {
-            list(root, &path, found)?;
+            list_files(root, &path, paths)?;
         } else {
-            found.push(path);
+            paths.push(path);
         }
     }
     Ok(())

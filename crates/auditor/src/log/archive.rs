@@ -28,7 +28,7 @@ use super::verify::{VerifyError, judge};
 pub struct Archive {
     folder: Folder,
     /// How many leaves were searched for amendments. A monitor writes the bundle whenever the log grows.
-    searched: AtomicU64,
+    searched_leaves: AtomicU64,
     tree: Hashes,
     checkpoint: Option<SignedCheckpoint>,
 }
@@ -108,14 +108,14 @@ impl Archive {
         let mut tree = Hashes::new();
         let checkpoint = folder.checkpoint()?;
         if let Some(signed) = &checkpoint {
-            let stated = signed.checkpoint();
-            let tiles = Tile::all_of(stated.size).into_iter();
+            let head = signed.checkpoint();
+            let tiles = Tile::all_of(head.size).into_iter();
             for tile in tiles.filter(|tile| tile.level == 0) {
                 for hash in folder.tile(&tile)? {
                     tree.push(LeafHash::from_hash(hash));
                 }
             }
-            if tree.root_at(stated.size) != Some(stated.root) {
+            if tree.root_at(head.size) != Some(head.root) {
                 let what =
                     "the tiles do not lead to its root; `tally log verify` names the damaged file";
                 return Err(FileError::wrong(CHECKPOINT, what));
@@ -123,7 +123,7 @@ impl Archive {
         }
         Ok(Self {
             folder,
-            searched: AtomicU64::new(0),
+            searched_leaves: AtomicU64::new(0),
             tree,
             checkpoint,
         })
@@ -154,17 +154,19 @@ impl Archive {
         let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
             return Ok(Followed::Nothing);
         };
-        let stated = signed.checkpoint().clone();
-        self.same_origin(&stated.origin)?;
+        let checkpoint = signed.checkpoint().clone();
+        self.check_origin(&checkpoint.origin)?;
         let from = self.tree.size();
-        if stated.size <= from {
+        if checkpoint.size <= from {
             self.compare(&signed)?;
-            return Ok(Followed::Same { size: stated.size });
+            return Ok(Followed::Same {
+                size: checkpoint.size,
+            });
         }
         let mut grown = None;
-        for leftovers in [Leftovers::Taken, Leftovers::FetchedAgain] {
-            let tree = self.fetch(source, stated.size, leftovers).await?;
-            if tree.root_at(stated.size) == Some(stated.root) {
+        for leftovers in [Leftovers::Reuse, Leftovers::Refetch] {
+            let tree = self.fetch(source, checkpoint.size, leftovers).await?;
+            if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
                 grown = Some(tree);
                 break;
             }
@@ -174,7 +176,7 @@ impl Archive {
         };
         self.write_tiles(&tree, from)?;
         self.folder.write(CHECKPOINT, &bytes)?;
-        self.remove_filled_up(from, stated.size);
+        self.remove_partial_files(from, checkpoint.size);
         self.tree = tree;
         self.checkpoint = Some(signed);
         Ok(Followed::Grown { from })
@@ -182,16 +184,16 @@ impl Archive {
 
     /// Compares a checkpoint with the tree, which must be at least as large.
     pub fn compare(&self, theirs: &SignedCheckpoint) -> Result<(), ArchiveError> {
-        let stated = theirs.checkpoint();
-        match self.tree.root_at(stated.size) {
-            Some(root) if root == stated.root => Ok(()),
+        let checkpoint = theirs.checkpoint();
+        match self.tree.root_at(checkpoint.size) {
+            Some(root) if root == checkpoint.root => Ok(()),
             Some(_) | None => Err(self.mismatch(theirs.clone())),
         }
     }
 
     /// Checks that the source has the folder's log. A recovery ends one log and begins another; each
     /// needs its own folder.
-    fn same_origin(&self, theirs: &Origin) -> Result<(), ArchiveError> {
+    fn check_origin(&self, theirs: &Origin) -> Result<(), ArchiveError> {
         match &self.checkpoint {
             Some(ours) if ours.checkpoint().origin != *theirs => Err(ArchiveError::Recovered {
                 ours: ours.checkpoint().origin.clone(),
@@ -230,7 +232,7 @@ impl Archive {
             }
             let entries = match self.leftover(&bundle, leftovers) {
                 Some(entries) => entries,
-                None => self.take(source, &bundle).await?,
+                None => self.download(source, &bundle).await?,
             };
             for (index, entry) in bundle.leaves().zip(entries) {
                 let hash = leaf_hash(&entry);
@@ -248,13 +250,13 @@ impl Archive {
 
     /// Leaves that an interrupted run has written.
     fn leftover(&self, bundle: &EntryBundle, leftovers: Leftovers) -> Option<Vec<Vec<u8>>> {
-        let usable = leftovers == Leftovers::Taken
+        let usable = leftovers == Leftovers::Reuse
             && bundle.width == TILE_WIDTH
             && self.folder.has(&bundle.path());
         usable.then(|| self.folder.entries(bundle).ok()).flatten()
     }
 
-    async fn take(
+    async fn download(
         &self,
         source: &Source,
         bundle: &EntryBundle,
@@ -280,7 +282,7 @@ impl Archive {
 
     /// Removes partial files that were replaced by full ones since the tree had `old` leaves. Until then,
     /// readers with an earlier checkpoint fetch them. If removing fails, they do no harm.
-    fn remove_filled_up(&self, old: TreeSize, new: TreeSize) {
+    fn remove_partial_files(&self, old: TreeSize, new: TreeSize) {
         let tiles = Tile::all_of(new)
             .into_iter()
             .filter(|tile| tile.width == TILE_WIDTH && !tile.fits(old))
@@ -297,11 +299,11 @@ impl Archive {
 
     /// Whether a later version came with a receipt of this log. That receipt has signatures of earlier
     /// nodes, which show that the version is in force. The newest checkpoint may have none of them.
-    fn is_shown(&self, receipt: Option<&[u8]>) -> bool {
+    fn has_receipt_of_log(&self, receipt: Option<&[u8]>) -> bool {
         let receipt = receipt.and_then(|bytes| UnverifiedReceipt::parse(bytes).ok());
         receipt.is_some_and(|receipt| {
-            let stated = receipt.checkpoint().checkpoint();
-            self.tree.root_at(stated.size) == Some(stated.root)
+            let checkpoint = receipt.checkpoint().checkpoint();
+            self.tree.root_at(checkpoint.size) == Some(checkpoint.root)
         })
     }
 
@@ -318,7 +320,7 @@ impl Archive {
             let Some(leaf) = leaf.filter(|leaf| leaf.get() < self.tree.size().get()) else {
                 continue;
             };
-            if leaf.get() > 0 && self.is_shown(bundled.receipt.as_deref()) {
+            if leaf.get() > 0 && self.has_receipt_of_log(bundled.receipt.as_deref()) {
                 continue;
             }
             let note = bundled.note.bytes().to_vec();
@@ -329,18 +331,21 @@ impl Archive {
             .retain(|_, file| Bundle::amendment_in(file).is_none());
         bundle::write_folder(&packed, &self.folder.bundle())?;
         self.write_amendments(signed)?;
-        let about = super::about::About::of(election, signed.checkpoint());
-        self.folder.write("README.txt", about.text().as_bytes())?;
+        let readme = super::readme::Readme::new(election, signed.checkpoint());
+        self.folder.write("README.txt", readme.text().as_bytes())?;
         // With documents, this file is the results page, and a web server may be serving it.
         if !self.folder.path().join(RESULTS).is_dir() {
-            self.folder.write("index.html", about.page().as_bytes())?;
+            self.folder.write("index.html", readme.page().as_bytes())?;
         }
         Ok(())
     }
 
     /// Writes the receipts of amendments from the leaves. A source's bundle may have fewer or more than this tree.
     fn write_amendments(&self, signed: &SignedCheckpoint) -> Result<(), ArchiveError> {
-        let (from, size) = (self.searched.load(Ordering::Relaxed), self.tree.size());
+        let (from, size) = (
+            self.searched_leaves.load(Ordering::Relaxed),
+            self.tree.size(),
+        );
         let files = EntryBundle::all_of(size).into_iter();
         for file in files.filter(|file| file.leaves().end > from) {
             // `verify` names a damaged file. It must not keep the archive from growing.
@@ -354,7 +359,7 @@ impl Archive {
                     .write(&name, &self.receipt(entry, leaf, signed)?)?;
             }
         }
-        self.searched.store(size.get(), Ordering::Relaxed);
+        self.searched_leaves.store(size.get(), Ordering::Relaxed);
         Ok(())
     }
 
@@ -388,8 +393,8 @@ pub(super) async fn valid_checkpoint(
 /// What to do with leaves that were written without a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Leftovers {
-    Taken,
-    FetchedAgain,
+    Reuse,
+    Refetch,
 }
 
 /// The folder for the evidence of forks.

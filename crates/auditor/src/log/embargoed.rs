@@ -33,7 +33,7 @@ pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, File
 pub(super) async fn follow(
     archive: &Archive,
     source: &Source,
-    all: &[Source],
+    sources: &[Source],
     election: &Election,
 ) -> Result<Followed, ArchiveError> {
     let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
@@ -41,7 +41,7 @@ pub(super) async fn follow(
     };
     let (ours, size) = (newest(archive)?, theirs.checkpoint().size);
     if let Some(ours) = &ours {
-        compare(archive.folder(), ours, &theirs, all).await?;
+        compare(archive.folder(), ours, &theirs, sources).await?;
     }
     if ours.is_none_or(|ours| ours.checkpoint().size < size) {
         archive.folder().write(FILE, &bytes)?;
@@ -79,7 +79,7 @@ pub(super) async fn compare(
             return (root == old.root).then_some(()).ok_or_else(|| fork(None));
         }
     }
-    let file = keep_both(folder, ours, theirs)?;
+    let file = save_both(folder, ours, theirs)?;
     Err(ArchiveError::Source(Trouble::Unavailable(format!(
         "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
         old.size,
@@ -114,7 +114,7 @@ async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Opt
 
 /// Saves two checkpoints that no proof connects. There is one file for each checkpoint of the folder, so a source that
 /// never sends a proof cannot fill the disk.
-fn keep_both(
+fn save_both(
     folder: &Folder,
     ours: &SignedCheckpoint,
     theirs: &SignedCheckpoint,

@@ -16,10 +16,10 @@ use super::folder::{FileError, Folder};
 use super::hashes::Hashes;
 
 /// Files for each thread that are examined together. Twice as many are in memory.
-const TOGETHER: usize = 4;
+const FILES_PER_THREAD: usize = 4;
 
 /// Keys that one thread examines at a time.
-const KEYS: usize = 64;
+const KEYS_PER_BATCH: usize = 64;
 
 /// Examines all files of the tree, and passes the leaves of each file to `apply`, in order.
 pub(super) fn in_order<E: From<FileError> + Send>(
@@ -29,11 +29,11 @@ pub(super) fn in_order<E: From<FileError> + Send>(
     mut apply: impl FnMut(Vec<Examined>) -> Result<(), E> + Send,
 ) -> Result<(), E> {
     let files: Vec<_> = EntryBundle::all_of(tree.size()).into_iter().collect();
-    let mut batches = files.chunks(rayon::current_num_threads().saturating_mul(TOGETHER));
+    let mut batches = files.chunks(rayon::current_num_threads().saturating_mul(FILES_PER_THREAD));
     let examine = |batch: Option<&[EntryBundle]>| -> Vec<Result<Vec<Examined>, FileError>> {
         let files = batch.unwrap_or_default().par_iter();
         files
-            .map(|file| leaves_of(file, folder, tree, keys))
+            .map(|file| examine_file(file, folder, tree, keys))
             .collect()
     };
     let mut examined = examine(batches.next());
@@ -49,7 +49,7 @@ pub(super) fn in_order<E: From<FileError> + Send>(
     Ok(())
 }
 
-fn leaves_of(
+fn examine_file(
     file: &EntryBundle,
     folder: &Folder,
     tree: &Hashes,
@@ -73,7 +73,7 @@ fn leaves_of(
 }
 
 /// The keys of every version, people's and the roll's, examined on all threads.
-pub(super) fn keys_of(election: &Election) -> Arc<KnownKeys> {
+pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
     let mut people = Vec::new();
     let mut texts = BTreeSet::new();
     for version in election.versions() {
@@ -83,8 +83,8 @@ pub(super) fn keys_of(election: &Election) -> Arc<KnownKeys> {
     }
     texts.extend(people.iter().map(String::as_str));
     let texts: Vec<_> = texts.into_iter().collect();
-    let shares = texts.par_chunks(KEYS);
-    let examined = shares.map(KnownKeys::examined);
+    let batches = texts.par_chunks(KEYS_PER_BATCH);
+    let examined = batches.map(KnownKeys::examined);
     Arc::new(examined.reduce(KnownKeys::none, |mut known, others| {
         known.join(&others);
         known

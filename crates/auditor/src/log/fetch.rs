@@ -10,16 +10,16 @@ use proto::v1;
 use receipt::Bundle;
 
 /// How long one page of entries may take.
-const PAGE: Duration = Duration::from_secs(10);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Entries that are requested at once; a node sends no more.
-const ENTRIES: u64 = 256;
+const PAGE_SIZE: u64 = 256;
 
 /// Fetches every leaf that the node at this place in the list has, in order.
 pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec<u8>>, Trouble> {
     let mut entries: Vec<Vec<u8>> = Vec::new();
     loop {
         let from = u64::try_from(entries.len()).unwrap_or(u64::MAX);
-        let page = fetch_entries(connections, node, from, ENTRIES).await?;
+        let page = fetch_entries(connections, node, from, PAGE_SIZE).await?;
         if page.from != from {
             return Err(Trouble::Misbehaved(
                 "entries from another place than requested".to_owned(),
@@ -27,8 +27,8 @@ pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec
         }
         let before = entries.len();
         entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
-        let have = u64::try_from(entries.len()).unwrap_or(u64::MAX);
-        if have >= page.tree_size {
+        let count = u64::try_from(entries.len()).unwrap_or(u64::MAX);
+        if count >= page.tree_size {
             return Ok(entries);
         }
         if entries.len() == before {
@@ -48,7 +48,7 @@ pub(super) async fn fetch_entries(
 ) -> Result<v1::GetEntriesResponse, Trouble> {
     let request = v1::GetEntriesRequest { from, limit };
     connections
-        .one(node, PAGE, |channel| async move {
+        .one(node, PAGE_TIMEOUT, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
                 .get_entries(connections.request(request))
                 .await
@@ -62,7 +62,7 @@ pub async fn fetch_checkpoint(
     node: usize,
 ) -> Result<(Vec<u8>, TreeSize, Option<Hash>), Trouble> {
     let answer = connections
-        .one(node, PAGE, |channel| async move {
+        .one(node, PAGE_TIMEOUT, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
                 .get_checkpoint(v1::GetCheckpointRequest {})
                 .await

@@ -16,7 +16,7 @@ pub const BUNDLE: &str = "bundle";
 pub const RESULTS: &str = "results";
 
 /// The largest file of tiles: 256 entries with two bytes of length each.
-const LARGEST: u64 = 256 * (65_535 + 2);
+const MAX_FILE_BYTES: u64 = 256 * (65_535 + 2);
 
 /// A folder that contains a log, or will contain one.
 #[derive(Debug, Clone)]
@@ -91,9 +91,9 @@ impl Folder {
     pub fn read(&self, file: &str) -> Result<Vec<u8>, FileError> {
         let mut bytes = Vec::new();
         std::fs::File::open(self.0.join(file))
-            .and_then(|opened| opened.take(LARGEST + 1).read_to_end(&mut bytes))
+            .and_then(|handle| handle.take(MAX_FILE_BYTES + 1).read_to_end(&mut bytes))
             .map_err(|source| unreadable(file, source))?;
-        if !u64::try_from(bytes.len()).is_ok_and(|length| length <= LARGEST) {
+        if !u64::try_from(bytes.len()).is_ok_and(|length| length <= MAX_FILE_BYTES) {
             let source = io::Error::other("it is larger than any file of a log");
             return Err(unreadable(file, source));
         }
@@ -104,9 +104,9 @@ impl Folder {
     pub fn read_within(&self, file: &str, from: u64, length: usize) -> Result<Vec<u8>, FileError> {
         let mut bytes = vec![0; length];
         let mut read = || {
-            let mut opened = std::fs::File::open(self.0.join(file))?;
-            opened.seek(SeekFrom::Start(from))?;
-            opened.read_exact(&mut bytes)
+            let mut handle = std::fs::File::open(self.0.join(file))?;
+            handle.seek(SeekFrom::Start(from))?;
+            handle.read_exact(&mut bytes)
         };
         read().map_err(|source| unreadable(file, source))?;
         Ok(bytes)
@@ -118,12 +118,12 @@ impl Folder {
         if let Some(parent) = path.parent() {
             std::fs::create_dir_all(parent)?;
         }
-        let mut beside = path.clone().into_os_string();
-        beside.push(".new");
-        let mut opened = std::fs::File::create(&beside)?;
-        opened.write_all(bytes)?;
-        drop(opened);
-        std::fs::rename(&beside, &path)
+        let mut temporary = path.clone().into_os_string();
+        temporary.push(".new");
+        let mut handle = std::fs::File::create(&temporary)?;
+        handle.write_all(bytes)?;
+        drop(handle);
+        std::fs::rename(&temporary, &path)
     }
 
     /// The checkpoint; none if there is no such file.

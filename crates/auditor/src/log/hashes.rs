@@ -4,7 +4,7 @@
 use merkle::{Frontier, Hash, LeafHash, Nodes, TILE_WIDTH, Tile, TreeSize, node_hash};
 
 /// Tree levels that one tile spans.
-const HEIGHT: u8 = 8;
+const TILE_HEIGHT: u8 = 8;
 
 /// The hashes of the levels on which tiles begin.
 #[derive(Debug, Clone, Default)]
@@ -38,10 +38,10 @@ impl Hashes {
     /// Adds a leaf.
     pub fn push(&mut self, leaf: LeafHash) {
         for node in self.frontier.push(leaf) {
-            if !node.level.is_multiple_of(HEIGHT) {
+            if !node.level.is_multiple_of(TILE_HEIGHT) {
                 continue;
             }
-            let row = usize::from(node.level / HEIGHT);
+            let row = usize::from(node.level / TILE_HEIGHT);
             if self.rows.len() <= row {
                 self.rows.push(Vec::new());
             }
@@ -78,10 +78,10 @@ impl Nodes for Hashes {
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, NoNode> {
         let missing = NoNode { level, index };
-        if level.is_multiple_of(HEIGHT) {
-            let row = self.rows.get(usize::from(level / HEIGHT));
-            let place = usize::try_from(index).map_err(|_| missing)?;
-            let found = row.and_then(|row| row.get(place));
+        if level.is_multiple_of(TILE_HEIGHT) {
+            let row = self.rows.get(usize::from(level / TILE_HEIGHT));
+            let position = usize::try_from(index).map_err(|_| missing)?;
+            let found = row.and_then(|row| row.get(position));
             return found.copied().ok_or(missing);
         }
         // The next row that is kept is at most seven levels below.

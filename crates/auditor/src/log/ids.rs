@@ -7,12 +7,12 @@ use std::collections::BTreeMap;
 use ledger::{Row, Visit};
 
 /// The length of an id in bytes. The key of a row ends with the id.
-const ID: usize = 16;
+const ID_BYTES: usize = 16;
 
 /// The rows of `Table::SignerId`.
 #[derive(Debug, Default)]
 pub(super) struct Ids {
-    by_signer: BTreeMap<Vec<u8>, BTreeMap<[u8; ID], u64>>,
+    by_signer: BTreeMap<Vec<u8>, BTreeMap<[u8; ID_BYTES], u64>>,
 }
 
 impl Ids {
@@ -79,7 +79,7 @@ mod tests {
     fn row(signer: &[u8], id: u8, leaf: Option<u64>) -> Row {
         Row {
             table: Table::SignerId,
-            key: [signer, [id; ID].as_slice()].concat(),
+            key: [signer, [id; ID_BYTES].as_slice()].concat(),
             value: leaf.map(|leaf| leaf.to_be_bytes().to_vec().into()),
         }
     }
@@ -130,7 +130,7 @@ mod tests {
         let mut odd = row(b"desk\0aaaa", 1, Some(1));
         odd.value = Some(vec![1].into());
         assert_eq!(ids.put(odd.clone()), Some(odd.clone()));
-        odd.key.truncate(ID - 1);
+        odd.key.truncate(ID_BYTES - 1);
         assert_eq!(ids.put(odd.clone()), Some(odd));
     }
 }

@@ -5,7 +5,7 @@
 //! fetch       fetches a node's whole log into memory and recomputes the state from its leaves
 //! source      reads a log from a node over gRPC, or from a web server that has tiles
 //! archive     writes a log and its bundle into a folder, or continues a log there
-//! about       describes the folder for people
+//! readme      describes the folder for people
 //! folder      reads and writes the folder's files, by the paths of c2sp.org/tlog-tiles
 //! hashes      the tree over leaves that were read, and the contents of its tiles
 //! examine     reads files of leaves and verifies every signature, on all cores
@@ -29,7 +29,6 @@
 //! Any web server can serve the folder, and it still verifies after the cluster was shut down. Data from
 //! a source is trusted only as far as a checkpoint that satisfies the election's policy covers it.
 
-mod about;
 pub mod archive;
 mod embargoed;
 mod examine;
@@ -39,6 +38,7 @@ pub mod hashes;
 mod ids;
 pub mod monitor;
 pub mod packed;
+mod readme;
 pub mod source;
 mod state;
 pub mod verify;

@@ -227,12 +227,12 @@ impl Monitor {
             }
             Err(error) => return self.report_error(name, error, events),
         };
-        self.tell_age(source, size, now, events).await;
+        self.report_age(source, size, now, events).await;
         Ok(())
     }
 
     /// Adds an event: the source agrees, or it agrees but its checkpoint is old.
-    async fn tell_age(
+    async fn report_age(
         &self,
         source: &Source,
         size: TreeSize,
@@ -272,12 +272,12 @@ impl Monitor {
         };
         let source = witness.address().to_owned();
         let file = format!("{}/{CHECKPOINT}", origin_hash(&ours.checkpoint().origin));
-        let found = match witness.get(&file).await {
+        let fetched = match witness.get(&file).await {
             Ok(Some(bytes)) => SignedCheckpoint::parse(&bytes).map_err(|error| error.to_string()),
             Ok(None) => Err("it has seen no checkpoint of this log".to_owned()),
-            Err(trouble) => Err(trouble.to_string()),
+            Err(node_error) => Err(node_error.to_string()),
         };
-        let signed = match found {
+        let signed = match fetched {
             Ok(signed) if self.is_of_log(&signed) => signed,
             Ok(_) => {
                 let what = "no node of this log has signed its checkpoint".to_owned();
@@ -308,8 +308,8 @@ impl Monitor {
 
     /// Whether a log key of the version in force signed the checkpoint. Witnesses require this too.
     fn is_of_log(&self, signed: &SignedCheckpoint) -> bool {
-        let stated = signed.checkpoint();
-        let version = self.election.in_force(&stated.origin, stated.size);
+        let checkpoint = signed.checkpoint();
+        let version = self.election.in_force(&checkpoint.origin, checkpoint.size);
         version.is_some_and(|version| {
             let evaluation = version.receipt_policy().evaluate(signed);
             !evaluation.logs.is_empty()
@@ -355,9 +355,9 @@ impl Monitor {
         while index < size.get() {
             let bundle = bundle_of(index, size);
             let leaves = bundle.leaves();
-            for (own, entry) in leaves.clone().zip(self.archive.folder().entries(&bundle)?) {
-                if own >= index {
-                    events.extend(self.read_leaf(own, &entry));
+            for (leaf_index, entry) in leaves.clone().zip(self.archive.folder().entries(&bundle)?) {
+                if leaf_index >= index {
+                    events.extend(self.read_leaf(leaf_index, &entry));
                 }
             }
             index = leaves.end;
@@ -371,14 +371,14 @@ impl Monitor {
             self.night = NightPhase::Closed;
         }
         let unit = leaf.unit().cloned();
-        self.cares(unit.as_ref()).then(|| Event::Entry {
+        self.is_of_interest(unit.as_ref()).then(|| Event::Entry {
             index,
             kind: leaf.kind(),
             unit,
         })
     }
 
-    fn cares(&self, unit: Option<&UnitId>) -> bool {
+    fn is_of_interest(&self, unit: Option<&UnitId>) -> bool {
         let Interest { units, counties } = &self.watched.interest;
         if units.is_empty() && counties.is_empty() {
             return true;

@@ -19,8 +19,8 @@ pub fn open(
     folder: &Folder,
     fingerprint: Option<Fingerprint>,
 ) -> Result<(Bundle, Election), VerifyError> {
-    let tree = tree_of(folder)?;
-    let files = read(folder)?;
+    let tree = checkpoint_tree(folder)?;
+    let files = read_files(folder)?;
     let manifests = manifests(&files)?;
     let receipts = receipts(&files, &manifests, &tree)?;
     let known: BTreeSet<Hash> = manifests
@@ -32,17 +32,17 @@ pub fn open(
         let other = !name.ends_with(NOTE) && !name.ends_with(RECEIPT);
         if other && !known.contains(&sha256(bytes)) {
             let what = "no manifest names a file with this content";
-            return Err(wrong(name, what).into());
+            return Err(wrong_file(name, what).into());
         }
     }
-    let first = first_of(&manifests)
-        .ok_or_else(|| wrong("manifest-1.note", "there is no first manifest"))?;
+    let first = first_manifest(&manifests)
+        .ok_or_else(|| wrong_file("manifest-1.note", "there is no first manifest"))?;
     let pin = fingerprint.unwrap_or_else(|| Fingerprint::of(first.text_hash()));
     let bundle = Bundle::from_files(files.into_values());
-    let election = Election::open(&placed(&bundle, &tree), pin)?;
+    let election = Election::open(&with_leaf_indices(&bundle, &tree), pin)?;
     for (name, receipt) in &receipts {
         judge(receipt.checkpoint(), &election)
-            .map_err(|error| wrong(name, format!("its checkpoint is not valid: {error}")))?;
+            .map_err(|error| wrong_file(name, format!("its checkpoint is not valid: {error}")))?;
     }
     Ok((bundle, election))
 }
@@ -53,12 +53,15 @@ pub fn open_with(
     bundle: &Bundle,
     fingerprint: Fingerprint,
 ) -> Result<Election, VerifyError> {
-    let tree = tree_of(folder)?;
-    Ok(Election::open(&placed(bundle, &tree), fingerprint)?)
+    let tree = checkpoint_tree(folder)?;
+    Ok(Election::open(
+        &with_leaf_indices(bundle, &tree),
+        fingerprint,
+    )?)
 }
 
 /// The tree that the folder's checkpoint covers.
-fn tree_of(folder: &Folder) -> Result<Hashes, VerifyError> {
+fn checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
 }
@@ -66,23 +69,23 @@ fn tree_of(folder: &Folder) -> Result<Hashes, VerifyError> {
 /// Gives each manifest of the bundle the leaf index at which this tree has it. Receipts are not needed
 /// here to show that a version is in force: the folder is opened to replay its leaves, and the replay
 /// shows whether the version was activated.
-fn placed(bundle: &Bundle, tree: &Hashes) -> Bundle {
-    let mut placed = bundle.clone();
-    let mut waiting: BTreeMap<Hash, &mut BundledManifest> = placed
+fn with_leaf_indices(bundle: &Bundle, tree: &Hashes) -> Bundle {
+    let mut indexed = bundle.clone();
+    let mut unplaced: BTreeMap<Hash, &mut BundledManifest> = indexed
         .manifests
         .iter_mut()
         .map(|bundled| (*bundled.note.leaf_hash().as_hash(), bundled))
         .collect();
     for index in 0..tree.size().get() {
-        if waiting.is_empty() {
+        if unplaced.is_empty() {
             break;
         }
-        if let Some(bundled) = tree.leaf(index).and_then(|leaf| waiting.remove(&leaf)) {
+        if let Some(bundled) = tree.leaf(index).and_then(|leaf| unplaced.remove(&leaf)) {
             bundled.leaf = Some(LeafIndex::new(index));
             bundled.receipt = None;
         }
     }
-    placed
+    indexed
 }
 
 /// The ending of the names of manifests.
@@ -92,7 +95,7 @@ const NOTE: &str = ".note";
 const RECEIPT: &str = ".receipt";
 
 /// Reads all files, by name.
-fn read(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
+fn read_files(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
     let unreadable = |source| FileError::Unreadable {
         file: BUNDLE.to_owned(),
         source,
@@ -109,19 +112,19 @@ fn read(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
 
 /// The manifests. Two can have the same number: a version that was lost, and the one that replaced it.
 fn manifests(files: &BTreeMap<String, Vec<u8>>) -> Result<Vec<(SignedNote, Manifest)>, FileError> {
-    let mut found = Vec::new();
+    let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(NOTE)) {
         let note = SignedNote::parse_within(bytes, note::Limits::MANIFEST)
-            .map_err(|error| wrong(name, error.to_string()))?;
+            .map_err(|error| wrong_file(name, error.to_string()))?;
         let Ok(Leaf::Manifest(manifest)) = Leaf::parse(&note) else {
-            return Err(wrong(name, "it is not a manifest"));
+            return Err(wrong_file(name, "it is not a manifest"));
         };
-        found.push((note, *manifest));
+        parsed.push((note, *manifest));
     }
-    Ok(found)
+    Ok(parsed)
 }
 
-fn first_of(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
+fn first_manifest(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
     let mut manifests = manifests.iter();
     let first = manifests.find(|(_, manifest)| manifest.version == 1);
     first.map(|(note, _)| note)
@@ -134,24 +137,27 @@ fn receipts(
     manifests: &[(SignedNote, Manifest)],
     tree: &Hashes,
 ) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
-    let mut found = Vec::new();
+    let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(RECEIPT)) {
         let receipt =
-            UnverifiedReceipt::parse(bytes).map_err(|error| wrong(name, error.to_string()))?;
-        let stated = receipt.checkpoint().checkpoint();
+            UnverifiedReceipt::parse(bytes).map_err(|error| wrong_file(name, error.to_string()))?;
+        let checkpoint = receipt.checkpoint().checkpoint();
         let of_this_log = tree.leaf(receipt.index().get()) == Some(*receipt.leaf_hash().as_hash())
-            && tree.root_at(stated.size) == Some(stated.root)
+            && tree.root_at(checkpoint.size) == Some(checkpoint.root)
             && receipt
                 .proof()
                 .verify(
                     receipt.index(),
-                    stated.size,
+                    checkpoint.size,
                     receipt.leaf_hash(),
-                    &stated.root,
+                    &checkpoint.root,
                 )
                 .is_ok();
         if !of_this_log {
-            return Err(wrong(name, "it is not a receipt of a leaf of this log"));
+            return Err(wrong_file(
+                name,
+                "it is not a receipt of a leaf of this log",
+            ));
         }
         let note = name.replace(RECEIPT, NOTE);
         let is_of_later_kind = manifests.iter().any(|(first, manifest)| {
@@ -161,18 +167,18 @@ fn receipts(
         let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
             let what = format!("it is not leaf {} of the log", receipt.index());
-            return Err(wrong(&note, what));
+            return Err(wrong_file(&note, what));
         }
-        found.push((name.clone(), receipt));
+        parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
-    let first = first_of(manifests).map(|note| *note.leaf_hash().as_hash());
+    let first = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
     if first.is_some() && first != tree.leaf(0) {
-        return Err(wrong("manifest-1.note", "it is not leaf 0 of the log"));
+        return Err(wrong_file("manifest-1.note", "it is not leaf 0 of the log"));
     }
-    Ok(found)
+    Ok(parsed)
 }
 
-fn wrong(name: &str, what: impl Into<String>) -> FileError {
+fn wrong_file(name: &str, what: impl Into<String>) -> FileError {
     FileError::wrong(format!("{BUNDLE}/{name}"), what)
 }

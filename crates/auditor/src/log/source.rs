@@ -19,13 +19,13 @@ use super::fetch;
 use super::folder::{BUNDLE, CHECKPOINT, decode};
 
 /// How long one file or one page of leaves may take.
-const PAGE: Duration = Duration::from_secs(10);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long it may take to open a connection.
-const CONNECT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The highest manifest version that is looked up in a folder.
-const MOST_VERSIONS: u64 = 1_000;
+const MAX_VERSIONS: u64 = 1_000;
 
 /// A place that has a log.
 #[derive(Debug, Clone)]
@@ -96,9 +96,9 @@ impl Source {
     /// The leaves of a bundle of entries.
     pub async fn entries(&self, bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
         match self {
-            Self::Node { connections, node } => pages(connections, *node, bundle).await,
+            Self::Node { connections, node } => fetch_pages(connections, *node, bundle).await,
             Self::Web(web) => {
-                let bytes = web.must(&bundle.path()).await?;
+                let bytes = web.require(&bundle.path()).await?;
                 decode(bundle, &bytes).map_err(|error| Trouble::Misbehaved(error.to_string()))
             }
         }
@@ -113,7 +113,7 @@ impl Source {
         let proof = match self {
             Self::Node { connections, node } => {
                 let (from, to) = (from.get(), to.get());
-                let answer = connections.one(*node, PAGE, |channel| async move {
+                let answer = connections.one(*node, PAGE_TIMEOUT, |channel| async move {
                     let mut client = v1::transparency_client::TransparencyClient::new(channel);
                     client
                         .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
@@ -129,7 +129,7 @@ impl Source {
             }
             Self::Web(web) => {
                 let body = web
-                    .must(&format!("v1/consistency?from={from}&to={to}"))
+                    .require(&format!("v1/consistency?from={from}&to={to}"))
                     .await?;
                 AddCheckpoint::parse(&body).ok().map(|body| body.proof)
             }
@@ -141,7 +141,9 @@ impl Source {
     pub async fn bundle(&self) -> Result<Bundle, Trouble> {
         match self {
             Self::Node { connections, node } => {
-                let wire = connections.one(*node, PAGE, connection::get_bundle).await?;
+                let wire = connections
+                    .one(*node, PAGE_TIMEOUT, connection::get_bundle)
+                    .await?;
                 bundle::from_wire(wire).ok_or_else(|| {
                     Trouble::Misbehaved("a manifest that is not a signed note".to_owned())
                 })
@@ -166,7 +168,7 @@ impl Source {
 }
 
 /// The leaves of a bundle, page after page.
-async fn pages(
+async fn fetch_pages(
     connections: &Connections,
     node: usize,
     bundle: &EntryBundle,
@@ -177,13 +179,13 @@ async fn pages(
     while from < leaves.end {
         let limit = leaves.end.saturating_sub(from);
         let page = fetch::fetch_entries(connections, node, from, limit).await?;
-        let got = u64::try_from(page.entries.len()).unwrap_or(u64::MAX);
-        if page.from != from || got == 0 || got > limit {
+        let count = u64::try_from(page.entries.len()).unwrap_or(u64::MAX);
+        if page.from != from || count == 0 || count > limit {
             let what = "other leaves than were requested";
             return Err(Trouble::Misbehaved(what.to_owned()));
         }
         entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
-        from = from.saturating_add(got);
+        from = from.saturating_add(count);
     }
     Ok(entries)
 }
@@ -201,8 +203,8 @@ impl Web {
             source,
         };
         let mut builder = reqwest::Client::builder()
-            .connect_timeout(CONNECT)
-            .timeout(PAGE)
+            .connect_timeout(CONNECT_TIMEOUT)
+            .timeout(PAGE_TIMEOUT)
             .redirect(reqwest::redirect::Policy::none())
             .no_proxy();
         if let Some(pem) = authority {
@@ -221,7 +223,7 @@ impl Web {
     /// A file; none if the server does not have it.
     pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, Trouble> {
         let url = format!("{}/{file}", self.base);
-        let mut answer = self.client.get(url).send().await.map_err(trouble)?;
+        let mut answer = self.client.get(url).send().await.map_err(classify_error)?;
         if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
             return Err(Trouble::Unavailable(notice.to_string()));
         }
@@ -234,7 +236,7 @@ impl Web {
             status => return Err(Trouble::Misbehaved(format!("`{file}`: {status}"))),
         }
         let mut bytes = Vec::new();
-        while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
+        while let Some(chunk) = answer.chunk().await.map_err(classify_error)? {
             bytes.extend_from_slice(&chunk);
             if u64::try_from(bytes.len()).unwrap_or(u64::MAX) > LARGEST_FILE {
                 return Err(Trouble::Misbehaved(format!("`{file}` is too large")));
@@ -243,7 +245,7 @@ impl Web {
         Ok(Some(bytes))
     }
 
-    async fn must(&self, file: &str) -> Result<Vec<u8>, Trouble> {
+    async fn require(&self, file: &str) -> Result<Vec<u8>, Trouble> {
         let found = self.get(file).await?;
         found.ok_or_else(|| Trouble::Misbehaved(format!("it does not have `{file}`")))
     }
@@ -254,11 +256,11 @@ impl Web {
             .map_err(|error| Trouble::Misbehaved(format!("`v1/manifests`: {error}")))?;
         let mut bundle = Bundle::default();
         for ListedVersion { version } in listed {
-            let note = self.must(&format!("v1/manifests/{version}")).await?;
+            let note = self.require(&format!("v1/manifests/{version}")).await?;
             let note = manifest_note(&note)?;
-            for (_, hash) in named(&note) {
+            for (_, hash) in named_files(&note) {
                 if !bundle.files.contains_key(&hash) {
-                    let file = self.must(&format!("v1/files/{}", hash.to_hex())).await?;
+                    let file = self.require(&format!("v1/files/{}", hash.to_hex())).await?;
                     bundle.files.insert(sha256(&file), file);
                 }
             }
@@ -270,11 +272,11 @@ impl Web {
             } else {
                 None
             };
-            let shown = receipt.and_then(|bytes| {
+            let proof = receipt.and_then(|bytes| {
                 let index = UnverifiedReceipt::parse(&bytes).ok()?.index();
                 Some((index, bytes))
             });
-            let (leaf, receipt) = shown.unzip();
+            let (leaf, receipt) = proof.unzip();
             bundle.manifests.push(BundledManifest {
                 note,
                 leaf,
@@ -288,18 +290,18 @@ impl Web {
     async fn bundle_of_a_folder(&self) -> Result<Bundle, Trouble> {
         let mut files = Vec::new();
         let mut known: Vec<Hash> = Vec::new();
-        for version in 1..=MOST_VERSIONS {
+        for version in 1..=MAX_VERSIONS {
             let name = format!("{BUNDLE}/manifest-{version}.note");
             let Some(bytes) = self.get(&name).await? else {
                 break;
             };
-            for (place, hash) in named(&manifest_note(&bytes)?) {
+            for (role, hash) in named_files(&manifest_note(&bytes)?) {
                 if known.contains(&hash) {
                     continue;
                 }
                 known.push(hash);
-                let file = bundle::file_name(place, version);
-                files.push(self.must(&format!("{BUNDLE}/{file}")).await?);
+                let file = bundle::file_name(role, version);
+                files.push(self.require(&format!("{BUNDLE}/{file}")).await?);
             }
             files.push(bytes);
             let receipt = format!("{BUNDLE}/manifest-{version}.receipt");
@@ -315,7 +317,7 @@ fn manifest_note(bytes: &[u8]) -> Result<SignedNote, Trouble> {
 }
 
 /// The files that a manifest names; none if the note is not a manifest.
-fn named(note: &SignedNote) -> Vec<(&'static str, Hash)> {
+fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     match Leaf::parse(note) {
         Ok(Leaf::Manifest(manifest)) => bundle::places(&manifest).to_vec(),
         Ok(_) | Err(_) => Vec::new(),
@@ -326,7 +328,7 @@ fn named(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     clippy::needless_pass_by_value,
     reason = "it takes the place of the error that it reports"
 )]
-fn trouble(error: reqwest::Error) -> Trouble {
+fn classify_error(error: reqwest::Error) -> Trouble {
     if error.is_timeout() {
         return Trouble::TimedOut;
     }

@@ -34,10 +34,10 @@ pub struct State<'f> {
     by_text: HashMap<[u8; 32], u64>,
     ids: Ids,
     /// The offset of each leaf in its file, and its length.
-    places: Vec<(u32, u16)>,
+    positions: Vec<(u32, u16)>,
     /// The leaves whose place is not known yet: those of the file that is being replayed, and the derived
     /// leaves that follow them.
-    fresh: BTreeMap<u64, Value>,
+    pending: BTreeMap<u64, Value>,
     /// The newest leaf digest with its key. Each digest is made from the previous one, so no other is
     /// read.
     digest: Option<(Vec<u8>, Value)>,
@@ -55,8 +55,8 @@ impl<'f> State<'f> {
             by_hash: BTreeMap::new(),
             by_text: HashMap::new(),
             ids: Ids::default(),
-            places: Vec::new(),
-            fresh: BTreeMap::new(),
+            positions: Vec::new(),
+            pending: BTreeMap::new(),
             digest: None,
             roster: OnceLock::new(),
         }
@@ -64,33 +64,34 @@ impl<'f> State<'f> {
 
     /// Call this after a file of leaves was replayed: from then on they are read from that file.
     /// `lengths` are the lengths of its leaves.
-    pub(super) fn settle(&mut self, lengths: &[usize]) {
+    pub(super) fn finish_file(&mut self, lengths: &[usize]) {
         let mut offset = 0_u32;
         for length in lengths {
             let length = u16::try_from(*length).unwrap_or(u16::MAX);
             offset = offset.saturating_add(2);
-            self.places.push((offset, length));
+            self.positions.push((offset, length));
             offset = offset.saturating_add(u32::from(length));
         }
-        let settled = u64::try_from(self.places.len()).unwrap_or(u64::MAX);
-        self.fresh = self.fresh.split_off(&settled);
+        let done = u64::try_from(self.positions.len()).unwrap_or(u64::MAX);
+        self.pending = self.pending.split_off(&done);
     }
 
     fn leaf(&self, index: u64) -> Result<Option<Value>, Fault> {
-        if let Some(fresh) = self.fresh.get(&index) {
-            return Ok(Some(fresh.clone()));
+        if let Some(pending) = self.pending.get(&index) {
+            return Ok(Some(pending.clone()));
         }
-        let place = usize::try_from(index).ok();
-        let Some((offset, length)) = place.and_then(|place| self.places.get(place)) else {
+        let position = usize::try_from(index).ok();
+        let Some((offset, length)) = position.and_then(|position| self.positions.get(position))
+        else {
             return Ok(None);
         };
         let file = bundle_of(index, self.tree.size()).path();
         let bytes = self
             .folder
             .read_within(&file, u64::from(*offset), usize::from(*length))
-            .map_err(|error| storage(error.to_string()))?;
+            .map_err(|error| storage_fault(error.to_string()))?;
         if Some(*leaf_hash(&bytes).as_hash()) != self.tree.leaf(index) {
-            return Err(storage(format!("`{file}` changed while it was read")));
+            return Err(storage_fault(format!("`{file}` changed while it was read")));
         }
         Ok(Some(bytes.into()))
     }
@@ -100,7 +101,7 @@ impl<'f> State<'f> {
         match (row.table, row.value) {
             (Table::Leaf, Some(bytes)) => {
                 if let Some(index) = index(&row.key) {
-                    self.fresh.insert(index, bytes);
+                    self.pending.insert(index, bytes);
                 }
             }
             (Table::LeafHash, Some(value)) => {
@@ -166,7 +167,7 @@ impl Tables for State<'_> {
             Table::LeafDigest => Ok(self
                 .digest
                 .as_ref()
-                .filter(|(of, _)| of == key)
+                .filter(|(stored_key, _)| stored_key == key)
                 .map(|(_, digest)| digest.clone())),
             _ => self.memory.read(table, key),
         }
@@ -181,7 +182,7 @@ impl Tables for State<'_> {
             });
         }
         if table == Table::LeafHash {
-            let first = std::array::from_fn(|place| prefix.get(place).copied().unwrap_or(0));
+            let first = std::array::from_fn(|position| prefix.get(position).copied().unwrap_or(0));
             let later = self.by_hash.range::<[u8; 32], _>(first..);
             let mut found = later.take_while(|(hash, _)| hash.starts_with(prefix));
             flow = found.try_for_each(|(hash, index)| visit(hash, &index.to_be_bytes()));
@@ -209,10 +210,10 @@ impl Tables for State<'_> {
 pub(super) fn bundle_of(leaf: u64, size: TreeSize) -> EntryBundle {
     let width = u64::from(TILE_WIDTH);
     let index = leaf / width;
-    let left = size.get().saturating_sub(index.saturating_mul(width));
+    let remaining = size.get().saturating_sub(index.saturating_mul(width));
     EntryBundle {
         index,
-        width: u16::try_from(left.min(width)).unwrap_or(TILE_WIDTH),
+        width: u16::try_from(remaining.min(width)).unwrap_or(TILE_WIDTH),
     }
 }
 
@@ -221,7 +222,7 @@ fn node_key(key: &[u8]) -> Option<(u8, u64)> {
     Some((*level, u64::from_be_bytes(index.try_into().ok()?)))
 }
 
-const fn storage(what: String) -> Fault {
+const fn storage_fault(what: String) -> Fault {
     Fault::Storage {
         table: Table::Leaf,
         what,

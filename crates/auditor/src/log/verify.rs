@@ -144,13 +144,15 @@ fn verify_with<R>(
     read: impl FnOnce(Verified, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
-    let stated = signed.checkpoint();
+    let checkpoint = signed.checkpoint();
     let endorsed = judge(&signed, election).map_err(|error| {
         // Under a version that the bundle lacks, other nodes may count.
-        let mut files = EntryBundle::all_of(stated.size).into_iter();
+        let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
         let is_old = files.any(|file| {
             let entries = folder.entries(&file).unwrap_or_default();
-            entries.iter().any(|entry| lacks(election, entry))
+            entries
+                .iter()
+                .any(|entry| is_unknown_version(election, entry))
         });
         if is_old {
             VerifyError::NewerBundle
@@ -158,19 +160,19 @@ fn verify_with<R>(
             error
         }
     })?;
-    let tree = read_tree(folder, stated.size, &stated.root)?;
+    let tree = read_tree(folder, checkpoint.size, &checkpoint.root)?;
     check_manifest_positions(bundle, election, &tree)?;
     let state = replay(folder, bundle, election, &tree, history)?;
     let view = View::new(&state);
-    if view.tree_size()? != stated.size || view.root()? != stated.root {
+    if view.tree_size()? != checkpoint.size || view.root()? != checkpoint.root {
         let what = "the state recomputed from the leaves is not the one that it covers";
         return Err(FileError::wrong(CHECKPOINT, what).into());
     }
     let counts = view.counts()?;
     let results = view.counted_results(Basis::Reported)?;
     let verified = Verified {
-        size: stated.size,
-        root: stated.root,
+        size: checkpoint.size,
+        root: checkpoint.root,
         level: endorsed.level,
         signers: endorsed.signers,
         manifest: endorsed.manifest,
@@ -195,15 +197,22 @@ pub struct Endorsed {
 
 /// Checks a checkpoint against the policies of the version that is in force at its size.
 pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
-    let stated = signed.checkpoint();
+    let checkpoint = signed.checkpoint();
     let wrong = |what: String| VerifyError::from(FileError::wrong(CHECKPOINT, what));
     let version = election
-        .in_force(&stated.origin, stated.size)
-        .ok_or_else(|| wrong(format!("`{}` is not a log of this election", stated.origin)))?;
+        .in_force(&checkpoint.origin, checkpoint.size)
+        .ok_or_else(|| {
+            wrong(format!(
+                "`{}` is not a log of this election",
+                checkpoint.origin
+            ))
+        })?;
     let receipt = version.receipt_policy().evaluate(signed);
     let final_policy = version.final_policy();
-    let beyond = final_policy.map(|policy| policy.evaluate(signed));
-    let failing = beyond.iter().flat_map(|beyond| &beyond.failing);
+    let final_check = final_policy.map(|policy| policy.evaluate(signed));
+    let failing = final_check
+        .iter()
+        .flat_map(|final_check| &final_check.failing);
     if let Some(line) = receipt.failing.iter().chain(failing).next() {
         return Err(wrong(format!(
             "the signature of `{}` does not verify",
@@ -214,14 +223,20 @@ pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed,
         return Err(VerifyError::NewerBundle);
     }
     if !receipt.met {
-        let got = receipt.witnesses.len();
+        let count = receipt.witnesses.len();
         return Err(wrong(format!(
-            "only {got} of this election's nodes cosigned it, which is not a majority"
+            "only {count} of this election's nodes cosigned it, which is not a majority"
         )));
     }
-    let final_met = beyond.as_ref().is_some_and(|beyond| beyond.met);
+    let final_met = final_check
+        .as_ref()
+        .is_some_and(|final_check| final_check.met);
     let mut signers = receipt.witnesses;
-    signers.extend(beyond.into_iter().flat_map(|beyond| beyond.witnesses));
+    signers.extend(
+        final_check
+            .into_iter()
+            .flat_map(|final_check| final_check.witnesses),
+    );
     Ok(Endorsed {
         level: if final_met {
             Level::Final
@@ -249,7 +264,7 @@ pub(super) fn read_tree(
         }
     }
     if tree.root_at(size) != Some(*root) {
-        return Err(culprit(folder, size, root, &tree)?);
+        return Err(find_damaged_file(folder, size, root, &tree)?);
     }
     for tile in &above {
         if tree.tile(tile) != Some(folder.tile(tile)?.as_slice()) {
@@ -261,7 +276,7 @@ pub(super) fn read_tree(
 }
 
 /// Finds the wrong file if the tiles do not lead to the root, by comparing them with the leaves.
-fn culprit(
+fn find_damaged_file(
     folder: &Folder,
     size: TreeSize,
     root: &Hash,
@@ -310,12 +325,14 @@ fn check_manifest_positions(
         let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
             continue;
         };
-        let own = bundle
+        let manifest_note = bundle
             .manifests
             .iter()
             .find(|bundled| bundled.note.text_hash() == *version.hash());
-        let stands = own.map(|own| *own.note.leaf_hash().as_hash()) == tree.leaf(leaf.get());
-        if !stands {
+        let is_in_place = manifest_note
+            .map(|manifest_note| *manifest_note.note.leaf_hash().as_hash())
+            == tree.leaf(leaf.get());
+        if !is_in_place {
             let file = format!("bundle/manifest-{}.note", version.manifest().version);
             let entries = bundle_of(leaf.get(), tree.size()).path();
             let what = format!("it is not leaf {leaf}, which is in `{entries}`");
@@ -334,25 +351,25 @@ fn replay<'f>(
     tree: &'f Hashes,
     history: History,
 ) -> Result<State<'f>, VerifyError> {
-    let breaks = |source: ReplayError| match source {
+    let rule_error = |source: ReplayError| match source {
         ReplayError::Fault(fault) => VerifyError::Fault(fault),
         ReplayError::Leaf { index, .. } => VerifyError::Rules {
             file: bundle_of(index, tree.size()).path(),
             source,
         },
     };
-    let keys = examine::keys_of(election);
+    let keys = examine::known_keys(election);
     let state = State::new(folder, tree, history);
     let mut replay = Replay::new(&bundle.files, state);
     let applied = examine::in_order(folder, tree, &keys, |leaves| {
         let lengths: Vec<usize> = leaves.iter().map(|leaf| leaf.bytes().len()).collect();
         for leaf in leaves {
-            replay.push_examined(leaf).map_err(breaks)?;
+            replay.push_examined(leaf).map_err(rule_error)?;
         }
-        replay.state_mut().settle(&lengths);
+        replay.state_mut().finish_file(&lengths);
         Ok(())
     });
-    let replayed = applied.and_then(|()| replay.finish().map_err(breaks));
+    let replayed = applied.and_then(|()| replay.finish().map_err(rule_error));
     replayed.map_err(|error| {
         if let VerifyError::Rules {
             source: ReplayError::Leaf { index, .. },
@@ -377,8 +394,11 @@ fn outdated_at(
 ) -> Option<VerifyError> {
     let file = bundle_of(index, tree.size());
     let entries = folder.entries(&file).unwrap_or_default();
-    let (_, entry) = file.leaves().zip(entries).find(|(own, _)| *own == index)?;
-    if lacks(election, &entry) {
+    let (_, entry) = file
+        .leaves()
+        .zip(entries)
+        .find(|(leaf_index, _)| *leaf_index == index)?;
+    if is_unknown_version(election, &entry) {
         return Some(VerifyError::NewerBundle);
     }
     let kind = UnknownKind::of(&entry, election.id(), election.genesis())?;
@@ -387,7 +407,7 @@ fn outdated_at(
 
 /// Whether an entry is a version that the election does not know, that follows a known version, and that
 /// the authority signed. Without the signature, anyone could make a log look newer than a bundle.
-fn lacks(election: &Election, entry: &[u8]) -> bool {
+fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
     if LeafKind::limits(entry) != note::Limits::MANIFEST {
         return false;
     }

@@ -31,7 +31,7 @@ pub struct Client {
 }
 
 /// Pause between two fetches of the bundle.
-const FETCH_AGAIN: Duration = Duration::from_millis(500);
+const REFETCH_PAUSE: Duration = Duration::from_millis(500);
 
 impl Client {
     /// A client with the default schedule, which suits a person at a keyboard.
@@ -80,7 +80,7 @@ impl Client {
         );
         tokio::select! {
             delivery = delivering => delivery,
-            never = self.renew(&unverified) => match never {},
+            never = self.refresh_bundle(&unverified) => match never {},
         }
     }
 
@@ -92,7 +92,7 @@ impl Client {
 
     /// Fetches the bundle whenever a receipt has not verified. A bundle that is older, or of another
     /// election, is ignored.
-    async fn renew(&self, unverified: &Notify) -> Infallible {
+    async fn refresh_bundle(&self, unverified: &Notify) -> Infallible {
         loop {
             unverified.notified().await;
             let known = self.newest();
@@ -102,7 +102,7 @@ impl Client {
                     *newest = Arc::new(fetched);
                 }
             }
-            self.clock.sleep(FETCH_AGAIN).await;
+            self.clock.sleep(REFETCH_PAUSE).await;
         }
     }
 }

@@ -22,33 +22,33 @@ use crate::cause;
 use crate::retry::Courier;
 
 /// How long a node may take to accept a connection, and then to complete the TLS handshake.
-const CONNECT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long a call may take beyond the time that the node was asked to wait.
 const GRACE: Duration = Duration::from_secs(3);
 /// If a node takes longer than this, the next node is asked too.
-const SLOW: Duration = Duration::from_millis(700);
+const HEDGE_DELAY: Duration = Duration::from_millis(700);
 /// How long a node may take to write a file that was not requested since the log grew, and after how long
 /// the next node is asked too. The second limit is high because three nodes writing on one machine would
 /// slow each other down.
-const WRITTEN: Duration = Duration::from_secs(20);
-const WRITES_LONG: Duration = Duration::from_secs(10);
+const FILE_TIMEOUT: Duration = Duration::from_secs(20);
+const FILE_HEDGE_DELAY: Duration = Duration::from_secs(10);
 /// A connection without traffic is pinged this often, so that a frozen node is noticed.
-const PING: Duration = Duration::from_secs(5);
+const PING_INTERVAL: Duration = Duration::from_secs(5);
 /// How long to wait for a busy node that gives no time.
-const BUSY: Duration = Duration::from_millis(250);
+const BUSY_PAUSE: Duration = Duration::from_millis(250);
 /// How long the nodes are asked again while they may be electing a leader, and the pause between two rounds.
-const ELECTION: Duration = Duration::from_secs(3);
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(3);
 const ELECTION_PAUSE: Duration = Duration::from_millis(250);
 /// The largest answer that is read; a bundle with the roll of the largest contest fits.
-const LARGEST_ANSWER: usize = 256 * 1024 * 1024;
+const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
 
 /// How long to wait for nodes.
 #[derive(Clone, Copy)]
-struct Patience {
+struct Timeouts {
     /// After this time the next node is asked too.
-    slow: Duration,
+    hedge: Duration,
     /// After this time the node counts as not responding.
-    whole: Duration,
+    total: Duration,
 }
 
 /// The address of a node's API: `https://host:port`, or `host:port` for short.
@@ -111,10 +111,10 @@ pub enum Error {
 
 /// Each node with the reason why it did not answer, in one line.
 pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
-    let said = troubles
+    let lines = troubles
         .iter()
         .map(|(address, trouble)| format!("{address}: {trouble}"));
-    said.collect::<Vec<_>>().join("; ")
+    lines.collect::<Vec<_>>().join("; ")
 }
 
 /// Channels to all nodes. Cloning shares them.
@@ -128,7 +128,7 @@ impl Connections {
     /// Prepares channels to these nodes; `authority` is the PEM certificate that must have signed
     /// theirs. No byte is sent yet. Must be called within a tokio runtime.
     pub fn open(addresses: &[NodeAddress], authority: &[u8]) -> Result<Connections, Error> {
-        Connections::open_within(addresses, authority, CONNECT)
+        Connections::open_within(addresses, authority, CONNECT_TIMEOUT)
     }
 
     fn open_within(
@@ -154,8 +154,8 @@ impl Connections {
                 .map_err(set_up)?
                 .connect_timeout(connect)
                 .tcp_nodelay(true)
-                .http2_keep_alive_interval(PING)
-                .keep_alive_timeout(PING);
+                .http2_keep_alive_interval(PING_INTERVAL)
+                .keep_alive_timeout(PING_INTERVAL);
             Ok((address.clone(), endpoint.connect_lazy()))
         };
         let nodes = addresses.iter().map(open).collect::<Result<_, Error>>()?;
@@ -234,11 +234,11 @@ impl Connections {
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
-        let patience = Patience {
-            slow: SLOW,
-            whole: CONNECT.saturating_add(GRACE),
+        let timeouts = Timeouts {
+            hedge: HEDGE_DELAY,
+            total: CONNECT_TIMEOUT.saturating_add(GRACE),
         };
-        self.first(patience, ask, judge).await
+        self.first_answer(timeouts, ask, judge).await
     }
 
     /// The same as [`any`](Self::any), for a file that a node may have to write first.
@@ -246,16 +246,16 @@ impl Connections {
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
-        let patience = Patience {
-            slow: WRITES_LONG,
-            whole: CONNECT.saturating_add(WRITTEN),
+        let timeouts = Timeouts {
+            hedge: FILE_HEDGE_DELAY,
+            total: CONNECT_TIMEOUT.saturating_add(FILE_TIMEOUT),
         };
-        self.first(patience, ask, Ok).await
+        self.first_answer(timeouts, ask, Ok).await
     }
 
-    async fn first<T, U, F>(
+    async fn first_answer<T, U, F>(
         &self,
-        patience: Patience,
+        timeouts: Timeouts,
         ask: impl Fn(Channel) -> F,
         mut judge: impl FnMut(T) -> Result<U, Trouble>,
     ) -> Result<U, Error>
@@ -270,12 +270,12 @@ impl Connections {
                 was_judged = true;
                 judge(answer)
             };
-            let troubles = match self.round(patience, &ask, judge).await {
+            let troubles = match self.round(timeouts, &ask, judge).await {
                 Ok(answer) => return Ok(answer),
                 Err(troubles) => troubles,
             };
             let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
-            if was_judged || waited >= ELECTION || !may_be_electing(&troubles) {
+            if was_judged || waited >= ELECTION_TIMEOUT || !may_be_electing(&troubles) {
                 return Err(Error::AllFailed(troubles));
             }
             tokio::time::sleep(ELECTION_PAUSE).await;
@@ -285,7 +285,7 @@ impl Connections {
     /// Asks each node at most once.
     async fn round<T, U, F>(
         &self,
-        patience: Patience,
+        timeouts: Timeouts,
         ask: &impl Fn(Channel) -> F,
         mut judge: impl FnMut(T) -> Result<U, Trouble>,
     ) -> Result<U, Vec<(NodeAddress, Trouble)>>
@@ -295,25 +295,25 @@ impl Connections {
         let mut troubles = Vec::new();
         let mut waiting = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
-        let mut refused = false;
+        let mut was_rejected = false;
         loop {
             let next = waiting.next();
             if let Some((address, channel)) = next {
-                let call = within(patience.whole, self.call(channel, ask));
+                let call = with_timeout(timeouts.total, self.call(channel, ask));
                 in_flight.push(async move { (address, call.await) });
             }
             // If every node has been asked, only wait for the pending answers.
             let pause = match next {
-                Some(_) => patience.slow,
-                None if refused => GRACE,
+                Some(_) => timeouts.hedge,
+                None if was_rejected => GRACE,
                 None => Duration::MAX,
             };
             let answer = tokio::time::timeout(pause, in_flight.next()).await;
             match answer {
                 Ok(Some((address, Ok(answer)))) => match judge(answer) {
-                    Ok(taken) => return Ok(taken),
+                    Ok(value) => return Ok(value),
                     Err(trouble) => {
-                        refused = true;
+                        was_rejected = true;
                         troubles.push((address.clone(), trouble));
                     }
                 },
@@ -347,7 +347,7 @@ impl Connections {
         if matches!(first, Answer::Receipt(_)) {
             return Ok(first);
         }
-        let others = self.all(CONNECT, ask).await.into_iter();
+        let others = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
         let mut others = others.filter_map(|(_, answer)| answer.ok()?.result);
         let receipt = others.find(|answer| matches!(answer, Answer::Receipt(_)));
         Ok(receipt.unwrap_or(first))
@@ -357,7 +357,7 @@ impl Connections {
     pub async fn one<T, F>(
         &self,
         node: usize,
-        patience: Duration,
+        timeout: Duration,
         ask: impl Fn(Channel) -> F,
     ) -> Result<T, Trouble>
     where
@@ -366,45 +366,45 @@ impl Connections {
         let Some((_, channel)) = self.nodes.get(node) else {
             return Err(Trouble::Unreachable("no such node".to_owned()));
         };
-        within(patience.saturating_add(GRACE), self.call(channel, &ask)).await
+        with_timeout(timeout.saturating_add(GRACE), self.call(channel, &ask)).await
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
     pub async fn all<T, F>(
         &self,
-        patience: Duration,
+        timeout: Duration,
         ask: impl Fn(Channel) -> F,
     ) -> Vec<(NodeAddress, Result<T, Trouble>)>
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
-        let asked = self.nodes.iter().map(|(address, channel)| {
-            let call = within(patience, self.call(channel, &ask));
+        let calls = self.nodes.iter().map(|(address, channel)| {
+            let call = with_timeout(timeout, self.call(channel, &ask));
             async move { (address.clone(), call.await) }
         });
-        futures::future::join_all(asked).await
+        futures::future::join_all(calls).await
     }
 }
 
 /// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
 fn may_be_electing(troubles: &[(NodeAddress, Trouble)]) -> bool {
-    let (mut gone, mut waiting) = (0_usize, 0_usize);
+    let (mut unreachable, mut waiting) = (0_usize, 0_usize);
     for (_, trouble) in troubles {
         match trouble {
-            Trouble::Unreachable(_) | Trouble::TimedOut => gone += 1,
+            Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,
             _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
             Trouble::Unavailable(_) => waiting += 1,
             Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
         }
     }
-    gone > 0 && waiting > troubles.len() / 2
+    unreachable > 0 && waiting > troubles.len() / 2
 }
 
-async fn within<T>(
-    patience: Duration,
+async fn with_timeout<T>(
+    timeout: Duration,
     call: impl Future<Output = Result<tonic::Response<T>, tonic::Status>>,
 ) -> Result<T, Trouble> {
-    match tokio::time::timeout(patience, call).await {
+    match tokio::time::timeout(timeout, call).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(trouble(&status)),
         Err(_) => Err(Trouble::TimedOut),
@@ -416,13 +416,13 @@ impl Courier for Connections {
         self.nodes.len()
     }
 
-    async fn carry(&self, node: usize, note: &[u8], patience: Duration) -> Result<Answer, Trouble> {
+    async fn carry(&self, node: usize, note: &[u8], timeout: Duration) -> Result<Answer, Trouble> {
         let request = v1::SubmitRequest {
             note: note.to_vec().into(),
-            wait_ms: u32::try_from(patience.as_millis()).unwrap_or(u32::MAX),
+            wait_ms: u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX),
         };
         let answer = self
-            .one(node, patience, |channel| async {
+            .one(node, timeout, |channel| async {
                 v1::submissions_client::SubmissionsClient::new(channel)
                     .submit(request.clone())
                     .await
@@ -436,8 +436,8 @@ impl Courier for Connections {
 /// An election client that accepts and sends large messages.
 pub fn election_client(channel: Channel) -> v1::election_client::ElectionClient<Channel> {
     v1::election_client::ElectionClient::new(channel)
-        .max_decoding_message_size(LARGEST_ANSWER)
-        .max_encoding_message_size(LARGEST_ANSWER)
+        .max_decoding_message_size(MAX_ANSWER_BYTES)
+        .max_encoding_message_size(MAX_ANSWER_BYTES)
 }
 
 /// Asks a node for the election's bundle.
@@ -461,7 +461,7 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
         Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
             Trouble::Unavailable(cause::said(status.message()))
         }
-        Code::ResourceExhausted => Trouble::Busy(pause_asked(status)),
+        Code::ResourceExhausted => Trouble::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
         Code::Ok
         | Code::Unknown
@@ -483,23 +483,23 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
 /// is also in the node's log.
 fn with_request_id(status: &tonic::Status) -> String {
     use tonic::Code;
-    let said = cause::said(status.message());
+    let message = cause::said(status.message());
     let id = status.metadata().get("x-request-id");
     match (status.code(), id.and_then(|id| id.to_str().ok())) {
         (Code::Internal | Code::DataLoss | Code::Unknown, Some(id)) => {
-            format!("{said} (request {})", cause::said(id))
+            format!("{message} (request {})", cause::said(id))
         }
-        _ => said,
+        _ => message,
     }
 }
 
 /// The pause that a busy node asks for in `grpc-retry-pushback-ms`.
-fn pause_asked(status: &tonic::Status) -> Duration {
+fn requested_pause(status: &tonic::Status) -> Duration {
     status
         .metadata()
         .get("grpc-retry-pushback-ms")
         .and_then(|value| value.to_str().ok()?.parse().ok())
-        .map_or(BUSY, Duration::from_millis)
+        .map_or(BUSY_PAUSE, Duration::from_millis)
 }
 
 /// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
@@ -523,7 +523,7 @@ impl From<v1::Refusal> for Refused {
 /// Cleans every text in a node's status, so that each is on one line and cannot imitate a line of this
 /// program's output.
 pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
-    let own = [
+    let fields = [
         &mut status.election,
         &mut status.origin,
         &mut status.node,
@@ -547,13 +547,13 @@ pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
     let checks = status.checks.iter_mut();
     let checks = checks.flat_map(|it| [&mut it.name, &mut it.node, &mut it.sentence]);
     let sentences = status.problems.iter_mut().chain(&mut status.warnings);
-    let words = own
+    let texts = fields
         .into_iter()
         .chain(members)
         .chain(checks)
         .chain(sentences);
-    for word in words.chain(&mut status.allowed_builds) {
-        *word = cause::said(word);
+    for text in texts.chain(&mut status.allowed_builds) {
+        *text = cause::said(text);
     }
     status
 }
@@ -585,7 +585,7 @@ mod tests {
     #[test]
     fn a_busy_node_says_how_long() {
         let mut status = tonic::Status::resource_exhausted("full");
-        assert_eq!(trouble(&status), Trouble::Busy(BUSY));
+        assert_eq!(trouble(&status), Trouble::Busy(BUSY_PAUSE));
         status
             .metadata_mut()
             .insert("grpc-retry-pushback-ms", "1200".parse().unwrap());

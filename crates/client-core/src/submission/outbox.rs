@@ -43,8 +43,8 @@ impl EntryName {
         &self.0
     }
 
-    fn file(&self, ending: &str) -> String {
-        format!("{}{ending}", self.0)
+    fn file(&self, extension: &str) -> String {
+        format!("{}{extension}", self.0)
     }
 }
 
@@ -148,15 +148,18 @@ impl<D: Disk> Outbox<D> {
     pub fn keep(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
         let file = name.file(NOTE);
         match self.disk.read(&file) {
-            Ok(kept) if kept == note => {
+            Ok(stored) if stored == note => {
                 // An earlier run may have stopped after the rename and before the sync of the directory.
-                return self.disk.sync_directory().map_err(failed("keep a note"));
+                return self
+                    .disk
+                    .sync_directory()
+                    .map_err(disk_error("keep a note"));
             }
             Ok(_) => return Err(Error::NameTaken(name.clone())),
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
-            Err(error) => return Err(failed("look for a note")(error)),
+            Err(error) => return Err(disk_error("look for a note")(error)),
         }
-        write_durably(&self.disk, &file, note).map_err(failed("keep a note"))
+        write_durably(&self.disk, &file, note).map_err(disk_error("keep a note"))
     }
 
     /// Stores a node's claim that it recorded the note.
@@ -174,11 +177,12 @@ impl<D: Disk> Outbox<D> {
         self.mark(name, RECEIPT, receipt)
     }
 
-    fn mark(&self, name: &EntryName, ending: &str, bytes: &[u8]) -> Result<(), Error> {
+    fn mark(&self, name: &EntryName, extension: &str, bytes: &[u8]) -> Result<(), Error> {
         if self.read(name, NOTE)?.is_none() {
             return Err(Error::NoSuchEntry(name.clone()));
         }
-        write_durably(&self.disk, &name.file(ending), bytes).map_err(failed("keep an answer"))
+        write_durably(&self.disk, &name.file(extension), bytes)
+            .map_err(disk_error("keep an answer"))
     }
 
     /// The bytes of the note with this name, if it was stored.
@@ -189,7 +193,7 @@ impl<D: Disk> Outbox<D> {
     /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
         let mut names = BTreeSet::new();
-        for file in self.disk.list().map_err(failed("list the notes"))? {
+        for file in self.disk.list().map_err(disk_error("list the notes"))? {
             if let Some(name) = file.strip_suffix(NOTE) {
                 names.insert(EntryName(name.to_owned()));
             }
@@ -232,18 +236,19 @@ impl<D: Disk> Outbox<D> {
         Ok(Entry { name, note, state })
     }
 
-    fn read(&self, name: &EntryName, ending: &str) -> Result<Option<Vec<u8>>, Error> {
-        read_if_any(&self.disk, &name.file(ending)).map_err(failed("read a note or its answer"))
+    fn read(&self, name: &EntryName, extension: &str) -> Result<Option<Vec<u8>>, Error> {
+        read_if_any(&self.disk, &name.file(extension))
+            .map_err(disk_error("read a note or its answer"))
     }
 
     /// A mark that does not parse is ignored, because a node can give the same answer again.
     fn read_json<T: DeserializeOwned>(
         &self,
         name: &EntryName,
-        ending: &str,
+        extension: &str,
     ) -> Result<Option<T>, Error> {
         Ok(self
-            .read(name, ending)?
+            .read(name, extension)?
             .and_then(|bytes| serde_json::from_slice(&bytes).ok()))
     }
 }
@@ -254,7 +259,7 @@ const RECORDED: &str = ".recorded";
 const REFUSED: &str = ".refused";
 const RECEIPT: &str = ".receipt";
 
-fn failed(doing: &'static str) -> impl Fn(io::Error) -> Error {
+fn disk_error(doing: &'static str) -> impl Fn(io::Error) -> Error {
     move |source| Error::Disk { doing, source }
 }
 

@@ -97,19 +97,19 @@ pub type Standing = SlowNodes;
 
 impl SlowNodes {
     /// How long a slow node is asked last.
-    const LAST_FOR: Duration = Duration::from_secs(10);
+    const PENALTY: Duration = Duration::from_secs(10);
 
-    fn kept_waiting(&self, node: usize, now: Duration) {
+    fn mark_slow(&self, node: usize, now: Duration) {
         self.slow().insert(node, now);
     }
 
-    fn answered(&self, node: usize) {
+    fn mark_responsive(&self, node: usize) {
         self.slow().remove(&node);
     }
 
     fn is_slow(&self, node: usize, now: Duration) -> bool {
         let since = self.slow().get(&node).copied();
-        since.is_some_and(|since| now < since.saturating_add(Self::LAST_FOR))
+        since.is_some_and(|since| now < since.saturating_add(Self::PENALTY))
     }
 
     fn slow(&self) -> MutexGuard<'_, BTreeMap<usize, Duration>> {
@@ -166,20 +166,20 @@ where
     K: Clock,
     V: Fn(&[u8]) -> Result<T, String>,
 {
-    let mut round = Round::new(note, courier.nodes());
+    let mut progress = Progress::new(note, courier.nodes());
     let deadline = clock.monotonic().saturating_add(schedule.budget);
     let mut in_flight = FuturesUnordered::new();
     let mut ask_at = clock.monotonic();
-    while round.nodes > 0 {
+    while progress.nodes > 0 {
         let now = clock.monotonic();
         if now >= deadline {
             break;
         }
         if now >= ask_at {
-            for late in &round.busy {
-                slow_nodes.kept_waiting(*late, now);
+            for late in &progress.busy {
+                slow_nodes.mark_slow(*late, now);
             }
-            if let Some(node) = round.next(|node| slow_nodes.is_slow(node, now)) {
+            if let Some(node) = progress.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
                     (node, courier.carry(node, note, schedule.patience).await)
                 });
@@ -188,24 +188,24 @@ where
         }
         let pause = clock.sleep(ask_at.min(deadline).saturating_sub(now));
         if let Some((node, answer)) = answer_within(&mut in_flight, pause).await {
-            if let Some(end) = round.take(node, answer, &verify) {
-                slow_nodes.answered(node);
+            if let Some(end) = progress.on_answer(node, answer, &verify) {
+                slow_nodes.mark_responsive(node);
                 if matches!(end, Delivery::Refused { .. }) {
                     // A refusal that did not end the delivery marked its node as slow. Undo that.
-                    round
+                    progress
                         .refusals
                         .keys()
-                        .for_each(|node| slow_nodes.answered(*node));
+                        .for_each(|node| slow_nodes.mark_responsive(*node));
                 }
                 return end;
             }
-            slow_nodes.kept_waiting(node, clock.monotonic());
+            slow_nodes.mark_slow(node, clock.monotonic());
             ask_at = clock
                 .monotonic()
-                .saturating_add(round.pause(schedule, node));
+                .saturating_add(progress.pause(schedule, node));
         }
     }
-    Delivery::NotYet(round.known)
+    Delivery::NotYet(progress.partial)
 }
 
 /// The next answer, or `None` if the pause ends first.
@@ -224,9 +224,9 @@ async fn answer_within<F: Future>(
 }
 
 /// The state of a delivery: which node to ask next, and the answers so far.
-struct Round {
+struct Progress {
     nodes: usize,
-    known: NotYet,
+    partial: NotYet,
     /// The nodes that claimed that the note is recorded, but sent no receipt.
     recorders: BTreeSet<usize>,
     /// The last refusal of each other node that refused the note.
@@ -235,25 +235,25 @@ struct Round {
     turn: usize,
     busy: Vec<usize>,
     /// Answers without a result since the last pause.
-    fruitless: usize,
+    failures: usize,
     cycles: u32,
-    spread: [u8; 32],
+    jitter: [u8; 32],
 }
 
-impl Round {
-    fn new(note: &[u8], nodes: usize) -> Round {
-        let spread = *sha256(note).as_bytes();
-        let turn = spread.first().copied().map_or(0, usize::from);
-        Round {
+impl Progress {
+    fn new(note: &[u8], nodes: usize) -> Progress {
+        let jitter = *sha256(note).as_bytes();
+        let turn = jitter.first().copied().map_or(0, usize::from);
+        Progress {
             nodes,
-            known: NotYet::default(),
+            partial: NotYet::default(),
             recorders: BTreeSet::new(),
             refusals: BTreeMap::new(),
             turn,
             busy: Vec::new(),
-            fruitless: 0,
+            failures: 0,
             cycles: 0,
-            spread,
+            jitter,
         }
     }
 
@@ -268,12 +268,12 @@ impl Round {
         let (turn, node) = *quick.or_else(|| free.first())?;
         self.turn = turn.wrapping_add(1);
         self.busy.push(node);
-        self.known.attempts = self.known.attempts.saturating_add(1);
+        self.partial.attempts = self.partial.attempts.saturating_add(1);
         Some(node)
     }
 
     /// Evaluates one answer. Returns `Some` if it ends the delivery.
-    fn take<T>(
+    fn on_answer<T>(
         &mut self,
         node: usize,
         answer: Result<Answer, Trouble>,
@@ -294,7 +294,7 @@ impl Round {
                         leaf,
                         head,
                         node,
-                        attempts: self.known.attempts,
+                        attempts: self.partial.attempts,
                     }));
                 }
                 Err(why) => Trouble::Misbehaved(format!("its receipt does not verify: {why}")),
@@ -303,7 +303,7 @@ impl Round {
                 outcome: Outcome::Recorded { effect, leaf, .. },
                 receipt: None,
             }) => {
-                self.known.recorded.get_or_insert((effect, leaf));
+                self.partial.recorded.get_or_insert((effect, leaf));
                 self.recorders.insert(node);
                 self.refusals.remove(&node);
                 Trouble::Unavailable("recorded, not yet cosigned by a majority".to_owned())
@@ -311,26 +311,26 @@ impl Round {
             Ok(Answer {
                 outcome: Outcome::Refused { refusal, head },
                 ..
-            }) => match self.refuse(node, refusal, head) {
+            }) => match self.on_refusal(node, refusal, head) {
                 Ok(end) => return Some(end),
                 Err(trouble) => trouble,
             },
         };
-        self.known.troubles.insert(node, trouble);
+        self.partial.troubles.insert(node, trouble);
         None
     }
 
     /// What recording did. The first answer decides, because later answers to the same bytes can only be
     /// "already recorded".
-    fn effect(&self, said: Effect) -> Effect {
-        match (said, self.known.recorded) {
+    fn effect(&self, claimed: Effect) -> Effect {
+        match (claimed, self.partial.recorded) {
             (Effect::AlreadyRecorded, Some((first, _))) => first,
-            (said, _) => said,
+            (claimed, _) => claimed,
         }
     }
 
     /// Evaluates a refusal. It ends the delivery once a majority of the nodes has refused the note.
-    fn refuse<T>(
+    fn on_refusal<T>(
         &mut self,
         node: usize,
         refusal: Refused,
@@ -340,23 +340,23 @@ impl Round {
             let what = format!("refuses ({}) a note that it has recorded", refusal.code);
             return Err(Trouble::Misbehaved(what));
         }
-        let alone = Trouble::Unavailable(format!(
+        let minority = Trouble::Unavailable(format!(
             "it refuses the note (`{}`), but only a majority can: {}",
             refusal.code, refusal.message
         ));
         self.refusals.insert(node, (refusal, head));
         if self.refusals.len().saturating_mul(2) <= self.nodes {
-            return Err(alone);
+            return Err(minority);
         }
-        let alike = |code: &str| {
+        let same_code_count = |code: &str| {
             let codes = self.refusals.values().map(|(refusal, _)| &refusal.code);
             codes.filter(|other| *other == code).count()
         };
-        let said_most = self
+        let commonest = self
             .refusals
             .iter()
-            .max_by_key(|(_, (refusal, _))| alike(&refusal.code));
-        let (node, (refusal, head)) = said_most.ok_or(alone)?;
+            .max_by_key(|(_, (refusal, _))| same_code_count(&refusal.code));
+        let (node, (refusal, head)) = commonest.ok_or(minority)?;
         Ok(Delivery::Refused {
             refusal: refusal.clone(),
             head: *head,
@@ -368,14 +368,14 @@ impl Round {
     /// the last one. After that the pause gets longer each time, and is never shorter than a busy node
     /// asked for.
     fn pause(&mut self, schedule: &Schedule, node: usize) -> Duration {
-        self.fruitless = self.fruitless.saturating_add(1);
-        if self.fruitless < self.nodes {
+        self.failures = self.failures.saturating_add(1);
+        if self.failures < self.nodes {
             return Duration::ZERO;
         }
-        self.fruitless = 0;
+        self.failures = 0;
         let doubled = 2_u32.saturating_pow(self.cycles.min(16));
-        let spread = self
-            .spread
+        let jitter = self
+            .jitter
             .iter()
             .cycle()
             .nth(usize::try_from(self.cycles).unwrap_or(0))
@@ -389,11 +389,11 @@ impl Round {
         // time.
         let half = pause.checked_div(2).unwrap_or(pause);
         let share = half
-            .saturating_mul(u32::from(spread.unwrap_or(0)))
+            .saturating_mul(u32::from(jitter.unwrap_or(0)))
             .checked_div(255);
         let pause = half.saturating_add(share.unwrap_or(half));
-        match self.known.troubles.get(&node) {
-            Some(Trouble::Busy(asked)) => pause.max(*asked),
+        match self.partial.troubles.get(&node) {
+            Some(Trouble::Busy(requested)) => pause.max(*requested),
             Some(
                 Trouble::Unreachable(_)
                 | Trouble::Unavailable(_)

@@ -77,11 +77,11 @@ impl Written for i64 {
 }
 
 /// A cell that may be empty.
-struct Maybe<N>(Option<N>);
+struct OptionalCell<N>(Option<N>);
 
-impl<'de, N: Written> Deserialize<'de> for Maybe<N> {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Maybe<N>, D::Error> {
-        N::read(from).map(Maybe)
+impl<'de, N: Written> Deserialize<'de> for OptionalCell<N> {
+    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<OptionalCell<N>, D::Error> {
+        N::read(from).map(OptionalCell)
     }
 }
 
@@ -109,7 +109,7 @@ impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
                         "ties" => ties = fields.next_value()?,
                         "groups" => groups = fields.next_value::<Rows<N>>()?.0,
                         _ => {
-                            let Maybe(number) = fields.next_value()?;
+                            let OptionalCell(number) = fields.next_value()?;
                             room.extend(number.map(|number| (field, number)));
                         }
                     }
@@ -249,7 +249,7 @@ fn blank_table(part: &Rules) -> String {
     }
     // A table has each key once, so a group with the id of an `each` number gets a table of its own.
     let is_taken = |group: &&Group| each.iter().any(|it| it.id.as_str() == group.id.as_str());
-    let (apart, groups): (Vec<_>, Vec<_>) = part.groups().iter().partition(is_taken);
+    let (separate, groups): (Vec<_>, Vec<_>) = part.groups().iter().partition(is_taken);
     let width = groups.iter().map(|group| group.id.as_str().len()).max();
     let width = width.unwrap_or(0);
     for Group { id, name } in groups {
@@ -258,7 +258,7 @@ fn blank_table(part: &Rules) -> String {
     for column in each {
         let _ = writeln!(text, "{} = 0  # {}", column.id, column.name);
     }
-    for Group { id, name } in apart {
+    for Group { id, name } in separate {
         let (row, zeros) = (part.whole_group(id), zeros.join("\n"));
         let _ = writeln!(text, "\n[groups.\"{row}\"]  # {name}\n{zeros}");
     }

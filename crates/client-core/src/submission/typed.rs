@@ -19,7 +19,7 @@ pub fn whole_number(text: &str) -> Result<i64, String> {
 
 /// Reads a cell: a whole number, also in quotes. An empty cell is a missing one.
 pub(crate) fn number<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i64>, D::Error> {
-    from.deserialize_any(Number)
+    from.deserialize_any(NumberVisitor)
 }
 
 /// JSON with spaces in place of the `.0` of numbers such as `1050.0`, which programs for tables write. After parsing,
@@ -27,23 +27,23 @@ pub(crate) fn number<'de, D: Deserializer<'de>>(from: D) -> Result<Option<i64>, 
 pub(crate) fn without_point_zero(json: &str) -> String {
     let (mut is_quoted, mut is_escaped) = (false, false);
     let mut plain = String::with_capacity(json.len());
-    for sign in json.chars() {
+    for character in json.chars() {
         if !is_quoted
-            && (sign.is_whitespace() || matches!(sign, ',' | '}'))
+            && (character.is_whitespace() || matches!(character, ',' | '}'))
             && plain.ends_with(".0")
         {
             plain.replace_range(plain.len().saturating_sub(2).., "  ");
         }
-        is_quoted ^= sign == '"' && !is_escaped;
-        is_escaped = sign == '\\' && !is_escaped;
-        plain.push(sign);
+        is_quoted ^= character == '"' && !is_escaped;
+        is_escaped = character == '\\' && !is_escaped;
+        plain.push(character);
     }
     plain
 }
 
-struct Number;
+struct NumberVisitor;
 
-impl Visitor<'_> for Number {
+impl Visitor<'_> for NumberVisitor {
     type Value = Option<i64>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -19,38 +19,38 @@ pub(super) fn is_state(file: &Path) -> bool {
 }
 
 /// Checks every sheet of a state against the sums of its form.
-pub(super) fn run(file: &Path, office: Option<&str>, all: bool, output: Output) -> Outcome {
-    let counted = NightCount::of_file(folder_of(file), file, office)
+pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Output) -> Outcome {
+    let count = NightCount::of_file(folder_of(file), file, office)
         .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
-    let state = counted.states.iter().find(|state| state.name == name);
+    let state = count.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{name}` belongs to another vote"))
             .now("put the files of each vote into a separate folder")
     })?;
-    for other in &counted.others {
+    for other in &count.others {
         warn(&format!("{other} belongs to another vote and was skipped"));
     }
     for warning in &state.warnings {
         warn(warning);
     }
-    let audited = CountAudit::of(&counted, state)?;
-    output.result("tally.audit-count/v1", &audited.report(all), || {
-        audited.words(all)
+    let audited = CountAudit::new(&count, state)?;
+    output.result("tally.audit-count/v1", &audited.report(show_all), || {
+        audited.to_text(show_all)
     })
 }
 
 struct CountAudit<'c> {
-    counted: &'c NightCount,
+    count: &'c NightCount,
     state: &'c State,
     results: Results,
     /// The findings, errors first.
-    found: Vec<(&'c UnitId, Finding)>,
+    findings: Vec<(&'c UnitId, Finding)>,
 }
 
 impl<'c> CountAudit<'c> {
-    fn of(counted: &'c NightCount, state: &'c State) -> Outcome<Self> {
-        let NightCount { rules, roster, .. } = counted;
+    fn new(count: &'c NightCount, state: &'c State) -> Outcome<Self> {
+        let NightCount { rules, roster, .. } = count;
         let sheets = state.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));
         let results = Results::of(
@@ -62,22 +62,22 @@ impl<'c> CountAudit<'c> {
                 .map(|(unit, sheet)| (unit, sheet, Standing::Received)),
         )
         .or_fail(Exit::Usage, "the totals of the count cannot be calculated")?;
-        let found = sheets.flat_map(|(unit, sheet)| {
-            let found = findings(unit, rules, sheet).into_iter();
-            found.map(|finding| (&unit.id, finding))
+        let findings = sheets.flat_map(|(unit, sheet)| {
+            let findings = findings(unit, rules, sheet).into_iter();
+            findings.map(|finding| (&unit.id, finding))
         });
-        let mut found: Vec<_> = found.collect();
-        found.sort_by_key(|(_, finding)| (finding.severity(), finding.code));
+        let mut findings: Vec<_> = findings.collect();
+        findings.sort_by_key(|(_, finding)| (finding.severity(), finding.code));
         Ok(Self {
-            counted,
+            count,
             state,
             results,
-            found,
+            findings,
         })
     }
 
     fn errors(&self) -> u64 {
-        let errors = self.found.iter();
+        let errors = self.findings.iter();
         let errors = errors.filter(|(_, finding)| finding.severity() == Severity::Error);
         let mut units: Vec<&UnitId> = errors.map(|(unit, _)| *unit).collect();
         units.sort();
@@ -88,39 +88,39 @@ impl<'c> CountAudit<'c> {
     /// How many precincts have each finding.
     fn counts(&self) -> Vec<(&'static str, usize)> {
         let codes = self
-            .found
+            .findings
             .chunk_by(|(_, one), (_, other)| one.code == other.code);
         codes
-            .filter_map(|same| Some((same.first()?.1.code.as_str(), same.len())))
+            .filter_map(|group| Some((group.first()?.1.code.as_str(), group.len())))
             .collect()
     }
 
-    fn report(&self, all: bool) -> Value {
-        let result = self.counted.rules.form().result();
+    fn report(&self, show_all: bool) -> Value {
+        let result = self.count.rules.form().result();
         let rows = self.results.statewide.iter().filter_map(|row| {
-            let votes = row.of(&self.counted.rules, result);
+            let votes = row.of(&self.count.rules, result);
             Some((row.group.as_ref()?.to_string(), votes))
         });
-        let found = self.found.iter().map(|(unit, finding)| {
+        let rows_by_unit = self.findings.iter().map(|(unit, finding)| {
             json!({ "unit": unit.to_string(), "code": finding.code.as_str(), "figures": finding.figures })
         });
         without_nulls(json!({
             "release": self.state.name,
             "units": self.state.sheets.len(),
-            "units_of": self.counted.roster.unit_count(),
+            "units_of": self.count.roster.unit_count(),
             "any_error": self.errors(),
             "findings": self.counts().into_iter().collect::<Value>(),
             "votes": rows.collect::<Value>(),
             "warnings": Some(&self.state.warnings).filter(|warnings| !warnings.is_empty()),
-            "units_by_finding": all.then(|| found.collect::<Value>()),
+            "units_by_finding": show_all.then(|| rows_by_unit.collect::<Value>()),
         }))
     }
 
-    fn words(&self, all: bool) -> String {
-        let NightCount { rules, roster, .. } = self.counted;
+    fn to_text(&self, show_all: bool) -> String {
+        let NightCount { rules, roster, .. } = self.count;
         let units = u64::try_from(self.state.sheets.len()).unwrap_or(u64::MAX);
         let errors = self.errors();
-        let head = format!(
+        let heading = format!(
             "{}: {units} of {} precincts\n  with an error  {errors} of {units} ({} %)",
             self.state.name,
             roster.unit_count(),
@@ -130,21 +130,21 @@ impl<'c> CountAudit<'c> {
         rows.sort_by(|one, other| other.sde.cmp(&one.sde));
         let name = |group: &caucus::GroupId| describe::group(rules, group);
         let mut parts = vec![
-            head,
+            heading,
             contest_totals(rules, rows, Equivalents::Published, name),
         ];
-        if !self.found.is_empty() {
+        if !self.findings.is_empty() {
             let counts = self.counts().into_iter();
             let counts = counts.map(|(code, count)| [code.to_owned(), count.to_string()]);
             parts.push(table(["finding", "precincts"], counts));
         }
-        let shown = self.found.iter();
-        let mut shown = shown
-            .filter(|(_, finding)| all || finding.severity() == Severity::Error)
+        let rows = self.findings.iter();
+        let mut rows = rows
+            .filter(|(_, finding)| show_all || finding.severity() == Severity::Error)
             .map(|(unit, finding)| [unit.to_string(), finding.for_headquarters()])
             .peekable();
-        if shown.peek().is_some() {
-            parts.push(table(["where", "what"], shown));
+        if rows.peek().is_some() {
+            parts.push(table(["where", "what"], rows));
         }
         parts.join("\n\n")
     }

@@ -49,9 +49,9 @@ impl Archive {
         let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
         let is_secret = self.reader.reads_secrets(&self.remote.network).await;
         if is_secret {
-            files::close_folder(&self.folder)?;
+            files::restrict_folder(&self.folder)?;
         }
-        let (kept, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
+        let (archive, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }
@@ -65,9 +65,9 @@ impl Archive {
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
             );
         } else {
-            files::reopen_folder(&self.folder)?;
+            files::unrestrict_folder(&self.folder)?;
         }
-        let tree = kept.tree();
+        let tree = archive.tree();
         let (folder, leaves) = (self.folder.display().to_string(), tree.size().get());
         let new = leaves.saturating_sub(from);
         let root = tree.root_at(tree.size()).map(|root| root.to_hex());
@@ -101,26 +101,27 @@ pub(in crate::cli) async fn fill(
 ) -> Outcome<(Kept, u64)> {
     let folder = Folder::at(path);
     let (bundle, election) = place::bundle(sources, pin, in_force).await?;
-    let mut kept = Kept::open(folder.clone())
+    let mut archive = Kept::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
         .now("archive into an empty folder")?;
-    let before = kept.tree().size().get();
+    let before = archive.tree().size().get();
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {
-        match kept.follow(source, &election).await {
+        match archive.follow(source, &election).await {
             Ok(Followed::Grown { .. } | Followed::Same { .. }) => {
-                kept.write_bundle(&bundle, &election)
+                archive
+                    .write_bundle(&bundle, &election)
                     .map_err(|error| place::failure(&folder, &source.name(), &error))?;
-                return Ok((kept, before));
+                return Ok((archive, before));
             }
             Ok(Followed::Nothing) => {
                 failure.exit = Exit::CannotVerify;
                 failure = failure.why(format!("{}: no checkpoint yet", source.name()));
             }
             Err(error) => {
-                let this = place::failure(&folder, &source.name(), &error);
-                if this.exit != Exit::NoAnswer {
-                    return Err(this);
+                let source_failure = place::failure(&folder, &source.name(), &error);
+                if source_failure.exit != Exit::NoAnswer {
+                    return Err(source_failure);
                 }
                 failure = failure.why(format!("{}: {error}", source.name()));
             }

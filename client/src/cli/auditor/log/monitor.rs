@@ -65,12 +65,13 @@ impl Monitor {
     pub(super) async fn run(self, output: Output) -> Outcome {
         let pin = place::pin(&self.remote.trust, &self.folder)?;
         let sources = place::sources(output, &self.from, &self.remote.network, &self.reader)?;
-        let witnesses = place::webs(&self.witness, &self.remote.network)?;
+        let witnesses = place::web_servers(&self.witness, &self.remote.network)?;
         let (bundle, election) = place::bundle(&sources, pin, place::InForce::ByReceipt).await?;
         if self.reader.reads_secrets(&self.remote.network).await {
-            files::close_folder(&self.folder)?;
+            files::restrict_folder(&self.folder)?;
         }
-        let archive = Archive::open(Folder::at(&self.folder)).map_err(|error| damaged(&error))?;
+        let archive =
+            Archive::open(Folder::at(&self.folder)).map_err(|error| damaged_archive(&error))?;
         let watched = Watched {
             sources,
             witnesses,
@@ -79,24 +80,24 @@ impl Monitor {
                 counties: self.county.iter().cloned().collect(),
             },
         };
-        let mut watch =
-            Watch::open(archive, bundle, election, watched).map_err(|error| damaged(&error))?;
+        let mut watch = Watch::open(archive, bundle, election, watched)
+            .map_err(|error| damaged_archive(&error))?;
         let clock = SystemClock::start();
-        let mut told = BTreeMap::new();
+        let mut last_events = BTreeMap::new();
         loop {
             let was_embargoed = watch.is_embargoed();
-            let events = watch.poll(clock.unix()).await.map_err(failed)?;
+            let events = watch.poll(clock.unix()).await.map_err(monitor_failure)?;
             if watch.is_embargoed() && !was_embargoed {
                 output.say("the leaves are under embargo: checking that the checkpoints are of one growing log");
             }
             for event in &events {
-                tell(event, &mut told, output)?;
+                print_event(event, &mut last_events, output)?;
             }
             let forked = events
                 .iter()
                 .any(|event| matches!(event, Event::Forked { .. }));
             if forked || self.once {
-                return Ok(exit(&events));
+                return Ok(exit_code(&events));
             }
             clock.sleep(Duration::from_secs(self.every.max(1))).await;
         }
@@ -104,13 +105,15 @@ impl Monitor {
 }
 
 /// The exit after a round: the most serious event decides.
-fn exit(events: &[Event]) -> Exit {
-    let found = |is: fn(&Event) -> bool| events.iter().any(is);
-    if found(|event| matches!(event, Event::Forked { .. })) {
+fn exit_code(events: &[Event]) -> Exit {
+    let has_event = |test: fn(&Event) -> bool| events.iter().any(test);
+    if has_event(|event| matches!(event, Event::Forked { .. })) {
         Exit::Invalid
-    } else if found(|event| matches!(event, Event::Stale { .. } | Event::Withheld { .. })) {
+    } else if has_event(|event| matches!(event, Event::Stale { .. } | Event::Withheld { .. })) {
         Exit::Unhealthy
-    } else if found(|event| matches!(event, Event::Agrees { .. })) && !found(Event::is_unproven) {
+    } else if has_event(|event| matches!(event, Event::Agrees { .. }))
+        && !has_event(Event::is_unproven)
+    {
         Exit::Done
     } else {
         Exit::NoAnswer
@@ -118,12 +121,16 @@ fn exit(events: &[Event]) -> Exit {
 }
 
 /// Prints an event, unless it repeats the last event of its source.
-fn tell(event: &Event, told: &mut BTreeMap<String, String>, output: Output) -> Outcome<()> {
-    let line = line_of(event);
+fn print_event(
+    event: &Event,
+    last_events: &mut BTreeMap<String, String>,
+    output: Output,
+) -> Outcome<()> {
+    let line = event_json(event);
     let field = |name: &str| line.get(name).map(Value::to_string).unwrap_or_default();
     if line.get("source").is_some() {
-        let same = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
-        if told.insert(field("source"), same.clone()) == Some(same) {
+        let signature = format!("{}{}{}", field("event"), field("size"), event.is_unproven());
+        if last_events.insert(field("source"), signature.clone()) == Some(signature) {
             return Ok(());
         }
     }
@@ -133,12 +140,12 @@ fn tell(event: &Event, told: &mut BTreeMap<String, String>, output: Output) -> O
 }
 
 /// An event as JSON. Its field `text` is for people.
-fn line_of(event: &Event) -> Value {
+fn event_json(event: &Event) -> Value {
     match event {
         Event::Entry { index, kind, unit } => {
             let unit = unit.as_ref().map(ToString::to_string);
-            let about = unit.as_ref().map(|unit| format!(" of {unit}"));
-            let text = format!("leaf {index}: {kind}{}", about.unwrap_or_default());
+            let unit_text = unit.as_ref().map(|unit| format!(" of {unit}"));
+            let text = format!("leaf {index}: {kind}{}", unit_text.unwrap_or_default());
             let kind = kind.to_string();
             without_nulls(
                 json!({ "event": "entry", "leaf": index, "kind": kind, "unit": unit, "text": text }),
@@ -188,15 +195,15 @@ fn line_of(event: &Event) -> Value {
     }
 }
 
-fn damaged(error: &auditor::log::folder::FileError) -> Failure {
+fn damaged_archive(error: &auditor::log::folder::FileError) -> Failure {
     Failure::new(Exit::Invalid, "the archive is damaged")
         .because(error)
         .now("keep it, and continue with an empty folder")
 }
 
-fn failed(error: MonitorError) -> Failure {
+fn monitor_failure(error: MonitorError) -> Failure {
     match error {
-        MonitorError::File(error) => damaged(&error),
+        MonitorError::File(error) => damaged_archive(&error),
         MonitorError::Disk(_) => Failure::new(Exit::Failed, "cannot continue").because(&error),
     }
 }

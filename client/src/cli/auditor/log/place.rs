@@ -34,12 +34,12 @@ pub(in crate::cli) fn sources(
         };
         return Ok(nodes.map(node).collect());
     }
-    let webs = webs(addresses, network)?;
-    Ok(webs.into_iter().map(Source::Web).collect())
+    let servers = web_servers(addresses, network)?;
+    Ok(servers.into_iter().map(Source::Web).collect())
 }
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
-pub(super) fn webs(addresses: &[String], network: &Network) -> Outcome<Vec<Web>> {
+pub(super) fn web_servers(addresses: &[String], network: &Network) -> Outcome<Vec<Web>> {
     let authority = network.ca.as_deref().map(files::read).transpose()?;
     let open = |address: &String| {
         Web::open(address, authority.as_deref())
@@ -54,13 +54,13 @@ pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint>
     if let Some(pin) = trust::pin(trust)? {
         return Ok(pin);
     }
-    let packed = Folder::at(archive).bundle();
-    if !packed.is_dir() {
+    let bundle_folder = Folder::at(archive).bundle();
+    if !bundle_folder.is_dir() {
         return Err(Failure::new(Exit::Usage, "no election to archive")
             .why("neither a fingerprint nor a bundle was given")
             .now("give --fingerprint CODE, as it was published before the night"));
     }
-    let opened = trust::open_at(&packed, None)?;
+    let opened = trust::open_at(&bundle_folder, None)?;
     Ok(Fingerprint::of(*opened.election.genesis()))
 }
 
@@ -84,8 +84,8 @@ pub(in crate::cli) async fn bundle(
     for source in sources {
         let bundle = match source.bundle().await {
             Ok(bundle) => bundle,
-            Err(trouble) => {
-                failure = failure.why(format!("{}: {trouble}", source.name()));
+            Err(node_error) => {
+                failure = failure.why(format!("{}: {node_error}", source.name()));
                 continue;
             }
         };
@@ -95,7 +95,7 @@ pub(in crate::cli) async fn bundle(
                 let election = match in_force {
                     InForce::ByReceipt => election,
                     InForce::ByReplay => {
-                        Election::open(&as_stated(&bundle), pin).unwrap_or(election)
+                        Election::open(&without_receipts(&bundle), pin).unwrap_or(election)
                     }
                 };
                 return Ok((bundle, election));
@@ -114,12 +114,12 @@ pub(in crate::cli) async fn bundle(
 
 /// The bundle without its receipts, so that each version takes effect at its stated leaf. The replay of the leaves
 /// checks this.
-fn as_stated(bundle: &Bundle) -> Bundle {
-    let mut stated = bundle.clone();
-    for bundled in &mut stated.manifests {
+fn without_receipts(bundle: &Bundle) -> Bundle {
+    let mut stripped = bundle.clone();
+    for bundled in &mut stripped.manifests {
         bundled.receipt = None;
     }
-    stated
+    stripped
 }
 
 /// The failure if an archive was not written. If the log was forked, it saves both checkpoints as evidence.

@@ -29,13 +29,13 @@ use walkdir::WalkDir;
 
 use crate::cli::shared::page_files::unpacked;
 
-const TO_CHECK: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
+const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
     <meta http-equiv=\"refresh\" content=\"0; url=../index.html#check\">\n\
     <a href=\"../index.html#check\">Check a receipt</a>\n";
 
 /// Why an archive has no results page.
 #[derive(Debug, thiserror::Error)]
-pub(super) enum NoPage {
+pub(super) enum PageError {
     #[error("this program was built without the pages")]
     NotBuilt,
     #[error(transparent)]
@@ -77,7 +77,7 @@ impl Documents<'_> {
 }
 
 /// Verifies the log in the folder, and writes the page with its published results.
-pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
+pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), PageError> {
     let mut documents = Documents {
         folder,
         written: HashSet::new(),
@@ -92,12 +92,12 @@ pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), NoPage> {
     let as_of = write_all();
     documents.remove_others()?;
     let as_of = as_of?;
-    let html = PageFiles::get("board.html").ok_or(NoPage::NotBuilt)?;
+    let html = PageFiles::get("board.html").ok_or(PageError::NotBuilt)?;
     for (name, file) in unpacked().filter(|(name, _)| name.starts_with("assets/")) {
         folder.write(&name, &file)?;
     }
-    let html = page(&String::from_utf8_lossy(&html.data), as_of);
-    folder.write("check/index.html", TO_CHECK.as_bytes())?;
+    let html = archive_page(&String::from_utf8_lossy(&html.data), as_of);
+    folder.write("check/index.html", CHECK_REDIRECT.as_bytes())?;
     Ok(folder.write("index.html", html.as_bytes())?)
 }
 
@@ -111,7 +111,7 @@ fn write_documents<T: Tables>(
     documents: &mut Documents<'_>,
     view: &View<'_, T>,
     as_of: u64,
-) -> Result<(), NoPage> {
+) -> Result<(), PageError> {
     let mut colours = Colours::default();
     colours.read(view)?;
     let mut papers = PaperStates::default();
@@ -147,7 +147,10 @@ fn write_documents<T: Tables>(
 }
 
 /// Writes the codes of all leaves about a precinct. They are split by their first symbol, so that a phone reads few.
-fn write_codes<T: Tables>(documents: &mut Documents<'_>, view: &View<'_, T>) -> Result<(), NoPage> {
+fn write_codes<T: Tables>(
+    documents: &mut Documents<'_>,
+    view: &View<'_, T>,
+) -> Result<(), PageError> {
     let mut files: BTreeMap<String, BTreeMap<String, (String, u64)>> = BTreeMap::new();
     for index in 0..view.tree_size()?.get() {
         let entry = view.leaf(LeafIndex::new(index))?.unwrap_or_default();
@@ -179,19 +182,19 @@ fn write_lists<T: Tables>(
     prefix: &str,
     view: &View<'_, T>,
     history: &History,
-) -> Result<(), NoPage> {
-    let named = |name: &str| format!("{prefix}{name}");
+) -> Result<(), PageError> {
+    let path_of = |name: &str| format!("{prefix}{name}");
     let mut totals = Totals::read(view, &history.colours)?;
     if let Some(totals) = &mut totals {
         totals.paper = history.paper;
     }
-    documents.write_json(&named("totals"), &totals)?;
-    documents.write_json(&named("counties"), &Counties::read(view)?)?;
-    documents.write_json(&named("precincts"), &Precincts::read(view)?)?;
+    documents.write_json(&path_of("totals"), &totals)?;
+    documents.write_json(&path_of("counties"), &Counties::read(view)?)?;
+    documents.write_json(&path_of("precincts"), &Precincts::read(view)?)?;
     let corrections = history.corrections.newest(view, usize::MAX)?;
-    documents.write_json(&named("corrections"), &corrections)?;
+    documents.write_json(&path_of("corrections"), &corrections)?;
     let disputes = history.disputes.list(view, Shown::Released)?;
-    Ok(documents.write_json(&named("disputes"), &disputes)?)
+    Ok(documents.write_json(&path_of("disputes"), &disputes)?)
 }
 
 fn write_tables<T: Tables>(
@@ -199,7 +202,7 @@ fn write_tables<T: Tables>(
     prefix: &str,
     view: &View<'_, T>,
     as_of: u64,
-) -> Result<(), NoPage> {
+) -> Result<(), PageError> {
     let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
         let supplement = export::Supplement::read(view)?;
@@ -245,7 +248,7 @@ fn edition(generated: Moment) -> Edition {
 }
 
 /// Makes the page work in any folder of a web server, and tells it that it is an archive.
-fn page(html: &str, as_of: u64) -> String {
+fn archive_page(html: &str, as_of: u64) -> String {
     let is_for_nodes =
         |line: &&str| line.contains("rel=\"preload\"") || line.contains("rel=\"manifest\"");
     let lines: Vec<&str> = html.lines().filter(|line| !is_for_nodes(line)).collect();

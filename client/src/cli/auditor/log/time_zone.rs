@@ -26,21 +26,26 @@ pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Optio
     let name = match from {
         None => network.desks().ok()?.time_zone().await?,
         Some(address) if place::is_web(address) => {
-            of_web(place::webs(&[address.to_owned()], network).ok()?.first()?).await?
+            from_web(
+                place::web_servers(&[address.to_owned()], network)
+                    .ok()?
+                    .first()?,
+            )
+            .await?
         }
-        Some(folder) => return of_folder(Path::new(folder)),
+        Some(folder) => return from_folder(Path::new(folder)),
     };
     parse(name.trim()).ok()
 }
 
 /// The zone of an archive, or of a folder with a manifest to sign.
-pub(in crate::cli) fn of_folder(folder: &Path) -> Option<TimeZone> {
+pub(in crate::cli) fn from_folder(folder: &Path) -> Option<TimeZone> {
     let name = String::from_utf8(Folder::at(folder).read(FILE).ok()?).ok()?;
     parse(name.trim()).ok()
 }
 
 /// A web server is an archive or a node.
-async fn of_web(web: &Web) -> Option<String> {
+async fn from_web(web: &Web) -> Option<String> {
     if let Ok(Some(file)) = web.get(FILE).await {
         return String::from_utf8(file).ok();
     }

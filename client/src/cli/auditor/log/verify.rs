@@ -52,10 +52,10 @@ pub(in crate::cli) struct LogSource {
 
 impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let judged = self.source.read(output, judge).await?;
+        let log = self.source.read(output, judge).await?;
         let trust = &self.source.remote.trust;
-        output.result("tally.log-verified/v1", &judged.verdict(trust), || {
-            judged.describe(trust)
+        output.result("tally.log-verified/v1", &log.verdict(trust), || {
+            log.describe(trust)
         })
     }
 }
@@ -72,12 +72,12 @@ impl LogSource {
         if let Some(folder) = self.from.as_deref().filter(|from| !place::is_web(from)) {
             return read(Path::new(folder), trust);
         }
-        let passing = place::temporary_folder()?;
-        let pin = place::pin(trust, passing.path())?;
+        let temporary = place::temporary_folder()?;
+        let pin = place::pin(trust, temporary.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
         let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
-        archive::fill(passing.path(), &sources, pin, InForce::ByReplay).await?;
-        read(passing.path(), trust)
+        archive::fill(temporary.path(), &sources, pin, InForce::ByReplay).await?;
+        read(temporary.path(), trust)
     }
 }
 
@@ -171,7 +171,7 @@ impl Judged {
 
     fn sentences(&self, trust: &Trust) -> Vec<String> {
         let (leaves, manifest) = (self.verified.size, self.verified.manifest);
-        let by = match self.verified.level {
+        let cosigners = match self.verified.level {
             Level::Receipt => "a majority of the nodes",
             Level::Final => "a final quorum of nodes and outside witnesses",
         };
@@ -179,7 +179,7 @@ impl Judged {
             format!(
                 "\u{2713} All {leaves} leaves comply with the rules, and all their signatures are valid."
             ),
-            format!("\u{2713} Their root was cosigned by {by}, as of manifest {manifest}."),
+            format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
         ];
         let edits = self.verified.edits.iter();
         let edits = edits.map(|edit| edit.words(self.election.latest().rules()));
@@ -215,29 +215,29 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
 
 /// The failure for a log that is not valid or cannot be verified.
 pub(in crate::cli) fn refusal(path: &Path, error: &VerifyError) -> Failure {
-    let place: PathBuf = path.to_owned();
-    let invalid = format!("the log in `{}` is not valid", place.display());
-    let open = format!("the log in `{}` cannot be verified", place.display());
+    let folder: PathBuf = path.to_owned();
+    let invalid = format!("the log in `{}` is not valid", folder.display());
+    let unverifiable = format!("the log in `{}` cannot be verified", folder.display());
     match error {
         VerifyError::File(FileError::Unreadable { .. }) => {
-            Failure::new(Exit::CannotVerify, open).because(error)
+            Failure::new(Exit::CannotVerify, unverifiable).because(error)
         }
-        VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, open)
+        VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
             .now("there is one when a majority of the nodes has cosigned; try again"),
-        VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, open)
+        VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
             .now("`tally election bundle DIR` fetches the newest bundle"),
-        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, open)
+        VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
-            .now(trust::UPDATE),
+            .now(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
         | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid)
             .because(error)
             .now("keep this log and your receipts; they prove what was changed"),
         VerifyError::Fault(_) | VerifyError::Stopped => {
-            Failure::new(Exit::Failed, open).because(error)
+            Failure::new(Exit::Failed, unverifiable).because(error)
         }
     }
 }

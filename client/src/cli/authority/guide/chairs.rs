@@ -1,8 +1,8 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
-use super::{Places, Section, Sheet, answers, facts, steps, with_contests, with_embargo};
+use super::{GuideFacts, Section, Sheet, answers, facts, steps, with_contests, with_embargo};
 
-pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
+pub(super) fn sheets(guide: &GuideFacts) -> [Sheet; 2] {
     const EMBARGO: [&str; 2] = [
         "Share no numbers and no receipt until the results page shows figures.",
         "No comparta números ni recibos hasta que se publiquen los resultados.",
@@ -11,17 +11,17 @@ pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
         "Copy every contest on your paper sheet. Sign and send them together.",
         "Copie todas las contiendas de su hoja. Fírmelas y envíelas juntas.",
     ];
-    let sheets = with_contests([english(places), spanish(places)], places, CONTESTS);
-    with_embargo(sheets, places, EMBARGO)
+    let sheets = with_contests([english(guide), spanish(guide)], guide, CONTESTS);
+    with_embargo(sheets, guide, EMBARGO)
 }
 
-fn english(places: &Places) -> Sheet {
+fn english(guide: &GuideFacts) -> Sheet {
     Sheet {
         title: "How to report the results of your precinct".to_owned(),
         facts: facts([
-            ("Election", &places.election),
-            ("Page", &places.report),
-            ("Headquarters", &places.telephone),
+            ("Election", &guide.election),
+            ("Page", &guide.report),
+            ("Headquarters", &guide.telephone),
         ]),
         sections: vec![
             steps(
@@ -41,7 +41,7 @@ fn english(places: &Places) -> Sheet {
                     "Photograph the paper sheet with the same page, with all four black corners. Keep the sheet for headquarters.",
                     &format!(
                         "Cut out the stub. Tomorrow, type its code at {}/check to see whether your numbers count.",
-                        places.results
+                        guide.results
                     ),
                 ],
             ),
@@ -69,13 +69,13 @@ fn english(places: &Places) -> Sheet {
     }
 }
 
-fn spanish(places: &Places) -> Sheet {
+fn spanish(guide: &GuideFacts) -> Sheet {
     Sheet {
         title: "Cómo reportar los resultados de su precinto".to_owned(),
         facts: facts([
-            ("Elección", &places.election),
-            ("Página", &places.report),
-            ("Sede", &places.telephone),
+            ("Elección", &guide.election),
+            ("Página", &guide.report),
+            ("Sede", &guide.telephone),
         ]),
         sections: vec![
             steps(
@@ -95,7 +95,7 @@ fn spanish(places: &Places) -> Sheet {
                     "Tome una foto de la hoja con la misma página, con las cuatro esquinas negras. Guarde la hoja para la sede.",
                     &format!(
                         "Recorte el talón. Mañana escriba su código en {}/check para ver si sus números cuentan.",
-                        places.results
+                        guide.results
                     ),
                 ],
             ),
@@ -214,7 +214,7 @@ mod tests {
     /// Chairs look for the page's exact words on the sheet.
     #[test]
     fn the_answers_are_those_of_the_page() {
-        let places = Places {
+        let guide = GuideFacts {
             embargo: None,
             election: String::new(),
             results: String::new(),
@@ -228,7 +228,7 @@ mod tests {
             include_str!("../../../../web/src/shared/words/report/es.ts"),
         ];
         let later = include_str!("../../../../web/src/report/headquarters-words.ts");
-        for (sheet, page) in sheets(&places).iter().zip(pages) {
+        for (sheet, page) in sheets(&guide).iter().zip(pages) {
             let page = [page, later].concat();
             let said = &sheet.sections[2].items;
             assert_eq!(said.len(), 6);

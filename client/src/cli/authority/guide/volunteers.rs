@@ -1,8 +1,8 @@
 //! The instructions for volunteers at headquarters.
 
-use super::{Places, Sheet, facts, steps, with_contests, with_embargo};
+use super::{GuideFacts, Sheet, facts, steps, with_contests, with_embargo};
 
-pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
+pub(super) fn sheets(guide: &GuideFacts) -> [Sheet; 2] {
     const EMBARGO: [&str; 2] = [
         "No figure leaves headquarters until the results page shows figures.",
         "Ninguna cifra sale de la sede hasta que se publiquen los resultados.",
@@ -11,19 +11,20 @@ pub(super) fn sheets(places: &Places) -> [Sheet; 2] {
         "Name each contest before its figures. One call reports all of them.",
         "Nombre cada contienda antes de sus cifras. Una llamada reporta todas.",
     ];
-    let sheets = with_contests([english(places), spanish(places)], places, CONTESTS);
-    with_embargo(sheets, places, EMBARGO)
+    let sheets = with_contests([english(guide), spanish(guide)], guide, CONTESTS);
+    with_embargo(sheets, guide, EMBARGO)
 }
 
-fn english(places: &Places) -> Sheet {
-    let results = &places.results;
-    let press = format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
+fn english(guide: &GuideFacts) -> Sheet {
+    let results = &guide.results;
+    let press_advice =
+        format!("Give no figures to reporters. Tell them: “The results are at {results}.”");
     Sheet {
         title: "How to take reports at headquarters".to_owned(),
         facts: facts([
-            ("Election", &places.election),
-            ("Page", &places.desk),
-            ("Chairs call", &places.telephone),
+            ("Election", &guide.election),
+            ("Page", &guide.desk),
+            ("Chairs call", &guide.telephone),
         ]),
         sections: vec![
             steps(
@@ -65,7 +66,7 @@ fn english(places: &Places) -> Sheet {
                 [
                     "If the page does not answer, keep it open. It tries again, and nothing that you typed is lost.",
                     "If you do not know what to do, ask a supervisor. Callers can wait for a minute.",
-                    &press,
+                    &press_advice,
                 ],
             ),
         ],
@@ -73,16 +74,16 @@ fn english(places: &Places) -> Sheet {
     }
 }
 
-fn spanish(places: &Places) -> Sheet {
-    let results = &places.results;
-    let press =
+fn spanish(guide: &GuideFacts) -> Sheet {
+    let results = &guide.results;
+    let press_advice =
         format!("No dé cifras a periodistas. Dígales: «Los resultados están en {results}.»");
     Sheet {
         title: "Cómo recibir reportes en la sede".to_owned(),
         facts: facts([
-            ("Elección", &places.election),
-            ("Página", &places.desk),
-            ("Los presidentes llaman al", &places.telephone),
+            ("Elección", &guide.election),
+            ("Página", &guide.desk),
+            ("Los presidentes llaman al", &guide.telephone),
         ]),
         sections: vec![
             steps(
@@ -126,7 +127,7 @@ fn spanish(places: &Places) -> Sheet {
                 [
                     "Si la página no responde, no la cierre. Lo intenta otra vez, y no se pierde nada de lo que escribió.",
                     "Si no sabe qué hacer, pregunte a un supervisor. Quien llama puede esperar un minuto.",
-                    &press,
+                    &press_advice,
                 ],
             ),
         ],

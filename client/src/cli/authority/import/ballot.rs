@@ -70,7 +70,7 @@ impl BallotOptions {
     }
 
     /// An earlier ballot with the changes that the options ask for.
-    pub(super) fn changed(&self, earlier: Ballot) -> Ballot {
+    pub(super) fn apply_to(&self, earlier: Ballot) -> Ballot {
         Ballot {
             title: self.title.clone().or(earlier.title),
             blank: self.blank_ballots || earlier.blank && !self.no_blank_ballots,
@@ -82,7 +82,7 @@ impl BallotOptions {
 
     /// Refuses options that this kind of night cannot follow.
     pub(super) fn check(&self, night: Night) -> Outcome<()> {
-        let (why, now) = if night.awards() && (self.blank_ballots || self.write_ins) {
+        let (why, advice) = if night.awards() && (self.blank_ballots || self.write_ins) {
             (
                 "has no ballots",
                 "leave out --blank-ballots and --write-ins",
@@ -101,7 +101,7 @@ impl BallotOptions {
             return Ok(());
         };
         let what = format!("a night of the kind `{}` {why}", night.as_str());
-        Err(Failure::new(Exit::Usage, what).now(now))
+        Err(Failure::new(Exit::Usage, what).now(advice))
     }
 
     /// The ballot. `dialogue` is where a missing title is asked for.
@@ -115,9 +115,9 @@ impl BallotOptions {
         let title = match (&self.title, defaults, dialogue) {
             (Some(_), ..) | (None, Defaults::Released, _) => self.title.clone(),
             (None, Defaults::Recommended, Some(output)) => {
-                Some(questions::title(output, usual_title(night))?)
+                Some(questions::ask_title(output, default_title(night))?)
             }
-            (None, Defaults::Recommended, None) => Some(usual_title(night).to_owned()),
+            (None, Defaults::Recommended, None) => Some(default_title(night).to_owned()),
         };
         let write_ins = defaults.choose(self.write_ins, self.no_write_ins || night.awards());
         if !write_ins
@@ -141,7 +141,7 @@ impl BallotOptions {
     }
 }
 
-const fn usual_title(night: Night) -> &'static str {
+const fn default_title(night: Night) -> &'static str {
     match night {
         Night::Vote => "Straw poll",
         Night::EarlyVote => "Party vote",

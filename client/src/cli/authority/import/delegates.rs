@@ -25,7 +25,7 @@ pub(super) struct DelegateOptions {
 }
 
 impl DelegateOptions {
-    pub(super) fn given(&self) -> DelegateSettings {
+    pub(super) fn flag_values(&self) -> DelegateSettings {
         DelegateSettings {
             parts: self.delegates.clone(),
             threshold: self.delegate_threshold,
@@ -64,10 +64,10 @@ pub(super) fn apply(
     for part in rules.parts() {
         let mut districts = part.delegation().into_iter().flat_map(|it| &it.districts);
         if districts.any(|(id, _)| !id.is_state()) {
-            let own = roster.part(&rules, part);
-            let outside: Vec<_> = own
+            let part_roster = roster.part(&rules, part);
+            let outside: Vec<_> = part_roster
                 .precincts()
-                .filter(|it| own.district_of(part, it).is_none())
+                .filter(|it| part_roster.district_of(part, it).is_none())
                 .collect();
             if let Some(first) = outside.first() {
                 let count = counted(outside.len(), "precinct");
@@ -93,25 +93,27 @@ fn with_settings(
         let before =
             earlier.and_then(|it| it.parts().find(|other| id(other) == id(part))?.delegation());
         let districts = Vec::from_iter(roster.districts_of(&rules, part));
-        let within = |why: String| {
+        let in_contest = |why: String| {
             part.contest()
                 .map(|it| format!("in `{}`, ", it.name))
                 .unwrap_or_default()
                 + &why
         };
-        let rule = settings.delegation(before, &districts).map_err(within)?;
+        let rule = settings
+            .delegation(before, &districts)
+            .map_err(in_contest)?;
         delegations.extend(rule.map(|it| (part.clone(), it)));
     }
     if delegations.is_empty() {
         return Ok(rules);
     }
-    let of = |part: &Rules| {
+    let delegation_of = |part: &Rules| {
         delegations
             .iter()
-            .find(|(own, _)| own == part)
+            .find(|(other_part, _)| other_part == part)
             .map(|(_, it)| it.clone())
     };
-    let rules = rules.with_delegations(of)?;
+    let rules = rules.with_delegations(delegation_of)?;
     rules
         .parts()
         .try_for_each(|part| roster.check_delegation(&rules, part))?;
@@ -128,32 +130,39 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
     {
         return Ok(settings);
     }
-    let made = |settings: &DelegateSettings| {
+    let build_rules = |settings: &DelegateSettings| {
         with_settings(rules.clone(), roster, std::slice::from_ref(settings), None)
     };
     let mut answers = ["none", "none", "never", "largest-fraction"].map(str::to_owned);
-    let mut asked = 1;
+    let mut question_count = 1;
     loop {
-        for (at, prompt) in PROMPTS.into_iter().enumerate().take(asked) {
-            let with = |typed: &str| {
+        for (index, prompt) in PROMPTS.into_iter().enumerate().take(question_count) {
+            let with_answer = |typed: &str| {
                 let mut cells = answers.each_ref().map(String::as_str);
-                cells.iter_mut().skip(at).take(1).for_each(|it| *it = typed);
+                cells
+                    .iter_mut()
+                    .skip(index)
+                    .take(1)
+                    .for_each(|it| *it = typed);
                 DelegateSettings::of_cells(cells)
             };
             let typed = Input::<String>::new()
                 .with_prompt(prompt)
-                .default(answers.get(at).cloned().unwrap_or_default())
-                .validate_with(|typed: &String| made(&with(typed)?).map(drop))
+                .default(answers.get(index).cloned().unwrap_or_default())
+                .validate_with(|typed: &String| build_rules(&with_answer(typed)?).map(drop))
                 .interact_text()
                 .or_fail(Exit::Interrupted, STOPPED)?;
-            settings = with(&typed).unwrap_or_default();
+            settings = with_answer(&typed).unwrap_or_default();
             answers
                 .iter_mut()
-                .skip(at)
+                .skip(index)
                 .take(1)
                 .for_each(|it| it.clone_from(&typed));
         }
-        let Some(rule) = made(&settings).ok().and_then(|it| it.delegation().cloned()) else {
+        let Some(rule) = build_rules(&settings)
+            .ok()
+            .and_then(|it| it.delegation().cloned())
+        else {
             return Ok(settings);
         };
         output.say(&rule.in_words());
@@ -163,7 +172,7 @@ pub(super) fn ask(rules: &Rules, roster: &Roster, output: Output) -> Outcome<Del
         if question.interact().or_fail(Exit::Interrupted, STOPPED)? {
             return Ok(settings);
         }
-        asked = PROMPTS.len();
+        question_count = PROMPTS.len();
     }
 }
 

@@ -37,35 +37,35 @@ impl PartialOptions {
             .parts()
             .zip(settings)
             .filter(|(_, it)| has_delegates(it));
-        let whole: Vec<_> = parts.map(|(part, _)| part.contest().cloned()).collect();
+        let with_delegates: Vec<_> = parts.map(|(part, _)| part.contest().cloned()).collect();
         let rules = if *self != Self::default() {
-            return self.given(rules);
+            return self.apply_flags(rules);
         } else if night == Night::Observers {
             rules.with_partial(|_| true)
-        } else if dialogue.is_some_and(Output::can_ask) && whole.len() < settings.len() {
+        } else if dialogue.is_some_and(Output::can_ask) && with_delegates.len() < settings.len() {
             ask(rules)?
         } else {
             rules
         };
         Ok(rules.with_partial(|part| {
-            part.method().is_partial() && !whole.contains(&part.contest().cloned())
+            part.method().is_partial() && !with_delegates.contains(&part.contest().cloned())
         }))
     }
 
     /// The rules with the partial counts of the options, or else of the `earlier` rules.
-    pub(super) fn changed(&self, rules: Rules, earlier: &Rules) -> Outcome<Rules> {
+    pub(super) fn apply_to(&self, rules: Rules, earlier: &Rules) -> Outcome<Rules> {
         if *self != Self::default() {
-            return self.given(rules);
+            return self.apply_flags(rules);
         }
         let id = |part: &Rules| part.contest().map(|it| it.id);
         let partial = || earlier.parts().filter(|it| it.method().is_partial());
-        let are_all = partial().count() == earlier.parts().count();
-        Ok(rules.with_partial(|part| are_all || partial().any(|it| id(it) == id(part))))
+        let all_partial = partial().count() == earlier.parts().count();
+        Ok(rules.with_partial(|part| all_partial || partial().any(|it| id(it) == id(part))))
     }
 
-    fn given(&self, rules: Rules) -> Outcome<Rules> {
-        let whole = rules.clone();
-        let is_named = |part: &Rules, name: &String| whole.part_named(name) == Some(part);
+    fn apply_flags(&self, rules: Rules) -> Outcome<Rules> {
+        let all_rules = rules.clone();
+        let is_named = |part: &Rules, name: &String| all_rules.part_named(name) == Some(part);
         let mut names = self.partial_contest.iter();
         if let Some(name) = names.find(|name| !rules.parts().any(|part| is_named(part, name))) {
             let failure =
@@ -96,5 +96,9 @@ fn ask(rules: Rules) -> Outcome<Rules> {
         .items_checked(contests.iter().map(|it| (&it.name, true)))
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    Ok(rules.with_partial(|part| chosen.iter().any(|at| contests.get(*at) == part.contest())))
+    Ok(rules.with_partial(|part| {
+        chosen
+            .iter()
+            .any(|index| contests.get(*index) == part.contest())
+    }))
 }

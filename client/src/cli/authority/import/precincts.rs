@@ -10,7 +10,7 @@ use lists::import::{Choice, JoinRows, Night, Reading};
 use lists::precinct_file::{PrecinctFile, warn_of_ids};
 
 use super::questions;
-use super::written::{ROSTER, RULES};
+use super::result::{ROSTER, RULES};
 use crate::cli::shared::{Outcome, Output, guessed_columns, names, warn, wrong_file};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
@@ -22,7 +22,7 @@ pub(super) struct PrecinctOptions {
     #[arg(long, value_name = "NAME")]
     pub(super) sheet: Option<String>,
     /// Read lines with the same name as one precinct. Its voters are counted `once`, or `add` adds them up.
-    #[arg(long, value_name = "HOW", value_parser = join_rows)]
+    #[arg(long, value_name = "HOW", value_parser = parse_join_rows)]
     join_rows: Option<JoinRows>,
     /// The roster or the folder of an earlier import. Its precincts keep their ids.
     #[arg(long, value_name = "PATH")]
@@ -41,14 +41,14 @@ impl PrecinctOptions {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;
-        let chosen = (self.sheet.as_deref(), self.columns.as_slice());
-        let list = PrecinctFile::open(file, chosen, night, contests, warn)?;
+        let selection = (self.sheet.as_deref(), self.columns.as_slice());
+        let list = PrecinctFile::open(file, selection, night, contests, warn)?;
         let guess = list.guess();
         if yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
         let (reading, roster, sheets) = list.read(self.join_rows, earlier.as_ref())?;
-        questions::summary(output, &reading, &roster, night);
+        questions::show_summary(output, &reading, &roster, night);
         names::warn_of_unprintable(&roster);
         if list.has_telephones() {
             output.say(&format!(
@@ -77,7 +77,7 @@ impl PrecinctOptions {
     }
 }
 
-fn join_rows(text: &str) -> Result<JoinRows, &'static str> {
+fn parse_join_rows(text: &str) -> Result<JoinRows, &'static str> {
     let mut all = [JoinRows::Once, JoinRows::Add].into_iter();
     all.find(|how| how.to_string() == text)
         .ok_or("write `once` or `add`")

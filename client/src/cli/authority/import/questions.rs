@@ -8,12 +8,12 @@ use dialoguer::{Confirm, Input, Select};
 use lists::import::{HeadingUse, JoinRows, Night, Reading, SumLine};
 use lists::table::named_lines;
 
-use crate::cli::shared::contests::how_won;
+use crate::cli::shared::contests::winning_rules;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, args, names, warn};
 
 /// The number of left-out lines that are listed one by one.
-const NAMED: usize = 5;
+const MAX_LISTED: usize = 5;
 
 /// Reads the value of `--night`.
 pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
@@ -26,27 +26,32 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
 }
 
 /// Asks for one of these kinds of night.
-pub(super) fn night(output: Output, nights: &[Night]) -> Outcome<Night> {
-    let words: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
+pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
+    let names: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
     if !output.can_ask() {
         return Err(Failure::new(Exit::Usage, "the kind of night was not given")
-            .now(format!("give --night with one of {}", words.join(", "))));
+            .now(format!("give --night with one of {}", names.join(", "))));
     }
     let choices = nights
         .iter()
         .map(|night| format!("{:<12} {}", night.as_str(), night.about()));
-    let place = Select::new()
+    let index = Select::new()
         .with_prompt("What the precincts report")
         .items(choices)
         .default(0)
         .interact()
         .or_fail(Exit::Interrupted, STOPPED)?;
-    let night = nights.get(place).copied();
+    let night = nights.get(index).copied();
     night.ok_or_else(|| Failure::new(Exit::Usage, "no kind of night was chosen"))
 }
 
 /// Offers a workbook's sheet of contests. Without a dialogue it only says how to use it.
-pub(super) fn uses_sheet(output: Output, workbook: &Path, sheet: &str, yes: bool) -> Outcome<bool> {
+pub(super) fn offer_sheet(
+    output: Output,
+    workbook: &Path,
+    sheet: &str,
+    yes: bool,
+) -> Outcome<bool> {
     if yes || !output.can_ask() {
         let file = client_core::shell::path(workbook);
         warn(&format!(
@@ -65,7 +70,7 @@ pub(super) fn uses_sheet(output: Output, workbook: &Path, sheet: &str, yes: bool
 }
 
 /// Asks for the candidates.
-pub(super) fn candidates(output: Output) -> Outcome<Vec<String>> {
+pub(super) fn ask_candidates(output: Output) -> Outcome<Vec<String>> {
     let mut names = Vec::new();
     while output.can_ask() {
         let number = names.len().saturating_add(1);
@@ -92,13 +97,13 @@ pub(super) fn parse_title(text: &str) -> Result<String, String> {
 }
 
 /// Asks for the title, and offers the usual one.
-pub(super) fn title(output: Output, usual: &str) -> Outcome<String> {
+pub(super) fn ask_title(output: Output, default: &str) -> Outcome<String> {
     if !output.can_ask() {
-        return Ok(usual.to_owned());
+        return Ok(default.to_owned());
     }
     let title = Input::<String>::new()
         .with_prompt("Title on pages and guides")
-        .default(usual.to_owned())
+        .default(default.to_owned())
         .validate_with(|typed: &String| parse_title(typed).map(drop))
         .interact_text()
         .or_fail(Exit::Interrupted, STOPPED)?;
@@ -106,13 +111,13 @@ pub(super) fn title(output: Output, usual: &str) -> Outcome<String> {
 }
 
 /// Shows what chairs will fill in, and how each contest is won. One list of candidates is shown only if `is_wanted`.
-pub(super) fn ballot(output: Output, rules: &Rules, roster: &Roster, is_wanted: bool) {
+pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster, is_wanted: bool) {
     if rules.has_contests() {
-        contests(output, rules);
+        show_contests(output, rules);
     } else if is_wanted {
-        sheet(output, rules);
+        show_sheet(output, rules);
     }
-    let lines = how_won(rules, roster);
+    let lines = winning_rules(rules, roster);
     if !lines.is_empty() {
         output.say(&format!(
             "how each contest is won:\n  {}",
@@ -126,7 +131,7 @@ pub(super) fn ballot(output: Output, rules: &Rules, roster: &Roster, is_wanted: 
 }
 
 /// Shows the title and the lines that chairs will fill in.
-fn sheet(output: Output, rules: &Rules) {
+fn show_sheet(output: Output, rules: &Rules) {
     let room = rules
         .form()
         .room()
@@ -142,7 +147,7 @@ fn sheet(output: Output, rules: &Rules) {
 }
 
 /// Shows the lines of each contest.
-fn contests(output: Output, rules: &Rules) {
+fn show_contests(output: Output, rules: &Rules) {
     let form = rules.form();
     let room: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];
@@ -158,7 +163,7 @@ fn contests(output: Output, rules: &Rules) {
 }
 
 /// Asks for headquarters' telephone number, which cards and the chairs' pages show.
-pub(super) fn telephone(output: Output) -> Outcome<Option<Telephone>> {
+pub(super) fn ask_telephone(output: Output) -> Outcome<Option<Telephone>> {
     if !output.can_ask() {
         return Ok(None);
     }
@@ -167,7 +172,7 @@ pub(super) fn telephone(output: Output) -> Outcome<Option<Telephone>> {
         .allow_empty(true)
         .validate_with(|typed: &String| match typed.trim() {
             "" => Ok(()),
-            number => args::telephone(number).map(drop),
+            number => args::parse_telephone(number).map(drop),
         })
         .interact_text()
         .or_fail(Exit::Interrupted, STOPPED)?;
@@ -175,17 +180,17 @@ pub(super) fn telephone(output: Output) -> Outcome<Option<Telephone>> {
 }
 
 /// Shows what was read from the list.
-pub(super) fn summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
+pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
     let list = &reading.list;
     let sizes = list.precincts.iter().map(|precinct| precinct.size);
-    let known = sizes.clone().flatten().fold(0, u64::saturating_add);
+    let total = sizes.clone().flatten().fold(0, u64::saturating_add);
     let what = if night.awards() {
         "delegates"
     } else {
         "voters"
     };
     output.say(&format!(
-        "precincts: {}; counties: {}; {what}: {known}",
+        "precincts: {}; counties: {}; {what}: {total}",
         roster.unit_count(),
         roster.counties().count(),
     ));
@@ -213,8 +218,13 @@ pub(super) fn summary(output: Output, reading: &Reading, roster: &Roster, night:
         ));
     }
     if !list.sums.is_empty() {
-        let lines: Vec<String> = list.sums.iter().take(NAMED).map(sum).collect();
-        let more = list.sums.len().saturating_sub(NAMED);
+        let lines: Vec<String> = list
+            .sums
+            .iter()
+            .take(MAX_LISTED)
+            .map(sum_line_text)
+            .collect();
+        let more = list.sums.len().saturating_sub(MAX_LISTED);
         let more = if more == 0 {
             String::new()
         } else {
@@ -266,10 +276,10 @@ fn warn_of_zeros(roster: &Roster) {
     }
 }
 
-fn sum(line: &SumLine) -> String {
+fn sum_line_text(line: &SumLine) -> String {
     let size = line.size.map(|size| size.to_string());
-    let says = [line.label.clone(), size.unwrap_or_default()].join(" ");
-    format!("line {} ({})", line.line, says.trim())
+    let cells = [line.label.clone(), size.unwrap_or_default()].join(" ");
+    format!("line {} ({})", line.line, cells.trim())
 }
 
 /// What the command says if a question gets no answer.

@@ -21,7 +21,7 @@ pub(super) struct WinningOptions {
 }
 
 impl WinningOptions {
-    pub(super) const fn given(&self) -> Winning {
+    pub(super) const fn flag_values(&self) -> Winning {
         Winning {
             seats: self.seats,
             marks: self.marks,
@@ -30,16 +30,20 @@ impl WinningOptions {
     }
 
     /// The options together with what the title and the file of candidates say.
-    pub(super) fn with(&self, title: Option<&str>, listed: Winning) -> Outcome<Winning> {
-        if let Some(doubt) = title.and_then(other_method) {
-            warn(&doubt);
+    pub(super) fn merge(&self, title: Option<&str>, from_file: Winning) -> Outcome<Winning> {
+        if let Some(warning) = title.and_then(other_method) {
+            warn(&warning);
         }
-        let named = title.map(Winning::of_name).unwrap_or_default();
-        let all = self.given().and(named).and_then(|it| it.and(listed));
-        if let Ok(all) = all {
-            unused_numbers(title.map(|it| (it, all)).into_iter()).inspect(|doubt| warn(doubt));
+        let from_title = title.map(Winning::of_name).unwrap_or_default();
+        let merged = self
+            .flag_values()
+            .and(from_title)
+            .and_then(|it| it.and(from_file));
+        if let Ok(merged) = merged {
+            unused_numbers(title.map(|it| (it, merged)).into_iter())
+                .inspect(|warning| warn(warning));
         }
-        all.map_err(|why| {
+        merged.map_err(|why| {
             Failure::new(
                 Exit::Usage,
                 "options, title and candidates disagree about the contest",

@@ -9,8 +9,8 @@ use note::b64;
 use receipt::{Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, joined, names};
-use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
+use super::{check_signed, signed_note, signer_names};
+use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, files};
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
@@ -41,10 +41,10 @@ pub(crate) struct Assemble {
 }
 
 /// All signatures of one text.
-struct Group {
+struct SignedText {
     folder: PathBuf,
     manifest: Manifest,
-    read: ReadManifest,
+    input: ManifestFile,
 }
 
 impl Assemble {
@@ -60,29 +60,32 @@ impl Assemble {
                  without --out each note is written beside its text",
             ));
         }
-        let mut around = VersionFiles::read(&self.notes, &self.bundle)?;
+        let mut versions = VersionFiles::read(&self.notes, &self.bundle)?;
         let mut complete = false;
         for group in groups {
-            complete |= self.join(output, group, &mut around)?;
+            complete |= self.join(output, group, &mut versions)?;
         }
         if let Some(folder) = self.out_bundle.as_ref().filter(|_| complete) {
-            let whole = around.into_bundle()?;
-            bundle::write_folder(&whole, folder).or_unwritable(folder)?;
+            let complete_bundle = versions.into_bundle()?;
+            bundle::write_folder(&complete_bundle, folder).or_unwritable(folder)?;
             output.say(&format!("the bundle is in {}", folder.display()));
         }
         Ok(Exit::Done)
     }
 
     /// The notes grouped by their text, in the order of their versions.
-    fn groups(&self) -> Outcome<Vec<Group>> {
-        let mut groups: Vec<Group> = Vec::new();
+    fn groups(&self) -> Outcome<Vec<SignedText>> {
+        let mut groups: Vec<SignedText> = Vec::new();
         for file in &self.notes {
-            let read = read_manifest(file)?;
-            let manifest = manifest_of(&read.text, file)?;
-            match groups.iter_mut().find(|group| group.read.text == read.text) {
+            let input = read_manifest(file)?;
+            let manifest = parse_manifest(&input.text, file)?;
+            match groups
+                .iter_mut()
+                .find(|group| group.input.text == input.text)
+            {
                 Some(group) => {
-                    for line in read.signatures {
-                        let signatures = &mut group.read.signatures;
+                    for line in input.signatures {
+                        let signatures = &mut group.input.signatures;
                         if !signatures
                             .iter()
                             .any(|old| old.name == line.name && old.id == line.id)
@@ -91,10 +94,10 @@ impl Assemble {
                         }
                     }
                 }
-                None => groups.push(Group {
+                None => groups.push(SignedText {
                     folder: folder_of(file).to_owned(),
                     manifest,
-                    read,
+                    input,
                 }),
             }
         }
@@ -103,20 +106,25 @@ impl Assemble {
     }
 
     /// Joins the signatures of one text and writes them; returns whether there are enough.
-    fn join(&self, output: Output, group: Group, around: &mut VersionFiles) -> Outcome<bool> {
-        let Group {
+    fn join(
+        &self,
+        output: Output,
+        group: SignedText,
+        versions: &mut VersionFiles,
+    ) -> Outcome<bool> {
+        let SignedText {
             folder,
             manifest,
-            read,
+            input,
         } = group;
-        let before = around.before(&manifest)?;
-        let by = before.as_ref().unwrap_or(&manifest);
-        check_signed(by, &read)?;
-        let note = joined(&read.text, read.signatures)?;
-        let have = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
-        let missing = by.authority.threshold.saturating_sub(have);
+        let before = versions.previous_version(&manifest)?;
+        let authorising = before.as_ref().unwrap_or(&manifest);
+        check_signed(authorising, &input)?;
+        let note = signed_note(&input.text, input.signatures)?;
+        let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
+        let missing = authorising.authority.threshold.saturating_sub(count);
         if missing == 0 {
-            around.add(&note)?;
+            versions.add(&note)?;
         }
         let out = self
             .out
@@ -130,7 +138,7 @@ impl Assemble {
             .with("text_hash", b64::encode_hash(&hash))
             .with_any("fingerprint", fingerprint)
             .with("note", out)
-            .with("signers", names(&note))
+            .with("signers", signer_names(&note))
             .with("missing", missing);
         let headline = match missing {
             0 => "complete".to_owned(),

@@ -6,20 +6,20 @@ use receipt::{ElectionKind, Manifest};
 
 use crate::cli::authority::{embargo, safeguards};
 use crate::cli::shared::Facts;
-use crate::cli::shared::contests::{candidates, how_won, with_contests};
+use crate::cli::shared::contests::{candidates, winning_rules, with_contests};
 use crate::cli::shared::time::in_words;
 
 const HEADING: &str = "Proofread what chairs and the public will read:";
 
 /// The screen before a signature: first the lines in plain words, then all others.
 pub(super) fn screen(plain: &[String], technical: &[String]) -> String {
-    let technical = below("Technical details, for the administrator:", technical);
+    let technical = section("Technical details, for the administrator:", technical);
     let parts = [plain.join("\n"), technical.join("\n")];
     parts.join("\n\n").trim_start().to_owned()
 }
 
 /// The first version, with names and without ids.
-pub(super) fn on_screen(
+pub(super) fn screen_lines(
     manifest: &Manifest,
     rules: &Rules,
     roster: &Roster,
@@ -51,23 +51,23 @@ pub(super) fn on_screen(
         .with("closes", in_words(manifest.closes, zone))
         .with("telephone", telephone(rules))
         .with("candidates", names.collect::<Vec<_>>().join("\n"));
-    below(HEADING, &with_terms(facts, rules, roster).lines())
+    section(HEADING, &with_terms(facts, rules, roster).lines())
 }
 
 /// The first version, as `says` has it in JSON.
-pub(super) fn in_json(rules: &Rules, roster: &Roster) -> Vec<String> {
+pub(super) fn json_lines(rules: &Rules, roster: &Roster) -> Vec<String> {
     let facts = Facts::default()
         .with("title", rules.title())
         .with("telephone", telephone(rules))
         .with("candidates", candidates(rules));
     let facts = with_contests(facts, rules, roster);
-    below(HEADING, &with_terms(facts, rules, roster).lines())
+    section(HEADING, &with_terms(facts, rules, roster).lines())
 }
 
 /// What a later version changes.
 pub(super) fn changes(after: &Manifest, differences: &[String]) -> Vec<String> {
     let heading = format!("Check what version {} changes:", after.version);
-    below(&heading, differences)
+    section(&heading, differences)
 }
 
 fn telephone(rules: &Rules) -> &str {
@@ -80,12 +80,12 @@ fn with_terms(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);
     facts
-        .with_any("how_won", how_won(rules, roster))
+        .with_any("how_won", winning_rules(rules, roster))
         .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
         .with("safeguards", safeguards::in_words(rules))
 }
 
-fn below(heading: &str, lines: &[String]) -> Vec<String> {
+fn section(heading: &str, lines: &[String]) -> Vec<String> {
     let lines = lines.iter().map(|line| format!("  {line}"));
     std::iter::once(heading.to_owned()).chain(lines).collect()
 }

@@ -11,22 +11,26 @@ use crate::cli::auditor::log::{root_of, time_zone};
 use crate::cli::shared::time::in_words;
 use crate::cli::shared::{Exit, Failure, Outcome};
 
-/// What the version changes. The copy is in `given`, or else around one of the bundles.
+/// What the version changes. The copy is in `copy_flag`, or else around one of the bundles.
 pub(super) fn changes(
     (before, after): (&Manifest, &Manifest),
-    given: Option<&Path>,
+    copy_flag: Option<&Path>,
     bundles: &[PathBuf],
 ) -> Outcome<Vec<String>> {
     let Some(recovered) = &after.recovered else {
         return Ok(ceremony::differences(before, after));
     };
-    let around: Vec<PathBuf> = bundles.iter().map(|bundle| bundle.join("..")).collect();
-    let mut folders = given.into_iter().chain(around.iter().map(PathBuf::as_path));
-    let copy = folders.find_map(|folder| Some((folder, leaves_of(folder, recovered)?)));
-    if let Some(given) = given.filter(|given| copy.as_ref().is_none_or(|(it, _)| it != given)) {
+    let parents: Vec<PathBuf> = bundles.iter().map(|bundle| bundle.join("..")).collect();
+    let mut folders = copy_flag
+        .into_iter()
+        .chain(parents.iter().map(PathBuf::as_path));
+    let copy = folders.find_map(|folder| Some((folder, recovered_leaves(folder, recovered)?)));
+    if let Some(copy_flag) =
+        copy_flag.filter(|copy_flag| copy.as_ref().is_none_or(|(it, _)| it != copy_flag))
+    {
         let what = format!(
             "`{}` is not the copy that this version recovers",
-            given.display()
+            copy_flag.display()
         );
         return Err(Failure::new(Exit::Invalid, what)
             .now("do not sign; ask the administrator for that copy"));
@@ -45,7 +49,7 @@ pub(super) fn changes(
     let times = leaves
         .iter()
         .filter_map(|it| Some(Leaf::parse_entry(it).ok()?.0.header()?.time));
-    let zone = time_zone::of_folder(folder).unwrap_or(TimeZone::UTC);
+    let zone = time_zone::from_folder(folder).unwrap_or(TimeZone::UTC);
     lines.extend(
         times
             .max()
@@ -63,7 +67,7 @@ pub(super) fn changes(
 }
 
 /// The leaves of a folder, if they are the recovered ones.
-fn leaves_of(folder: &Path, recovered: &Recovered) -> Option<Vec<Vec<u8>>> {
+fn recovered_leaves(folder: &Path, recovered: &Recovered) -> Option<Vec<Vec<u8>>> {
     let leaves = Folder::at(folder).leaves().ok()?;
     (root_of(&leaves) == recovered.root).then_some(leaves)
 }

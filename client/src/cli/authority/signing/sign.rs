@@ -10,10 +10,10 @@ use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, joined, names, proofread, recovery};
+use super::{check_signed, proofread, recovery, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
-use crate::cli::authority::manifest::{ReadManifest, manifest_of, read_manifest};
-use crate::cli::authority::{facts_of, fixed_files, roles};
+use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
+use crate::cli::authority::{fixed_files, manifest_facts, roles};
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, files};
 
 /// Show a manifest and add one signature of the authority.
@@ -57,10 +57,10 @@ impl SignManifest {
             return Err(Failure::new(Exit::Usage, "--out names one file")
                 .now("leave --out out: each signature is then written beside its manifest"));
         }
-        let around = VersionFiles::read(&self.manifests, &self.bundle)?;
+        let versions = VersionFiles::read(&self.manifests, &self.bundle)?;
         let key = SessionKey::read(output, &self.passphrases, &self.key)?;
         for file in &self.manifests {
-            self.sign(output, file, &around, &key)?;
+            self.sign(output, file, &versions, &key)?;
         }
         Ok(Exit::Done)
     }
@@ -69,20 +69,20 @@ impl SignManifest {
         &self,
         output: Output,
         file: &Path,
-        around: &VersionFiles,
+        versions: &VersionFiles,
         key: &SessionKey,
     ) -> Outcome<()> {
-        let read = read_manifest(file)?;
-        let manifest = manifest_of(&read.text, file)?;
-        let before = around.before(&manifest)?;
-        let by = before.as_ref().unwrap_or(&manifest);
-        around.check_files(&manifest)?;
-        fixed_files::check(by, manifest.rules, manifest.roster.hash)?;
-        check_signed(by, &read)?;
-        check_key(by, key.verifier(), &read)?;
-        let mut says = says(&manifest, before.as_ref(), &read.text);
+        let input = read_manifest(file)?;
+        let manifest = parse_manifest(&input.text, file)?;
+        let before = versions.previous_version(&manifest)?;
+        let authorising = before.as_ref().unwrap_or(&manifest);
+        versions.check_files(&manifest)?;
+        fixed_files::check(authorising, manifest.rules, manifest.roster.hash)?;
+        check_signed(authorising, &input)?;
+        check_key(authorising, key.verifier(), &input)?;
+        let mut details = manifest_lines(&manifest, before.as_ref(), &input.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
-        let files = around.rules(&manifest).zip(around.roster(&manifest));
+        let files = versions.rules(&manifest).zip(versions.roster(&manifest));
         let files = files.filter(|_| before.is_none());
         let plain = match (&before, &files) {
             (Some(before), _) => {
@@ -91,14 +91,14 @@ impl SignManifest {
                 proofread::changes(&manifest, &changes)
             }
             (None, Some((rules, roster))) => {
-                let zone = time_zone::of_folder(folder_of(file)).unwrap_or(TimeZone::UTC);
-                proofread::on_screen(&manifest, rules, roster, &zone)
+                let zone = time_zone::from_folder(folder_of(file)).unwrap_or(TimeZone::UTC);
+                proofread::screen_lines(&manifest, rules, roster, &zone)
             }
             (None, None) => Vec::new(),
         };
-        output.say(&proofread::screen(&plain, &says));
+        output.say(&proofread::screen(&plain, &details));
         if let Some((rules, roster)) = &files {
-            says.extend(proofread::in_json(rules, roster));
+            details.extend(proofread::json_lines(rules, roster));
         }
         if !self.yes && !output.ask("Sign this?")? {
             return Err(output.declined(
@@ -106,26 +106,26 @@ impl SignManifest {
                 "repeat the command with --yes to sign without a question",
             ));
         }
-        let mut signatures = read.signatures;
-        signatures.push(key.open(output)?.sign(&read.text));
-        let note = joined(&read.text, signatures)?;
-        let last = key.verifier().name().as_str().rsplit('/').next();
+        let mut signatures = input.signatures;
+        signatures.push(key.open(output)?.sign(&input.text));
+        let note = signed_note(&input.text, signatures)?;
+        let short_name = key.verifier().name().as_str().rsplit('/').next();
         let out = self.out.clone().unwrap_or_else(|| {
-            folder_of(file).join(format!("manifest.{}.note", last.unwrap_or("signed")))
+            folder_of(file).join(format!("manifest.{}.note", short_name.unwrap_or("signed")))
         });
         files::write_new(&out, note.bytes())?;
         let facts = Facts::default()
             .with("version", manifest.version)
-            .with("says", says)
+            .with("says", details)
             .with("text_hash", b64::encode_hash(&note.text_hash()))
             .with("note", &out)
-            .with("signers", names(&note))
-            .with("needed", by.authority.threshold);
+            .with("signers", signer_names(&note))
+            .with("needed", authorising.authority.threshold);
         output.result("tally.manifest-signed/v1", &facts, || {
             format!(
                 "signed by {}; {} must sign\n  note  {}",
-                names(&note).join(" and "),
-                by.authority.threshold,
+                signer_names(&note).join(" and "),
+                authorising.authority.threshold,
                 out.display()
             )
         })?;
@@ -133,8 +133,8 @@ impl SignManifest {
     }
 }
 
-fn check_key(by: &Manifest, key: &VerifierKey, read: &ReadManifest) -> Outcome<()> {
-    let known = by
+fn check_key(authorising: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
+    let known = authorising
         .keys_of(Role::Authority)
         .any(|authority| authority.to_string() == key.to_string());
     if !known {
@@ -142,9 +142,9 @@ fn check_key(by: &Manifest, key: &VerifierKey, read: &ReadManifest) -> Outcome<(
             Exit::Usage,
             format!("`{}` is not a key of the authority", key.name()),
         )
-        .why(format!("the authority is {}", spelled(by))));
+        .why(format!("the authority is {}", authority_names(authorising))));
     }
-    if read.signatures.iter().any(|line| key.claims(line)) {
+    if input.signatures.iter().any(|line| key.claims(line)) {
         return Err(Failure::new(
             Exit::Usage,
             format!("`{}` has already signed it", key.name()),
@@ -154,7 +154,7 @@ fn check_key(by: &Manifest, key: &VerifierKey, read: &ReadManifest) -> Outcome<(
     Ok(())
 }
 
-fn spelled(manifest: &Manifest) -> String {
+fn authority_names(manifest: &Manifest) -> String {
     let names: Vec<&str> = manifest
         .authority
         .names
@@ -165,9 +165,9 @@ fn spelled(manifest: &Manifest) -> String {
 }
 
 /// What a manifest says, as shown to the person who signs it.
-fn says(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<String> {
+fn manifest_lines(manifest: &Manifest, before: Option<&Manifest>, text: &str) -> Vec<String> {
     let hash = merkle::sha256(text.as_bytes());
-    let mut facts = facts_of(manifest, before)
+    let mut facts = manifest_facts(manifest, before)
         .with("election", manifest.header.election.as_str())
         .with("kind", manifest.kind.to_string());
     for role in roles(manifest) {

@@ -21,24 +21,25 @@ impl VersionFiles {
     /// Reads the files in the folders of these manifests, and the versions and files in these bundles.
     pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> Outcome<VersionFiles> {
         let mut all = Bundle::default();
-        let beside: BTreeSet<&Path> = manifests.iter().map(|file| folder_of(file)).collect();
+        let manifest_folders: BTreeSet<&Path> =
+            manifests.iter().map(|file| folder_of(file)).collect();
         let bundles = bundles.iter().map(PathBuf::as_path);
-        for (folder, is_bundle) in beside
+        for (folder, is_bundle) in manifest_folders
             .into_iter()
             .map(|folder| (folder, false))
             .chain(bundles.map(|folder| (folder, true)))
         {
-            let read = bundle::read_folder(folder).or_unreadable(folder)?;
-            all.files.extend(read.files);
+            let contents = bundle::read_folder(folder).or_unreadable(folder)?;
+            all.files.extend(contents.files);
             if is_bundle {
-                all.manifests.extend(read.manifests);
+                all.manifests.extend(contents.manifests);
             }
         }
         Ok(VersionFiles { bundle: all })
     }
 
     /// The previous version, found by the hash in this one.
-    pub(super) fn before(&self, manifest: &Manifest) -> Outcome<Option<Manifest>> {
+    pub(super) fn previous_version(&self, manifest: &Manifest) -> Outcome<Option<Manifest>> {
         let Some(previous) = manifest.previous else {
             return Ok(None);
         };
@@ -97,12 +98,12 @@ impl VersionFiles {
             leaf: None,
             receipt: None,
         });
-        self.open()
+        self.verify()
     }
 
     /// Verifies the versions as every client does.
-    fn open(&self) -> Outcome<()> {
-        let pin = trust::own_fingerprint(&self.bundle).ok_or_else(|| {
+    fn verify(&self) -> Outcome<()> {
+        let pin = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
             Failure::new(Exit::CannotVerify, "version 1 is missing")
                 .now("give the folder of the bundle with --bundle DIR")
         })?;
@@ -113,18 +114,18 @@ impl VersionFiles {
 
     /// The bundle for publication.
     pub(super) fn into_bundle(mut self) -> Outcome<Bundle> {
-        self.open()?;
+        self.verify()?;
         // The folders may contain unsigned texts and other files, which do not belong in a bundle.
-        let named: Vec<Hash> = self
+        let named_hashes: Vec<Hash> = self
             .bundle
             .manifests
             .iter()
             .filter_map(|bundled| Leaf::parse(&bundled.note).ok()?.manifest().cloned())
             .flat_map(|manifest| manifest.named_files())
             .collect();
-        self.bundle
-            .files
-            .retain(|hash, file| named.contains(hash) || Bundle::amendment_in(file).is_some());
+        self.bundle.files.retain(|hash, file| {
+            named_hashes.contains(hash) || Bundle::amendment_in(file).is_some()
+        });
         Ok(self.bundle)
     }
 }

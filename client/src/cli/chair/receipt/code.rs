@@ -32,7 +32,7 @@ impl Code {
             compare(&code, heard)?;
         }
         let code = code.to_string();
-        let spoken: Vec<String> = code.split('-').map(aloud).collect();
+        let spoken: Vec<String> = code.split('-').map(spell_group).collect();
         let matches = self.heard.as_ref().map(|_| true);
         let answer = without_nulls(json!({ "code": code, "aloud": spoken, "matches": matches }));
         output.result("tally.receipt-code/v1", &answer, || match matches {
@@ -43,34 +43,34 @@ impl Code {
 }
 
 /// Compares a code with the one that was heard; the failure names the group that differs.
-fn compare(code: &ShortCode, heard: &str) -> Outcome<()> {
-    let other = ShortCode::parse(heard)
+fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
+    let other = ShortCode::parse(heard_code)
         .or_fail(Exit::Usage, "the code that you heard is not valid")
         .now("ask for it again, group by group")?;
     if other == *code {
         return Ok(());
     }
-    let (own, other) = (code.to_string(), other.to_string());
-    let mut groups = own.split('-').zip(other.split('-')).zip(1..);
-    let differs = groups.find(|((own, other), _)| own != other);
-    let where_ = differs.map_or_else(String::new, |((own, other), number)| {
-        format!("group {number} is {own} here and {other} there")
+    let (ours, other) = (code.to_string(), other.to_string());
+    let mut groups = ours.split('-').zip(other.split('-')).zip(1..);
+    let differs = groups.find(|((ours, other), _)| ours != other);
+    let difference = differs.map_or_else(String::new, |((ours, other), number)| {
+        format!("group {number} is {ours} here and {other} there")
     });
     Err(Failure::new(
         Exit::Invalid,
         "the code that you heard belongs to another report",
     )
-    .why(where_)
+    .why(difference)
     .now("the other person has another report or other figures: ask them to check"))
 }
 
 /// A group of a code in the ICAO spelling alphabet, which is clear on the telephone.
-fn aloud(group: &str) -> String {
-    let words: Vec<&str> = group.chars().map(word).collect();
+fn spell_group(group: &str) -> String {
+    let words: Vec<&str> = group.chars().map(spelling).collect();
     format!("{group}  {}", words.join(" "))
 }
 
-const fn word(symbol: char) -> &'static str {
+const fn spelling(symbol: char) -> &'static str {
     match symbol {
         '0' => "zero",
         '1' => "one",
@@ -119,9 +119,9 @@ mod tests {
     #[test]
     fn every_symbol_of_a_code_has_a_word() {
         for symbol in "0123456789ABCDEFGHJKMNPQRSTVWXYZ".chars() {
-            assert_ne!(word(symbol), "?", "{symbol}");
+            assert_ne!(spelling(symbol), "?", "{symbol}");
         }
-        assert_eq!(aloud("G2HP"), "G2HP  golf two hotel papa");
+        assert_eq!(spell_group("G2HP"), "G2HP  golf two hotel papa");
     }
 
     #[test]

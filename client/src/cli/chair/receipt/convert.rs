@@ -25,7 +25,7 @@ pub(crate) struct Convert {
     file: PathBuf,
     /// The form to write.
     #[arg(long, value_enum)]
-    to: To,
+    to: TargetForm,
     /// The signed report, needed if the receipt is the text of a QR code.
     #[arg(long, value_name = "FILE")]
     note: Option<PathBuf>,
@@ -35,7 +35,7 @@ pub(crate) struct Convert {
 
 /// A form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum To {
+enum TargetForm {
     /// The `.tlog-proof` file.
     File,
     /// One line of JSON.
@@ -46,19 +46,19 @@ enum To {
 
 impl Convert {
     pub(crate) fn run(self, _output: Output) -> Outcome {
-        let receipt = self.whole()?;
+        let receipt = self.read_receipt()?;
         let text = match self.to {
-            To::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
-            To::Json => {
+            TargetForm::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
+            TargetForm::Json => {
                 let opened = trust::open_folder(&self.trust)?;
                 trust::require_known_kind(&receipt, &opened.election)?;
-                let held = verified(&receipt, &opened.election).map_err(|why| {
+                let valid = verified(&receipt, &opened.election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
                     Failure::new(Exit::Invalid, what).why(why)
                 })?;
-                form::to_json(&receipt, held.level())
+                form::to_json(&receipt, valid.level())
             }
-            To::Qr => {
+            TargetForm::Qr => {
                 let opened = trust::open_folder(&self.trust)?;
                 super::qr::encode(&receipt, &opened.election)?.0
             }
@@ -66,7 +66,7 @@ impl Convert {
         print(&text)
     }
 
-    fn whole(&self) -> Outcome<UnverifiedReceipt> {
+    fn read_receipt(&self) -> Outcome<UnverifiedReceipt> {
         match (super::read_any_form(&self.file)?, &self.note) {
             (Handed::Whole(receipt), _) => Ok(receipt),
             (Handed::Compact(_), None) => Err(Failure::new(
@@ -77,7 +77,7 @@ impl Convert {
             (Handed::Compact(compact), Some(note)) => {
                 let opened = trust::open_folder(&self.trust)?;
                 compact
-                    .expand(&opened.election, super::note_of(note)?)
+                    .expand(&opened.election, super::read_note(note)?)
                     .or_fail(Exit::Invalid, "cannot make a receipt from the QR code")
             }
         }

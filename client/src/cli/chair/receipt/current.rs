@@ -60,7 +60,7 @@ struct CurrentReportAnswer {
 impl Current {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
-        let unverified = super::whole(&self.file)?;
+        let unverified = super::read_whole(&self.file)?;
         let (_, receipt) = super::require_valid(&self.file, &unverified, &opened.election)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             Failure::new(
@@ -78,19 +78,19 @@ impl Current {
         let newer = newer.ok().flatten().map(|(_, election)| election);
         let election = newer.as_ref().unwrap_or(&opened.election);
         let index = receipt.index().get();
-        let current = place_of(&connections, election, receipt.leaf_hash()).await?;
+        let current = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verified = unverified.verify(election);
         let was_lost = verified.receipt().is_some_and(|it| it.lost().is_some());
         let lost = was_lost || current != Some(index);
-        let standing = match current_report::find(&connections, unit).await {
+        let report = match current_report::find(&connections, unit).await {
             Err(_) if current.is_none() => None,
             found => found?,
         };
-        let head = standing.as_ref();
+        let head = report.as_ref();
         let stands = current.is_some() && head.is_some_and(|head| head.hash == receipt.leaf_hash());
-        let beside = |head: &CurrentReport| {
-            let mut beside = head.beside.iter();
-            beside
+        let relation_of = |head: &CurrentReport| {
+            let mut others = head.other_records.iter();
+            others
                 .find(|other| Some(other.leaf_index) == current)
                 .map(|other| other.standing.clone())
         };
@@ -100,43 +100,43 @@ impl Current {
             current_leaf_index: current,
             lost,
             stands,
-            standing: head.map(|head| head.word.clone()),
+            standing: head.map(|head| head.state.clone()),
             head_leaf_index: head.map(|head| head.leaf_index),
             head_seq: head.map(|head| head.seq),
-            beside: head.and_then(beside),
+            beside: head.and_then(relation_of),
             is_report: receipt.leaf().kind() == LeafKind::Submission,
         };
-        output.result("tally.receipt-current/v1", &answer, || answer.words())?;
+        output.result("tally.receipt-current/v1", &answer, || answer.to_text())?;
         Ok(Exit::Conflict.unless(stands))
     }
 }
 
 /// The current number of a leaf; `None` if a majority confirms that the log lacks it.
-async fn place_of(
+async fn find_leaf_index(
     connections: &Connections,
     election: &Election,
     leaf: LeafHash,
 ) -> Outcome<Option<u64>> {
     let answers = place::ask_all(connections, leaf).await;
-    let places = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
+    let indices = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
     let majority = current_report::majority(connections, election);
-    let is_common = |place: &&Option<u64>| places().filter(|it| it == place).count() >= majority;
-    places().find(is_common).copied().ok_or_else(|| {
-        let troubles = answers.iter();
-        let troubles =
-            troubles.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
+    let is_common = |index: &&Option<u64>| indices().filter(|it| it == index).count() >= majority;
+    indices().find(is_common).copied().ok_or_else(|| {
+        let errors = answers.iter();
+        let errors =
+            errors.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
         Failure::new(
             Exit::NoAnswer,
             "could not check whether the log still has this report",
         )
         .why("no majority of the nodes gives one answer")
-        .why_each(troubles)
+        .why_each(errors)
         .now("the receipt is valid: keep it, and try again in a moment")
     })
 }
 
 impl CurrentReportAnswer {
-    fn words(&self) -> String {
+    fn to_text(&self) -> String {
         let unit = &self.unit;
         let Some(index) = self.current_leaf_index else {
             return format!(
@@ -145,12 +145,12 @@ impl CurrentReportAnswer {
                 self.leaf_index
             );
         };
-        let now = match (self.stands, self.head_leaf_index, self.head_seq) {
+        let status = match (self.stands, self.head_leaf_index, self.head_seq) {
             (true, Some(head), _) => {
-                let word = describe::standing(self.standing.as_deref().unwrap_or("received"));
+                let state = describe::state_text(self.standing.as_deref().unwrap_or("received"));
                 return format!(
-                    "CURRENT: leaf {head} counts for {unit}; it is {word}{}",
-                    self.was()
+                    "CURRENT: leaf {head} counts for {unit}; it is {state}{}",
+                    self.old_index_text()
                 );
             }
             (_, Some(head), Some(seq)) => {
@@ -163,13 +163,19 @@ impl CurrentReportAnswer {
             }
             (_, _, _) => format!("NO REPORT counts for {unit} now"),
         };
-        let beside = self.beside.as_deref().map(|how| format!(" ({how})"));
+        let beside = self
+            .beside
+            .as_deref()
+            .map(|relation| format!(" ({relation})"));
         let beside = beside.unwrap_or_default();
-        format!("{now}; leaf {index} stays recorded{beside}{}", self.was())
+        format!(
+            "{status}; leaf {index} stays recorded{beside}{}",
+            self.old_index_text()
+        )
     }
 
     /// The leaf's number in the lost log, if it differs.
-    fn was(&self) -> String {
+    fn old_index_text(&self) -> String {
         if !self.lost {
             return String::new();
         }

@@ -27,24 +27,24 @@ pub(super) struct MissingSignatures {
 
 impl MissingSignatures {
     /// Fetches the newest checkpoint of every node and counts the signatures on those that include the leaf.
-    pub(super) async fn ask(
+    pub(super) async fn fetch(
         connections: &Connections,
         election: &Election,
         leaf: LeafIndex,
         level: ReceiptLevel,
-        held: Option<&Receipt>,
+        receipt: Option<&Receipt>,
     ) -> MissingSignatures {
         let version = election.latest();
         let mut signers: BTreeMap<u64, BTreeSet<String>> = BTreeMap::new();
-        if let Some(held) = held {
-            count(version, leaf, held.checkpoint(), &mut signers);
+        if let Some(receipt) = receipt {
+            add_signers(version, leaf, receipt.checkpoint(), &mut signers);
         }
         let mut no_answer = Vec::new();
         for (node, address) in connections.addresses().enumerate() {
             match fetch::fetch_checkpoint(connections, node).await {
                 Ok((bytes, _, _)) => {
                     if let Ok(signed) = SignedCheckpoint::parse(&bytes) {
-                        count(version, leaf, &signed, &mut signers);
+                        add_signers(version, leaf, &signed, &mut signers);
                     }
                 }
                 Err(_) => no_answer.push(address.to_string()),
@@ -52,8 +52,9 @@ impl MissingSignatures {
         }
         // Signatures only count together if they are on the same checkpoint. Take the one with the
         // most.
-        let best = signers.into_values().max_by_key(BTreeSet::len);
-        let missing = MissingSignatures::of(version.manifest(), level, &best.unwrap_or_default());
+        let largest_set = signers.into_values().max_by_key(BTreeSet::len);
+        let missing =
+            MissingSignatures::new(version.manifest(), level, &largest_set.unwrap_or_default());
         MissingSignatures {
             no_answer,
             ..missing
@@ -61,7 +62,7 @@ impl MissingSignatures {
     }
 
     /// Compares the signers, named by their ids in the manifest, with the level's requirements.
-    fn of(
+    fn new(
         manifest: &Manifest,
         level: ReceiptLevel,
         signers: &BTreeSet<String>,
@@ -93,7 +94,7 @@ impl MissingSignatures {
     }
 
     /// Describes the missing signatures in a sentence without a full stop.
-    pub(super) fn words(&self) -> String {
+    pub(super) fn to_text(&self) -> String {
         let mut parts = Vec::new();
         let lacking = self.needed.saturating_sub(self.signed.len());
         match (self.nodes.as_slice(), lacking) {
@@ -128,7 +129,7 @@ impl MissingSignatures {
 }
 
 /// Adds the signers of a checkpoint that includes the leaf to the signers of the same tree size.
-fn count(
+fn add_signers(
     version: &Version,
     leaf: LeafIndex,
     signed: &SignedCheckpoint,
@@ -195,7 +196,7 @@ mod tests {
     fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = made(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
-        MissingSignatures::of(election.latest().manifest(), level, &signers).words()
+        MissingSignatures::new(election.latest().manifest(), level, &signers).to_text()
     }
 
     #[test]
@@ -259,7 +260,7 @@ mod tests {
                 .with_line(n2.cosigner.cosign(&other, time));
         let counted = |leaf| {
             let mut signers = BTreeMap::new();
-            count(
+            add_signers(
                 election.latest(),
                 LeafIndex::new(leaf),
                 &signed,

@@ -10,7 +10,7 @@ use clap::Args;
 use receipt::{ElectionKind, Receipt, ReceiptLevel, Verification};
 use serde_json::json;
 
-use super::{figures, qr};
+use super::{figures_text, qr};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files, trust};
 
@@ -35,40 +35,38 @@ pub(crate) struct Page {
 impl Page {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
-        let unverified = super::whole(&self.file)?;
+        let unverified = super::read_whole(&self.file)?;
         trust::require_known_kind(&unverified, &opened.election)?;
-        let held = super::require_valid(&self.file, &unverified, &opened.election);
-        let (verification, receipt) = held.map_err(|failure| {
+        let checked = super::require_valid(&self.file, &unverified, &opened.election);
+        let (verification, receipt) = checked.map_err(|failure| {
             failure.now("`tally receipt verify FILE` shows every check; no page was written")
         })?;
         let (_, code) = qr::encode(&unverified, &opened.election)?;
-        let page = Content {
+        let page = PageContent {
             election: &opened.election,
             verification: &verification,
             receipt: &receipt,
-            qr: qr::picture(&code),
+            qr: qr::to_svg(&code),
         };
         files::write_new(&self.out, page.html().as_bytes())?;
         if opened.election.latest().rules().embargo().is_some() {
             output.say("this election has an embargo; show the page only after its end");
         }
         let file = self.out.display().to_string();
-        let written = json!({ "page": file, "code": receipt.code().to_string() });
-        output.result("tally.receipt-page/v1", &written, || {
-            format!("wrote {file}")
-        })
+        let value = json!({ "page": file, "code": receipt.code().to_string() });
+        output.result("tally.receipt-page/v1", &value, || format!("wrote {file}"))
     }
 }
 
 /// The content of the page.
-struct Content<'r> {
+struct PageContent<'r> {
     election: &'r receipt::Election,
     verification: &'r Verification,
     receipt: &'r Receipt,
     qr: String,
 }
 
-impl Content<'_> {
+impl PageContent<'_> {
     fn html(&self) -> String {
         let (receipt, election) = (self.receipt, self.election);
         let what = match receipt.leaf().unit() {
@@ -106,7 +104,7 @@ impl Content<'_> {
             what = escape(&what),
             id = escape(election.id().as_str()),
             index = receipt.index(),
-            figures = escape(&figures(receipt.leaf(), election)),
+            figures = escape(&figures_text(receipt.leaf(), election)),
             qr = self.qr.trim_start_matches(XML_HEAD),
             file = escape(&file),
         )

@@ -41,7 +41,7 @@ pub(crate) struct Qr {
 }
 
 /// The largest QR code version that people can scan from paper.
-const LARGEST: i16 = 25;
+const MAX_VERSION: i16 = 25;
 
 /// The levels of error correction, highest first, so that a stained sheet can still be scanned.
 const LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
@@ -49,24 +49,24 @@ const LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
 impl Qr {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.trust)?;
-        let receipt = super::whole(&self.file)?;
+        let receipt = super::read_whole(&self.file)?;
         let (text, code) = encode(&receipt, &opened.election)?;
         if let Some(file) = &self.svg {
-            files::write_new(file, picture(&code).as_bytes())?;
+            files::write_new(file, to_svg(&code).as_bytes())?;
         }
         let draws = self.svg.is_none() && !self.text && !output.json;
-        let code = match columns().filter(|_| draws) {
-            Some(columns) => fitting(&text, code, columns)?,
+        let code = match terminal_columns().filter(|_| draws) {
+            Some(columns) => fit_to_terminal(&text, code, columns)?,
             None => code,
         };
-        let (version, modules) = (number_of(code.version()), code.width());
+        let (version, modules) = (version_number(code.version()), code.width());
         let svg = self.svg.as_ref().map(|file| file.display().to_string());
         output.say(&format!("version {version}, {modules} modules wide"));
-        let coded = json!({ "text": text, "version": version, "modules": modules, "svg": svg });
-        output.result("tally.receipt-qr/v1", &without_nulls(coded), || match svg {
+        let value = json!({ "text": text, "version": version, "modules": modules, "svg": svg });
+        output.result("tally.receipt-qr/v1", &without_nulls(value), || match svg {
             Some(file) => format!("wrote {file}"),
             None if self.text => text,
-            None => on_terminal(&code),
+            None => draw_on_terminal(&code),
         })
     }
 }
@@ -82,18 +82,21 @@ pub(crate) fn encode(
         .to_text();
     let fits = |level| {
         let code = QrCode::with_error_correction_level(&text, level).ok()?;
-        (number_of(code.version()) <= LARGEST).then_some(code)
+        (version_number(code.version()) <= MAX_VERSION).then_some(code)
     };
     let code = LEVELS.into_iter().find_map(fits).ok_or_else(|| {
         Failure::new(Exit::Failed, "the receipt is too large for a QR code")
-            .why(format!("{} characters in version {LARGEST}", text.len()))
+            .why(format!(
+                "{} characters in version {MAX_VERSION}",
+                text.len()
+            ))
             .now("give people the file itself, or `tally receipt page`")
     })?;
     Ok((text, code))
 }
 
 /// The code as an SVG picture with its quiet zone.
-pub(crate) fn picture(code: &QrCode) -> String {
+pub(crate) fn to_svg(code: &QrCode) -> String {
     code.render::<svg::Color<'_>>()
         .min_dimensions(320, 320)
         .build()
@@ -101,7 +104,7 @@ pub(crate) fn picture(code: &QrCode) -> String {
 
 /// A code that fits the terminal. If the code is too wide, it is made again with the lowest error correction, which is
 /// enough on a screen. If it is still too wide, this fails, because a wrapped code cannot be scanned.
-fn fitting(text: &str, code: QrCode, columns: usize) -> Outcome<QrCode> {
+fn fit_to_terminal(text: &str, code: QrCode, columns: usize) -> Outcome<QrCode> {
     if width(&code) <= columns {
         return Ok(code);
     }
@@ -117,7 +120,7 @@ fn fitting(text: &str, code: QrCode, columns: usize) -> Outcome<QrCode> {
 }
 
 /// Draws the code with half blocks.
-fn on_terminal(code: &QrCode) -> String {
+fn draw_on_terminal(code: &QrCode) -> String {
     // Light modules are drawn in the text colour, so the code is dark on light if the terminal's
     // background is dark.
     code.render::<unicode::Dense1x2>()
@@ -132,12 +135,12 @@ fn width(code: &QrCode) -> usize {
 }
 
 /// The width of the terminal on standard output; `None` if it is not a terminal.
-fn columns() -> Option<usize> {
+fn terminal_columns() -> Option<usize> {
     let (columns, _) = terminal_size::terminal_size_of(std::io::stdout())?;
     Some(usize::from(columns.0))
 }
 
-fn number_of(version: Version) -> i16 {
+fn version_number(version: Version) -> i16 {
     match version {
         Version::Normal(number) | Version::Micro(number) => number,
     }
@@ -150,18 +153,18 @@ mod tests {
     #[test]
     fn a_code_fits_the_terminal_or_is_refused() {
         let text = "A".repeat(440);
-        let fitting = |columns| {
+        let fit_to_terminal = |columns| {
             let code = QrCode::with_error_correction_level(&text, EcLevel::Q).unwrap();
-            fitting(&text, code, columns)
+            fit_to_terminal(&text, code, columns)
         };
         for (columns, widest) in [(89, 89), (88, 69), (69, 69)] {
-            let drawn = on_terminal(&fitting(columns).unwrap());
+            let drawn = draw_on_terminal(&fit_to_terminal(columns).unwrap());
             assert!(
                 drawn.lines().all(|line| line.chars().count() == widest),
                 "{drawn}"
             );
         }
-        let refused = fitting(68).err().unwrap().to_string();
+        let refused = fit_to_terminal(68).err().unwrap().to_string();
         assert!(
             refused.contains("69 columns of 68") && refused.contains("--svg"),
             "{refused}"

@@ -16,7 +16,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::cli::shared::args::Remote;
-use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, of_hash};
+use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, hash_request};
 use crate::cli::shared::{
     Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, files, trust,
 };
@@ -78,7 +78,7 @@ enum Level {
 
 /// A receipt that is not final yet, and why.
 #[derive(Serialize)]
-struct Waiting {
+struct PendingReceipt {
     file: String,
     sentence: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -91,15 +91,15 @@ impl UpgradeReceipt {
         let connections = self.reader.connect(output, &self.remote.network)?;
         let (mut upgraded, mut waiting) = (Vec::new(), Vec::new());
         for file in &self.files {
-            let unverified = super::whole(file)?;
+            let unverified = super::read_whole(file)?;
             trust::require_known_kind(&unverified, &opened.election)?;
-            let held = super::require_valid(file, &unverified, &opened.election);
-            let (_, held) = held.map_err(|failure| {
+            let current = super::require_valid(file, &unverified, &opened.election);
+            let (_, current) = current.map_err(|failure| {
                 failure.now("`tally receipt verify FILE` names every check; nothing was replaced")
             })?;
-            match better(&connections, &opened.election, file, &held).await? {
-                Ok(better) => {
-                    if let Some(receipt) = better {
+            match fetch_final(&connections, &opened.election, file, &current).await? {
+                Ok(fetch_final) => {
+                    if let Some(receipt) = fetch_final {
                         replace(file, &receipt.to_bytes())?;
                     }
                     upgraded.push(file.display().to_string());
@@ -112,7 +112,7 @@ impl UpgradeReceipt {
             let done = upgraded.iter().map(|file| format!("final: {file}"));
             let waiting = waiting
                 .iter()
-                .map(|one| format!("not yet: {}: {}", one.file, one.sentence));
+                .map(|item| format!("not yet: {}: {}", item.file, item.sentence));
             done.chain(waiting).collect::<Vec<_>>().join("\n")
         })?;
         Ok(Exit::CannotVerify.unless(waiting.is_empty()))
@@ -123,7 +123,7 @@ impl Fetch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let opened = trust::open_folder(&self.remote.trust)?;
         let connections = self.reader.connect(output, &self.remote.network)?;
-        let leaf = named(&self.name)?;
+        let leaf = parse_leaf_name(&self.name)?;
         let level = match self.level {
             Level::Receipt => v1::Level::Receipt,
             Level::Final => v1::Level::Final,
@@ -138,8 +138,8 @@ impl Fetch {
                 let leaf = LeafIndex::new(leaf);
                 let level = self.level.into();
                 let missing =
-                    MissingSignatures::ask(&connections, election, leaf, level, None).await;
-                return Err(not_yet(level, &missing));
+                    MissingSignatures::fetch(&connections, election, leaf, level, None).await;
+                return Err(pending_failure(level, &missing));
             }
             FoundReceipt::Unknown => {
                 return Err(Failure::new(
@@ -153,7 +153,7 @@ impl Fetch {
         let receipt = verified(&unverified, &opened.election).map_err(|why| {
             Failure::new(Exit::Invalid, "a node sent a receipt that is not valid").why(why)
         })?;
-        if !is_of(&leaf, &receipt) {
+        if !is_receipt_of(&leaf, &receipt) {
             return Err(Failure::new(
                 Exit::Invalid,
                 "a node sent the receipt of another leaf",
@@ -174,12 +174,12 @@ impl Fetch {
             "level": receipt.level().to_string(),
         });
         output.result("tally.receipt-fetched/v1", &fetched, || {
-            format!("{}\nwrote {file}", receipt_words(&receipt))
+            format!("{}\nwrote {file}", receipt_text(&receipt))
         })
     }
 }
 
-fn not_yet(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
+fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
     let now = match level {
         ReceiptLevel::Receipt => "the leaf is recorded; try again in a moment",
         ReceiptLevel::Final => {
@@ -190,7 +190,7 @@ fn not_yet(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
         Exit::CannotVerify,
         format!("there is no receipt of level {level} yet"),
     )
-    .why(missing.words())
+    .why(missing.to_text())
     .now(now)
 }
 
@@ -203,7 +203,7 @@ impl From<Level> for ReceiptLevel {
     }
 }
 
-fn receipt_words(receipt: &Receipt) -> String {
+fn receipt_text(receipt: &Receipt) -> String {
     format!(
         "the {} with the code {} is leaf {}, level {}",
         receipt.leaf().kind(),
@@ -218,48 +218,53 @@ const NO_WITNESS: &str = "the manifest names no outside witness, so no receipt c
 
 /// Fetches the final form of a receipt. Returns `None` if it is final already, and an error with the missing signatures
 /// if it is not final yet.
-async fn better(
+async fn fetch_final(
     connections: &Connections,
     election: &Election,
     file: &Path,
-    held: &Receipt,
-) -> Outcome<Result<Option<Receipt>, Waiting>> {
-    let waits = |sentence: String, missing| {
+    current: &Receipt,
+) -> Outcome<Result<Option<Receipt>, PendingReceipt>> {
+    let pending = |sentence: String, missing| {
         let file = file.display().to_string();
-        Ok(Err(Waiting {
+        Ok(Err(PendingReceipt {
             file,
             sentence,
             missing,
         }))
     };
-    if held.level() == ReceiptLevel::Final {
+    if current.level() == ReceiptLevel::Final {
         return Ok(Ok(None));
     }
     if election.latest().final_policy().is_none() {
-        return waits(NO_WITNESS.to_owned(), None);
+        return pending(NO_WITNESS.to_owned(), None);
     }
-    let leaf = of_hash(&held.leaf_hash());
+    let leaf = hash_request(&current.leaf_hash());
     let FoundReceipt::Receipt(unverified) =
         fetch_receipt(connections, leaf, v1::Level::Final).await?
     else {
         // The node may be behind the cluster. The given receipt proves that the leaf exists.
-        let (leaf, level) = (held.index(), ReceiptLevel::Final);
-        let missing = MissingSignatures::ask(connections, election, leaf, level, Some(held)).await;
-        return waits(missing.words(), Some(missing));
+        let (leaf, level) = (current.index(), ReceiptLevel::Final);
+        let missing =
+            MissingSignatures::fetch(connections, election, leaf, level, Some(current)).await;
+        return pending(missing.to_text(), Some(missing));
     };
     let why = match verified(&unverified, election) {
         Err(why) => format!("a node sent a receipt that is not valid: {why}"),
-        Ok(found) if found.entry() != held.entry() || found.index() != held.index() => {
+        Ok(candidate)
+            if candidate.entry() != current.entry() || candidate.index() != current.index() =>
+        {
             "a node sent the receipt of another leaf".to_owned()
         }
-        Ok(found) if found.level() == ReceiptLevel::Final => return Ok(Ok(Some(found))),
+        Ok(candidate) if candidate.level() == ReceiptLevel::Final => {
+            return Ok(Ok(Some(candidate)));
+        }
         Ok(_) => "a node sent a receipt that is not final".to_owned(),
     };
-    waits(why, None)
+    pending(why, None)
 }
 
 /// Parses the name of a leaf.
-fn named(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
+fn parse_leaf_name(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
     use v1::get_receipt_request::Leaf;
     if let Some(index) = caucus::parse_number(text) {
         return Ok(Leaf::LeafIndex(index));
@@ -273,7 +278,7 @@ fn named(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
         .or_fail(Exit::Usage, "give the leaf's code, hash or number")
 }
 
-fn is_of(leaf: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {
+fn is_receipt_of(leaf: &v1::get_receipt_request::Leaf, receipt: &Receipt) -> bool {
     use v1::get_receipt_request::Leaf;
     match leaf {
         Leaf::LeafIndex(index) => *index == receipt.index().get(),

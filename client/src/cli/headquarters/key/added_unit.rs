@@ -50,9 +50,11 @@ impl AddedUnitCards {
         unit: &Unit,
         reason: &StatedReason,
     ) -> Outcome {
-        let addition = addition(session, unit, reason).await?;
-        let (enrolments, cards): (Vec<Leaf>, Vec<Card>) =
-            self.secrets(session, unit, reason)?.into_iter().unzip();
+        let addition = addition_act(session, unit, reason).await?;
+        let (enrolments, cards): (Vec<Leaf>, Vec<Card>) = self
+            .make_secrets(session, unit, reason)?
+            .into_iter()
+            .unzip();
         let leaves: Vec<Leaf> = addition.into_iter().chain(enrolments).collect();
         let stem = session.options.sign_only.as_deref().unwrap_or(pdf);
         let note_file = |number| stem.with_extension(format!("{number}.note"));
@@ -63,7 +65,7 @@ impl AddedUnitCards {
                 "choose another file; cards and notes are never overwritten",
             )?;
         }
-        show(session, &leaves).await?;
+        show_acts(session, &leaves).await?;
         if session.options.dry_run {
             return Ok(Exit::Done);
         }
@@ -94,14 +96,14 @@ impl AddedUnitCards {
     }
 
     /// Makes the unit's secrets: for each sheet, the act that makes it valid.
-    fn secrets(
+    fn make_secrets(
         &self,
         session: &SigningSession,
         unit: &Unit,
         reason: &StatedReason,
     ) -> Outcome<Vec<(Leaf, Card)>> {
         let election = &session.election;
-        let place = paper::place(election.latest().roster(), unit);
+        let unit_label = paper::unit_label(election.latest().roster(), unit);
         let pages = self.layout.addresses(election)?;
         let mut secrets = Vec::new();
         for slot in SLOTS {
@@ -109,12 +111,12 @@ impl AddedUnitCards {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
                 header: session.header(),
-                place: place_of(unit, slot),
+                place: slot_place(unit, slot),
                 key: key.verifier().clone(),
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card = paper::card(election, &place, slot, &key, pages.as_ref());
+            let card = paper::card(election, &unit_label, slot, &key, pages.as_ref());
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();
@@ -125,7 +127,7 @@ impl AddedUnitCards {
                 hashes: codes.iter().map(|code| code.hash(&unit.id)).collect(),
                 reason: reason.clone(),
             });
-            secrets.push((leaf, paper::vouchers(election, &place, codes.iter())));
+            secrets.push((leaf, paper::vouchers(election, &unit_label, codes.iter())));
         }
         Ok(secrets)
     }
@@ -138,31 +140,31 @@ fn telephone_code() -> VoucherCode {
 }
 
 /// The act that adds the unit; none if it was added without cards. Refuses a second set of cards.
-async fn addition(
+async fn addition_act(
     session: &SigningSession,
     unit: &Unit,
     reason: &StatedReason,
 ) -> Outcome<Option<Leaf>> {
     let amendment = Amendment::Add(unit.clone());
-    if let Some(known) = session.unit(&unit.id).await {
-        let log = holder::leaves(session.output, session.reached()).await;
+    if let Some(existing) = session.unit(&unit.id).await {
+        let log = holder::fetch_leaves(session.output, session.live_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key =
-            |slot| !holder::holders(&session.election, &log, &place_of(unit, slot)).is_empty();
-        let taken = Failure::new(
+            |slot| !holder::holders(&session.election, &log, &slot_place(unit, slot)).is_empty();
+        let id_taken = Failure::new(
             Exit::Usage,
             format!("`{}` is already on the roster", unit.id),
         );
         return if SLOTS.into_iter().any(has_key) {
-            Err(taken.why(format!("{} has a key already", known.name)).now(format!(
+            Err(id_taken.why(format!("{} has a key already", existing.name)).now(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
                 unit.id
             )))
         } else if log.iter().any(is_added) {
             Ok(None)
         } else {
-            Err(taken
-                .why(format!("its line is `{}`", known.to_line()))
+            Err(id_taken
+                .why(format!("its line is `{}`", existing.to_line()))
                 .now("choose another id; to print that unit's cards, give the same values"))
         };
     }
@@ -173,22 +175,22 @@ async fn addition(
     })))
 }
 
-fn place_of(unit: &Unit, slot: Slot) -> Place {
+fn slot_place(unit: &Unit, slot: Slot) -> Place {
     let unit = unit.id.clone();
     Place::Slot { unit, slot }
 }
 
 /// Checks the signers and describes the acts. The nodes can tell the effect only of the first.
-async fn show(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
+async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
     for leaf in leaves {
         session.check_signers(leaf, &[])?;
-        session.say(leaf);
+        session.print_leaf(leaf);
         if session.options.dry_run {
             session.sign_and_send(leaf, Vec::new()).await?;
         }
     }
     if let Some(first) = leaves.first() {
-        session.say_effect(first).await;
+        session.print_effect(first).await;
     }
     Ok(())
 }
@@ -201,7 +203,7 @@ async fn send(
     note_files: &[PathBuf],
     facts: Facts,
 ) -> Outcome {
-    let mut sent = Vec::new();
+    let mut results = Vec::new();
     let mut exit = Exit::Done;
     let mut headline = format!(
         "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
@@ -211,9 +213,9 @@ async fn send(
         let outcome = session.send(note).await?;
         exit = outcome.exit;
         if exit != Exit::Done {
-            headline = unfinished(&outcome, note_files);
+            headline = unfinished_advice(&outcome, note_files);
         }
-        sent.push(outcome);
+        results.push(outcome);
         if exit != Exit::Done {
             break;
         }
@@ -224,15 +226,15 @@ async fn send(
             let _ = std::fs::remove_file(file);
         }
     }
-    let words = format!("{headline}\n{}", facts.lines().join("\n"));
+    let text = format!("{headline}\n{}", facts.lines().join("\n"));
     let facts = facts
-        .with("sent", sent)
+        .with("sent", results)
         .with_any("notes", (exit != Exit::Done).then_some(note_files));
-    session.output.result(SCHEMA, &facts, || words)?;
+    session.output.result(SCHEMA, &facts, || text)?;
     Ok(exit)
 }
 
-fn unfinished(outcome: &SendResult, note_files: &[PathBuf]) -> String {
+fn unfinished_advice(outcome: &SendResult, note_files: &[PathBuf]) -> String {
     format!(
         "{}\nDo not hand out the cards yet. Once the cause is fixed, send all their acts with\n  `{}`",
         outcome.words,
@@ -241,6 +243,6 @@ fn unfinished(outcome: &SendResult, note_files: &[PathBuf]) -> String {
 }
 
 fn sign_command(note_files: &[PathBuf]) -> String {
-    let words: Vec<String> = note_files.iter().map(shell::path).collect();
-    format!("tally sign {}", words.join(" "))
+    let arguments: Vec<String> = note_files.iter().map(shell::path).collect();
+    format!("tally sign {}", arguments.join(" "))
 }

@@ -67,7 +67,7 @@ impl CardLayout {
             );
             return Ok(None);
         };
-        self.second.beside(first, election).map(Some)
+        self.second.addresses(first, election).map(Some)
     }
 
     /// The PDF of these cards.
@@ -114,7 +114,7 @@ impl KeyCards {
         let pages = self.layout.addresses(election)?;
         let mut cards = Vec::new();
         for unit in units {
-            cards.extend(self.cards_of(output, election, unit, pages.as_ref())?);
+            cards.extend(self.unit_cards(output, election, unit, pages.as_ref())?);
         }
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
         files::write_private(&self.out, &self.layout.draw(&cards)?)?;
@@ -132,11 +132,11 @@ impl KeyCards {
     fn units<'e>(&self, election: &'e Election) -> Outcome<Vec<&'e Unit>> {
         let roster = election.latest().roster();
         // The test line has no chair, so it gets cards only if it is named.
-        let is_asked = |unit: &&Unit| match self.unit.as_slice() {
+        let is_selected = |unit: &&Unit| match self.unit.as_slice() {
             [] => !roster.is_test_line(unit),
-            named => named.contains(&unit.id),
+            ids => ids.contains(&unit.id),
         };
-        let units: Vec<&Unit> = roster.units().filter(is_asked).collect();
+        let units: Vec<&Unit> = roster.units().filter(is_selected).collect();
         let unknown = self.unit.iter().filter(|id| roster.unit(id).is_none());
         let unknown: Vec<String> = unknown
             .map(|id| format!("the bundle has no unit `{id}`"))
@@ -150,30 +150,30 @@ impl KeyCards {
         ))
     }
 
-    fn cards_of(
+    fn unit_cards(
         &self,
         output: Output,
         election: &Election,
         unit: &Unit,
         pages: Option<&CardAddresses>,
     ) -> Outcome<Vec<Card>> {
-        let place = paper::place(election.latest().roster(), unit);
-        let file = |ending| self.folder.join(format!("{}.{ending}", unit.id));
+        let unit_label = paper::unit_label(election.latest().roster(), unit);
+        let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
         let mut cards = Vec::new();
-        for (slot, ending) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
-            let path = file(ending);
+        for (slot, extension) in [(Slot::A, "key"), (Slot::B, "b.key"), (Slot::S, "s.key")] {
+            let path = file(extension);
             let key = Passphrases::default().signer(output, &path)?;
-            check(election, &unit.id, slot, key.verifier(), &path)?;
-            cards.push(paper::card(election, &place, slot, &key, pages));
+            check_roll_key(election, &unit.id, slot, key.verifier(), &path)?;
+            cards.push(paper::card(election, &unit_label, slot, &key, pages));
         }
         let codes = files::read_text(&file("vouchers"))?;
-        cards.push(paper::vouchers(election, &place, codes.lines()));
+        cards.push(paper::vouchers(election, &unit_label, codes.lines()));
         Ok(cards)
     }
 }
 
 /// Checks that the roll has this key. Otherwise the wrong card would be noticed only on the night.
-fn check(
+fn check_roll_key(
     election: &Election,
     unit: &UnitId,
     slot: Slot,
@@ -204,7 +204,7 @@ impl FromCard {
         let key = SecretKey::Signer(key);
         self.passphrases
             .write_new(output, &self.out, &key, self.encrypt)?;
-        output.facts("tally.key/v1", "", &super::facts_of(key.verifier()))
+        output.facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 
     fn key(&self, output: Output) -> Outcome<SignerKey> {

@@ -44,7 +44,7 @@ pub(in crate::cli::headquarters) fn holders(
 }
 
 /// The keys of the bundle, and those that these leaves enrol or replace.
-pub(in crate::cli::headquarters) fn known(
+pub(in crate::cli::headquarters) fn known_keys(
     election: &Election,
     leaves: &[Leaf],
 ) -> Vec<KeyReference> {
@@ -87,12 +87,12 @@ pub(in crate::cli::headquarters) fn trusted_predecessor(
 
 /// Fetches the log's leaves from the first node that sends them. If none does, tells the user that only the bundle is
 /// used. That is safe, because the nodes check the note against the log.
-pub(in crate::cli::headquarters) async fn leaves(
+pub(in crate::cli::headquarters) async fn fetch_leaves(
     output: Output,
     connections: Option<&Connections>,
 ) -> Vec<Leaf> {
     if let Some(connections) = connections
-        && let Some(leaves) = amended::leaves(connections).await
+        && let Some(leaves) = amended::fetch_leaves(connections).await
     {
         return leaves;
     }

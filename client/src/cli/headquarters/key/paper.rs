@@ -13,7 +13,7 @@ use crate::cli::shared::card_addresses::CardAddresses;
 
 /// How cards name a unit. Precincts of different counties often share a name. If the font lacks a letter of the name,
 /// the id stands alone.
-pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
+pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
     if !pdf::unprintable(&unit.name).is_empty() {
         return unit.id.to_string();
     }
@@ -28,7 +28,7 @@ pub(super) fn place(roster: &Roster, unit: &Unit) -> String {
 /// The card of one key.
 pub(super) fn card(
     election: &Election,
-    place: &str,
+    unit_label: &str,
     slot: Slot,
     key: &SignerKey,
     pages: Option<&CardAddresses>,
@@ -66,18 +66,24 @@ pub(super) fn card(
             ],
         ),
     };
-    let mut card = key_card(election, title, ("unit / precinto", place), key, advice);
-    let mut needed = Vec::new();
+    let mut card = key_card(
+        election,
+        title,
+        ("unit / precinto", unit_label),
+        key,
+        advice,
+    );
+    let mut night_facts = Vec::new();
     if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
         let link = |pages: &str| chair::page_of(pages, key, fingerprint);
         card.scan = Some(link(&pages.first));
         card.second = pages.second_code("/report", link);
-        needed.push(("page / página".to_owned(), chair::address_of(&pages.first)));
+        night_facts.push(("page / página".to_owned(), chair::address_of(&pages.first)));
     }
-    needed.push(telephone(election));
+    night_facts.push(telephone(election));
     // The facts that a chair needs on the night come before those that a program asks for.
-    card.facts.splice(1..1, needed);
+    card.facts.splice(1..1, night_facts);
     card
 }
 
@@ -97,9 +103,9 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
         "Esta tarjeta firma en la sede en nombre de su titular. Escanee el código o escriba los grupos donde el programa \
          pida la tarjeta. No la muestre a nadie. Si se pierde o alguien la vio, avise de inmediato a un registrador.",
     ];
-    let place = ("role / función", role.as_str());
+    let owner = ("role / función", role.as_str());
     let title = "Key card of headquarters / Tarjeta de la sede";
-    let mut card = key_card(election, title, place, key, advice);
+    let mut card = key_card(election, title, owner, key, advice);
     let id = key.verifier().id().to_string();
     card.facts.push(("key id".to_owned(), id));
     card
@@ -109,7 +115,7 @@ pub(super) fn role_card(election: &Election, role: Role, key: &SignerKey) -> Car
 fn key_card(
     election: &Election,
     title: &str,
-    (named, place): (&str, &str),
+    (label, owner): (&str, &str),
     key: &SignerKey,
     advice: [&str; 2],
 ) -> Card {
@@ -125,7 +131,7 @@ fn key_card(
         title: title.to_owned(),
         notice: Some(notice),
         facts: vec![
-            (named.to_owned(), place.to_owned()),
+            (label.to_owned(), owner.to_owned()),
             ("election / elección".to_owned(), election.id().to_string()),
             ("key / clave".to_owned(), key.verifier().name().to_string()),
         ],
@@ -140,7 +146,7 @@ fn key_card(
 /// numbers and unlike keys.
 pub(super) fn vouchers(
     election: &Election,
-    place: &str,
+    unit_label: &str,
     codes: impl Iterator<Item = impl ToString>,
 ) -> Card {
     let notice = Notice {
@@ -155,7 +161,7 @@ pub(super) fn vouchers(
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
         facts: vec![
-            ("unit / precinto".to_owned(), place.to_owned()),
+            ("unit / precinto".to_owned(), unit_label.to_owned()),
             telephone(election),
             ("election / elección".to_owned(), election.id().to_string()),
         ],
@@ -204,7 +210,10 @@ mod tests {
                 "precinct-tally/roster/v1\ncounty {id} - - - {county}\nunit P-1 precinct {id} - {name}\n"
             );
             let roster = Roster::parse(&text).unwrap();
-            assert_eq!(place(&roster, roster.units().next().unwrap()), expected);
+            assert_eq!(
+                unit_label(&roster, roster.units().next().unwrap()),
+                expected
+            );
         }
     }
 }

@@ -102,12 +102,12 @@ impl ReplaceKey {
             self.signers
                 .sign_only_if_alone(&stem.with_extension("note"));
         }
-        let written = [
+        let paths = [
             &self.made.out,
             &self.made.print_card,
             &self.signers.options.sign_only,
         ];
-        for file in written.into_iter().flatten() {
+        for file in paths.into_iter().flatten() {
             files::expect_absent(
                 file,
                 "choose another file; keys and notes are never overwritten",
@@ -136,16 +136,16 @@ impl ReplaceKey {
         let name = key_name(session.election.id(), &place, self.person.as_deref())?;
         let old = match &self.replaces {
             Some(file) => Some(KeyReference::from(&files::read_verifier(file)?)),
-            None => holder_now(&session, &place, &name, self.stolen).await?,
+            None => current_key(&session, &place, &name, self.stolen).await?,
         };
-        let (made, verifier) = if let Some(file) = &self.verifier {
-            (None, named_rightly(files::read_verifier(file)?, &name)?)
+        let (new_key, verifier) = if let Some(file) = &self.verifier {
+            (None, check_name(files::read_verifier(file)?, &name)?)
         } else {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let verifier = key.verifier().clone();
             (Some(key), verifier)
         };
-        let card = self.made.card(&session, &place, made.as_ref()).await?;
+        let card = self.made.card(&session, &place, new_key.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
             place: place.clone(),
@@ -158,8 +158,8 @@ impl ReplaceKey {
         }
         for leaf in &leaves {
             session.check_signers(leaf, &[])?;
-            session.say(leaf);
-            session.say_effect(leaf).await;
+            session.print_leaf(leaf);
+            session.print_effect(leaf).await;
         }
         if session.options.dry_run {
             for leaf in &leaves {
@@ -169,19 +169,19 @@ impl ReplaceKey {
         }
         session.confirm("Make the new key and sign these acts?")?;
 
-        let notes = sign(&mut session, &leaves, made.as_ref(), old.as_ref())?;
+        let notes = sign(&mut session, &leaves, new_key.as_ref(), old.as_ref())?;
         let mut facts = Facts::default()
-            .with("place", place_words(&place))
+            .with("place", place_text(&place))
             .with("name", verifier.name().as_str())
             .with("id", verifier.id().to_string())
             .with("verifier", verifier.to_string())
             .with_any("replaces", old.map(|old| old.id.to_string()))
             .with("stolen", self.stolen);
-        if let Some(key) = made {
-            facts = self.made.keep(output, key, card, facts)?;
+        if let Some(key) = new_key {
+            facts = self.made.save(output, key, card, facts)?;
         }
         match &session.options.sign_only {
-            Some(file) => wait_for_second(&session, file, &notes, facts),
+            Some(file) => write_for_second(&session, file, &notes, facts),
             None => send(&session, &notes, facts).await,
         }
     }
@@ -202,7 +202,7 @@ impl NewKeyFiles {
         let card = match place {
             Place::Slot { unit, slot } => {
                 let name = match session.unit(unit).await {
-                    Some(known) => paper::place(election.latest().roster(), &known),
+                    Some(known) => paper::unit_label(election.latest().roster(), &known),
                     None => unit.to_string(),
                 };
                 let pages = self.layout.addresses(election)?;
@@ -215,7 +215,7 @@ impl NewKeyFiles {
 
     /// Writes the key and its card. The key must be on disk before the first signature, so that no leaf names a key
     /// that was lost.
-    fn keep(
+    fn save(
         self,
         output: Output,
         key: SignerKey,
@@ -250,7 +250,7 @@ fn sign(
     for leaf in leaves {
         notes.push(session.sign(leaf, Vec::new())?);
         if let (Some(new), Some(old)) = (new, old) {
-            session.put_in_place_of(old, new);
+            session.replace_key(old, new);
         }
     }
     Ok(notes)
@@ -260,13 +260,15 @@ fn sign(
 /// stops. A stolen key must be revoked even if the new one is refused.
 async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> Outcome {
     for note in notes {
-        send::keep(&session.outbox, note)?;
+        send::save(&session.outbox, note)?;
     }
-    let mut sent = Vec::new();
+    let mut results = Vec::new();
     for note in notes {
-        sent.push(session.send(note).await?);
+        results.push(session.send(note).await?);
     }
-    let is_in_force = sent.first().is_some_and(|enrol| enrol.exit == Exit::Done);
+    let is_in_force = results
+        .first()
+        .is_some_and(|enrol| enrol.exit == Exit::Done);
     let mut lines = vec![
         if is_in_force {
             "The new key is valid, and a key that it replaces is not. A precinct's telephone codes stay valid."
@@ -277,12 +279,13 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
     ];
     lines.extend(facts.lines());
     lines.extend(
-        sent.iter()
-            .map(|one| format!("{}: {}", one.entry, one.words)),
+        results
+            .iter()
+            .map(|result| format!("{}: {}", result.entry, result.words)),
     );
-    let mut exits = sent.iter().map(|sent| sent.exit);
+    let mut exits = results.iter().map(|results| results.exit);
     let exit = exits.find(|exit| *exit != Exit::Done);
-    let facts = facts.with("sent", sent);
+    let facts = facts.with("sent", results);
     let done = session
         .output
         .result("tally.key-replaced/v1", &facts, || lines.join("\n"))?;
@@ -290,17 +293,17 @@ async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> O
 }
 
 /// Writes the notes for the second registrar: `new.note` and `new.revoke.note`.
-fn wait_for_second(
+fn write_for_second(
     session: &SigningSession,
     file: &Path,
     notes: &[SignedNote],
     facts: Facts,
 ) -> Outcome {
     let files = [file.to_owned(), file.with_extension("revoke.note")];
-    let mut written = Vec::new();
+    let mut paths = Vec::new();
     for (note, path) in notes.iter().zip(&files) {
         files::write_new(path, note.bytes())?;
-        written.push(shell::path(path));
+        paths.push(shell::path(path));
     }
     let signers: Vec<&str> = session
         .keys
@@ -313,14 +316,14 @@ fn wait_for_second(
     let headline = format!(
         "Signed once. Until a second registrar signs, the old key stays valid. On that registrar's machine, run\n  \
          `tally sign {} --key FILE`",
-        written.join(" ")
+        paths.join(" ")
     );
     session
         .output
         .facts("tally.key-replaced/v1", &headline, &facts)
 }
 
-fn place_words(place: &Place) -> String {
+fn place_text(place: &Place) -> String {
     match place {
         Place::Slot { unit, slot } => format!("slot {slot} of {unit}"),
         Place::Role(role) => format!("role {role}"),
@@ -345,16 +348,16 @@ fn revoke(
 }
 
 /// Finds the key to replace: the current key of this name in this place.
-async fn holder_now(
+async fn current_key(
     session: &SigningSession,
     place: &Place,
     name: &KeyName,
     is_stolen: bool,
 ) -> Outcome<Option<KeyReference>> {
-    let leaves = holder::leaves(session.output, session.connections.as_ref()).await;
-    let all = holder::holders(&session.election, &leaves, place);
-    let of_name = |holder: &&KeyReference| holder.name == *name;
-    let named: Vec<&KeyReference> = all.iter().filter(of_name).collect();
+    let leaves = holder::fetch_leaves(session.output, session.connections.as_ref()).await;
+    let holders = holder::holders(&session.election, &leaves, place);
+    let has_name = |holder: &&KeyReference| holder.name == *name;
+    let named: Vec<&KeyReference> = holders.iter().filter(has_name).collect();
     match (named.as_slice(), place) {
         ([one], _) => {
             if let Some(earlier) = holder::trusted_predecessor(&leaves, one).filter(|_| is_stolen) {
@@ -371,7 +374,7 @@ async fn holder_now(
             Ok(None)
         }
         ([], Place::Role(role)) => {
-            let names: Vec<&str> = all.iter().map(|holder| holder.name.as_str()).collect();
+            let names: Vec<&str> = holders.iter().map(|holder| holder.name.as_str()).collect();
             Err(
                 Failure::new(Exit::Usage, format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))
@@ -409,7 +412,7 @@ fn key_name(election: &ElectionId, place: &Place, person: Option<&str>) -> Outco
 
 /// Checks the name of a key that was made elsewhere. It must be the name of its place, because the key is looked up by
 /// it.
-fn named_rightly(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
+fn check_name(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
     if key.name() == name {
         return Ok(key);
     }

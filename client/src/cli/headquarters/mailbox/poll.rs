@@ -13,7 +13,7 @@ use crate::cli::shared::warn;
 
 /// After so many failed attempts, which take at least five minutes, headquarters is told that the server does not
 /// deliver a message.
-const MOST_ATTEMPTS: u32 = 30;
+const MAX_ATTEMPTS: u32 = 30;
 
 /// How much the program has brought.
 #[derive(Debug, Default, Serialize)]
@@ -35,7 +35,7 @@ type MessageKey = (u32, u32);
 /// Checks one mailbox, over several connections.
 #[derive(Debug, Default)]
 pub(super) struct Poller {
-    pub(super) brought: MailCounts,
+    pub(super) counts: MailCounts,
     /// Messages that headquarters has but the server could not mark.
     unmarked: BTreeSet<MessageKey>,
     /// Failed attempts for each message that the server did not deliver.
@@ -45,7 +45,7 @@ pub(super) struct Poller {
 }
 
 /// Gmail lets a mailbox download 2,500 MB a day.
-const GMAIL_WARNING: usize = 2_000_000_000;
+const GMAIL_WARNING_BYTES: usize = 2_000_000_000;
 
 impl Poller {
     /// A poller for a mailbox on this server.
@@ -53,17 +53,17 @@ impl Poller {
         let is_gmail =
             ["imap.gmail.com", "imap.googlemail.com"].contains(&host.to_lowercase().as_str());
         Self {
-            until_warning: is_gmail.then_some(GMAIL_WARNING),
+            until_warning: is_gmail.then_some(GMAIL_WARNING_BYTES),
             ..Self::default()
         }
     }
 
     /// Warns once if the downloads come near the server's limit. Returns whether it has warned now.
     fn count_download(&mut self, bytes: usize) -> bool {
-        let Some(left) = self.until_warning else {
+        let Some(remaining) = self.until_warning else {
             return false;
         };
-        self.until_warning = left.checked_sub(bytes);
+        self.until_warning = remaining.checked_sub(bytes);
         if self.until_warning.is_none() {
             warn(
                 "2,000 of the 2,500 MB that Gmail delivers in a day are used; at the limit it locks the mailbox for \
@@ -91,26 +91,30 @@ impl Poller {
                 Ok(None) => continue,
                 Err(error) => {
                     if error.pause().is_none() {
-                        self.failed(key, &error, delivery).await?;
+                        self.record_failure(key, &error, delivery).await?;
                     }
                     return Err(error.into());
                 }
             };
             self.count_download(raw.len());
-            let photographs = delivery.message(&raw).await?;
-            self.brought.messages = self.brought.messages.saturating_add(1);
+            let photographs = delivery.enqueue_message(&raw).await?;
+            self.counts.messages = self.counts.messages.saturating_add(1);
             let photographs = u64::try_from(photographs).unwrap_or(u64::MAX);
-            self.brought.photographs = self.brought.photographs.saturating_add(photographs);
+            self.counts.photographs = self.counts.photographs.saturating_add(photographs);
             if let Err(error) = mailbox.mark(number).await {
-                self.not_marked(key, error)?;
+                self.record_unmarked(key, error)?;
             }
         }
-        Ok(delivery.ask(Act::Stay).await?)
+        Ok(delivery.send_act(Act::Stay).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
     /// still be used.
-    fn not_marked(&mut self, key: MessageKey, error: MailboxError) -> Result<(), MailboxError> {
+    fn record_unmarked(
+        &mut self,
+        key: MessageKey,
+        error: MailboxError,
+    ) -> Result<(), MailboxError> {
         if error.pause().is_some() {
             return Err(error);
         }
@@ -129,7 +133,7 @@ impl Poller {
     }
 
     /// Counts failed attempts for a message, and tells headquarters after too many.
-    async fn failed(
+    async fn record_failure(
         &mut self,
         key: MessageKey,
         error: &MailboxError,
@@ -137,19 +141,21 @@ impl Poller {
     ) -> Result<(), NotDone> {
         let attempts = self.failed.entry(key).or_default();
         *attempts = attempts.saturating_add(1);
-        if *attempts < MOST_ATTEMPTS {
+        if *attempts < MAX_ATTEMPTS {
             return Ok(());
         }
         let (validity, number) = key;
         let name = format!("message {number} of mailbox state {validity}");
-        delivery.ask(Act::Mail(kept_back(&name, error))).await?;
+        delivery
+            .send_act(Act::Mail(undelivered_item(&name, error)))
+            .await?;
         self.unmarked.insert(key);
         Ok(())
     }
 }
 
 /// The item for a message that the mail server does not deliver.
-fn kept_back(name: &str, error: &MailboxError) -> Mail {
+fn undelivered_item(name: &str, error: &MailboxError) -> Mail {
     Mail {
         subject: name.to_owned(),
         remarks: vec![format!("{error}; open it in the mailbox")],

@@ -5,7 +5,7 @@ use receipt::Election;
 use receipt::leaf::Amend;
 
 /// Each edit with the text that it replaces.
-pub(super) fn says(amend: &Amend, election: &Election) -> Vec<String> {
+pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String> {
     let latest = election.latest();
     let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());
     let mut lines = vec!["Amend the election; the results page lists every change".to_owned()];

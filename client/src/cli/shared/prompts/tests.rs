@@ -67,7 +67,7 @@ fn tied() -> Script {
 fn ask(script: &mut Script, typed: RawWorksheet) -> (Outcome<RawWorksheet>, Vec<RawWorksheet>) {
     let mut kept = Vec::new();
     let rules = Rules::iowa_2020();
-    let sheet = sheet(script, &unit(5), &rules, typed, |raw| {
+    let sheet = ask_sheet(script, &unit(5), &rules, typed, |raw| {
         kept.push(raw.clone());
         Ok(())
     });
@@ -167,7 +167,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
         numbers: vec![("people present", -1), ("delegates, Joe Biden", 3)],
         ..Script::default()
     };
-    let sheet = attested(&mut script, &unit(5), &Rules::iowa_2020()).unwrap();
+    let sheet = ask_attested(&mut script, &unit(5), &Rules::iowa_2020()).unwrap();
     assert_eq!(sheet.room["attendees"], Cell::Unreadable(Dash::Dash));
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
     assert_eq!(script.said.len(), 1);
@@ -192,11 +192,11 @@ fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper
         ..Script::default()
     };
     let (mut first, mut second) = (script(), script());
-    let raw = sheet(&mut first, &unit, &rules, RawWorksheet::default(), |_| {
+    let raw = ask_sheet(&mut first, &unit, &rules, RawWorksheet::default(), |_| {
         Ok(())
     });
     let report = raw.unwrap().check(&unit, &rules).unwrap();
-    let entry = attested(&mut second, &unit, &rules).unwrap();
+    let entry = ask_attested(&mut second, &unit, &rules).unwrap();
     let entry = entry.check(&unit, &rules, Vec::new()).unwrap();
     let questions = [
         "Ballots",

@@ -6,13 +6,13 @@ use receipt::{Election, ElectionKind, Fingerprint};
 
 /// The contents of the description.
 #[derive(Debug)]
-pub(super) struct About {
+pub(super) struct Readme {
     title: String,
     lines: Vec<String>,
 }
 
-impl About {
-    pub(super) fn of(election: &Election, checkpoint: &Checkpoint) -> Self {
+impl Readme {
+    pub(super) fn new(election: &Election, checkpoint: &Checkpoint) -> Self {
         let rehearsal = match election.kind() {
             ElectionKind::Rehearsal => "REHEARSAL: ",
             ElectionKind::Live => "",

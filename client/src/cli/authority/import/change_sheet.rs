@@ -31,17 +31,18 @@ impl ListOptions {
             .now("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
         self.ballot.check(night)?;
-        let ballot = self.ballot.changed(ballot);
-        let has_one = !self.candidates.is_empty() || self.candidates_file.is_some();
-        let (rules, settings) = if self.contests.is_some() || earlier.has_contests() && !has_one {
-            self.changed_contests(night, earlier, &ballot, output)?
-        } else {
-            self.changed_count(night, earlier, &ballot, output)?
-        };
+        let ballot = self.ballot.apply_to(ballot);
+        let has_one_contest = !self.candidates.is_empty() || self.candidates_file.is_some();
+        let (rules, settings) =
+            if self.contests.is_some() || earlier.has_contests() && !has_one_contest {
+                self.changed_contests(night, earlier, &ballot, output)?
+            } else {
+                self.changed_count(night, earlier, &ballot, output)?
+            };
         if earlier.sheets().next().is_some() && !rules.has_contests() {
             return Err(needs_list("the precincts have different sheets"));
         }
-        let rules = self.partial.changed(rules, earlier)?;
+        let rules = self.partial.apply_to(rules, earlier)?;
         let rules = delegates::apply(rules, roster, &settings, Some(earlier))?;
         let mut rules = safeguards::set(rules, earlier.has_safeguards());
         if let Some(telephone) = self.telephone.as_ref().or_else(|| earlier.telephone()) {
@@ -52,7 +53,7 @@ impl ListOptions {
         }
         let embargoed = earlier.embargo().and_then(|_| rules.clone().with_embargo());
         let rules = embargoed.unwrap_or(rules);
-        questions::ballot(output, &rules, roster, true);
+        questions::show_ballot(output, &rules, roster, true);
         Ok(rules)
     }
 
@@ -65,24 +66,24 @@ impl ListOptions {
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
         let CandidateList {
             names,
-            winning: listed,
+            winning: from_file,
             delegates,
         } = if self.candidates.is_empty() && self.candidates_file.is_none() {
             CandidateList::of(Contest::candidates_of(earlier))
         } else {
             self.candidates(output)?
         };
-        let (before, now) = (
+        let (before, new) = (
             Winning::of_method(earlier.method()),
-            self.winning.with(None, listed)?,
+            self.winning.merge(None, from_file)?,
         );
-        let keeps_seats = now.seats.or(now.marks).is_none();
+        let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = Winning {
-            needs: now.needs.or(before.needs),
-            ..if keeps_seats { before } else { now }
+            needs: new.needs.or(before.needs),
+            ..if keeps_seats { before } else { new }
         };
         let rules = rules_of_count(night, &names, ballot, winning, warn)?;
-        Ok((rules, vec![self.delegates.given().or(delegates)]))
+        Ok((rules, vec![self.delegates.flag_values().or(delegates)]))
     }
 
     fn changed_contests(
@@ -92,7 +93,7 @@ impl ListOptions {
         ballot: &Ballot,
         output: Output,
     ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
-        if self.winning.given() != Winning::default() {
+        if self.winning.flag_values() != Winning::default() {
             return Err(Failure::new(
                 Exit::Usage,
                 "--seats, --marks and --needs are for an election with one contest",
@@ -101,8 +102,8 @@ impl ListOptions {
         }
         let (mut contests, mut sheets) = Contest::all_of(earlier);
         if let Some(file) = &self.contests {
-            let mut changed = ContestFile::read(file, None, warn)?.contests;
-            for contest in &mut changed {
+            let mut new_contests = ContestFile::read(file, None, warn)?.contests;
+            for contest in &mut new_contests {
                 let known = contests.iter().find(|it| it.id == contest.id);
                 if known.is_none() && (!sheets.is_empty() || contest.is_local()) {
                     return Err(needs_list(&format!(
@@ -114,7 +115,7 @@ impl ListOptions {
                 contest.has_blank = contest.has_blank.or_else(|| known?.has_blank);
                 contest.winning.needs = contest.winning.needs.or_else(|| known?.winning.needs);
             }
-            contests = changed;
+            contests = new_contests;
             keep_only(&mut sheets, &contests);
         }
         self.complete_questions(&mut contests, output)?;
@@ -124,7 +125,7 @@ impl ListOptions {
 
     /// What the table says about each contest's delegates. An option could not say which contest it means.
     pub(super) fn delegates_of(&self, contests: &[Contest]) -> Outcome<Vec<DelegateSettings>> {
-        if self.delegates.given() != DelegateSettings::default() {
+        if self.delegates.flag_values() != DelegateSettings::default() {
             let failure = Failure::new(
                 Exit::Usage,
                 "the options about delegates are for an election with one contest",
@@ -157,12 +158,12 @@ impl ListOptions {
 
 /// Leaves these contests on the sheets, in their order.
 fn keep_only(sheets: &mut Sheets, contests: &[Contest]) {
-    for asked in sheets.values_mut() {
-        let kept = contests
+    for contest_ids in sheets.values_mut() {
+        let remaining = contests
             .iter()
             .map(|it| it.id)
-            .filter(|id| asked.contains(id));
-        *asked = kept.collect();
+            .filter(|id| contest_ids.contains(id));
+        *contest_ids = remaining.collect();
     }
 }
 

@@ -12,7 +12,7 @@ use crate::cli::shared::{Wording, describe, findings, table};
 
 impl TracedUnit {
     /// Nodes send the names of candidates and contests. Those of columns and counties need the bundle's `election`.
-    pub(super) fn words(&self, election: Option<&Election>, wording: Wording) -> String {
+    pub(super) fn to_text(&self, election: Option<&Election>, wording: Wording) -> String {
         let wire = &self.wire;
         let wording = &wording
             .with_rows(self.unit.groups.iter().map(|it| (&it.group, &it.name)))
@@ -26,17 +26,17 @@ impl TracedUnit {
             section("The award, step by step", &wire.worked, |it| {
                 wording.with_names(it)
             }),
-            section("Findings", &wire.findings, |it| finding(it, wording)),
+            section("Findings", &wire.findings, |it| finding_text(it, wording)),
             self.other_records(),
             self.paper(),
-            section("Disputes", &wire.disputes, |it| dispute(it, wording)),
+            section("Disputes", &wire.disputes, |it| dispute_text(it, wording)),
             section("Sheets from reviewers", &wire.counted_again, |it| {
-                counted_again(it, wording)
+                recount_text(it, wording)
             }),
             section("Notes", &wire.trail, |it| {
-                entry(it, &self.unit.unit, wording)
+                entry_text(it, &self.unit.unit, wording)
             }),
-            Some(self.receipt.words()),
+            Some(self.receipt.to_text()),
         ];
         parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
     }
@@ -46,7 +46,7 @@ impl TracedUnit {
             (leaf, "agrees" | "differs") if self.wire.head.is_none() => format!(
                 "leaf {leaf}: a report that does not count; `tally recanvass --from {leaf} --adopt` shows it to two reviewers"
             ),
-            (leaf, standing) => format!("leaf {leaf}: {}", describe::other_record(standing)),
+            (leaf, standing) => format!("leaf {leaf}: {}", describe::other_record_text(standing)),
         };
         section("Other reports and records", &self.wire.beside, line)
     }
@@ -76,7 +76,7 @@ impl TracedUnit {
         } else {
             ""
         };
-        let place = match (self.wire.county.as_str(), self.wire.pool.as_str()) {
+        let area = match (self.wire.county.as_str(), self.wire.pool.as_str()) {
             ("", pool) => format!("{} of pool {pool}", self.wire.kind),
             (id, _) => {
                 let mut counties = election
@@ -90,7 +90,7 @@ impl TracedUnit {
                 )
             }
         };
-        let gone = if self.wire.open {
+        let roster_note = if self.wire.open {
             ""
         } else {
             "; no longer on the roster"
@@ -107,19 +107,19 @@ impl TracedUnit {
             format!(", {marks}")
         };
         format!(
-            "{rehearsal}{}  {} ({place}){gone}\n{}{marks}; {released}; log of {} leaves",
+            "{rehearsal}{}  {} ({area}){roster_note}\n{}{marks}; {released}; log of {} leaves",
             self.unit.unit,
             self.unit.name,
-            describe::standing(&self.unit.standing),
+            describe::state_text(&self.unit.standing),
             self.wire.tree_size
         )
     }
 
     /// Where the figures that count come from.
     fn source(&self) -> String {
-        let mut again = self.wire.counted_again.iter();
+        let mut recounts = self.wire.counted_again.iter();
         let is_recount =
-            again.any(|it| it.kind == "recount" && it.leaf_index == self.wire.figures_leaf);
+            recounts.any(|it| it.kind == "recount" && it.leaf_index == self.wire.figures_leaf);
         let origin = match self.wire.origin.as_str() {
             "submitted" => "as reported",
             "taken" => "chosen by reviewers",
@@ -149,7 +149,7 @@ impl TracedUnit {
         let groups = groups.into_iter();
         let groups = groups.filter(|row| has_figures(row) || is_whole && is_contest(&row.group));
         let rows = room.into_iter().chain(groups);
-        let rows: Vec<String> = rows.map(|row| counted(row, wording)).collect();
+        let rows: Vec<String> = rows.map(|row| counted_row(row, wording)).collect();
         format!("{}\n  {}", self.source(), rows.join("\n  "))
     }
 
@@ -195,7 +195,7 @@ impl TracedUnit {
 }
 
 impl ReceiptState {
-    fn words(&self) -> String {
+    fn to_text(&self) -> String {
         match self {
             Self::NothingStands => {
                 "Receipt: none, because the precinct has no current report".to_owned()
@@ -216,16 +216,16 @@ impl ReceiptState {
     }
 }
 
-fn finding(finding: &v1::Finding, wording: &Wording) -> String {
+fn finding_text(finding: &v1::Finding, wording: &Wording) -> String {
     let settled = finding.settled_by.map(|leaf| format!(" by leaf {leaf}"));
-    let (settled, words) = (
+    let (settled, text) = (
         settled.unwrap_or_default(),
-        findings::words(finding, wording),
+        findings::describe(finding, wording),
     );
-    format!("{}{settled}: {words}", finding.state)
+    format!("{}{settled}: {text}", finding.state)
 }
 
-fn dispute(dispute: &v1::Dispute, wording: &Wording) -> String {
+fn dispute_text(dispute: &v1::Dispute, wording: &Wording) -> String {
     let claim = |claim: &String| match claim.rsplit_once(' ') {
         Some((cell, number)) => format!("{} should be {number}", wording.cell(cell)),
         None => claim.clone(),
@@ -243,14 +243,14 @@ fn dispute(dispute: &v1::Dispute, wording: &Wording) -> String {
     )
 }
 
-fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
+fn recount_text(count: &v1::CountedAgain, wording: &Wording) -> String {
     let effect = if count.adopted {
         "replaced the report"
     } else {
         "does not count"
     };
     let groups = count.groups.iter().filter(|row| has_figures(row));
-    let groups: Vec<String> = groups.map(|row| short(row, wording)).collect();
+    let groups: Vec<String> = groups.map(|row| short_row(row, wording)).collect();
     let v1::CountedAgain {
         kind, leaf_index, ..
     } = count;
@@ -260,39 +260,39 @@ fn counted_again(count: &v1::CountedAgain, wording: &Wording) -> String {
     )
 }
 
-/// A note about the precinct `own`, or about one with the same figures.
-fn entry(entry: &v1::TrailEntry, own: &str, wording: &Wording) -> String {
-    let signers: Vec<String> = entry.signers.iter().map(|it| signer(it)).collect();
-    let by = match signers.as_slice() {
+/// A note about the precinct `own_unit`, or about one with the same figures.
+fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> String {
+    let signers: Vec<String> = entry.signers.iter().map(|it| signer_name(it)).collect();
+    let signer_text = match signers.as_slice() {
         [] => "the nodes".to_owned(),
         signers => signers.join(" and "),
     };
     let (leaf, act) = (entry.leaf_index, act_name(entry));
     let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
     let unit = note.as_ref().and_then(Leaf::unit);
-    let other = unit.filter(|unit| unit.as_str() != own);
-    let of = other
+    let other = unit.filter(|unit| unit.as_str() != own_unit);
+    let of_unit = other
         .map(|unit| format!(" of precinct {unit}"))
         .unwrap_or_default();
     // A certification's reason is a hash.
     let note = note.filter(|_| act != "certification");
     let reason = note.as_ref().and_then(Leaf::reason);
     let reason = reason.map(|reason| format!("\"{reason}\""));
-    let effects = entry.effects.iter().map(|it| effect(it));
-    let said: Vec<&str> = effects.chain(reason.as_deref()).collect();
+    let effects = entry.effects.iter().map(|it| effect_text(it));
+    let details: Vec<&str> = effects.chain(reason.as_deref()).collect();
     let at = match entry.claimed_time {
         0 => String::new(),
         seconds => format!(" ({})", wording.time(UnixSeconds::new(seconds))),
     };
-    let colon = if said.is_empty() { "" } else { ": " };
+    let colon = if details.is_empty() { "" } else { ": " };
     format!(
-        "leaf {leaf} {act}{of} by {by}{at}{colon}{}",
-        said.join(", ")
+        "leaf {leaf} {act}{of_unit} by {signer_text}{at}{colon}{}",
+        details.join(", ")
     )
 }
 
 /// What a leaf did to the precinct, from the name of the ledger's event.
-fn effect(name: &str) -> &str {
+fn effect_text(name: &str) -> &str {
     match UnitEvent::ALL.iter().find(|event| event.as_str() == name) {
         Some(UnitEvent::Rival) => "recorded beside the report that counts",
         Some(UnitEvent::Superseded) => "arrived after its own correction",
@@ -328,7 +328,7 @@ fn effect(name: &str) -> &str {
 }
 
 /// The person behind a key's name, which is `<election>/hq/<person>` or `<election>/<unit>/<slot>`.
-fn signer(key: &str) -> String {
+fn signer_name(key: &str) -> String {
     match key.split('/').collect::<Vec<_>>().as_slice() {
         [_, "hq", person] => (*person).to_owned(),
         [_, "person" | "desk", number, ..] => format!("card {number}"),
@@ -355,7 +355,7 @@ fn section<T>(title: &str, items: &[T], line: impl Fn(&T) -> String) -> Option<S
 }
 
 /// A row of counted votes, such as `Romney: early 12, hall 17`. The row of the room has no name.
-fn counted(row: &v1::GroupResult, wording: &Wording) -> String {
+fn counted_row(row: &v1::GroupResult, wording: &Wording) -> String {
     let numbers = row.numbers.iter();
     let numbers: Vec<String> = numbers
         .map(|(id, number)| format!("{} {number}", wording.column(id)))
@@ -368,7 +368,7 @@ fn counted(row: &v1::GroupResult, wording: &Wording) -> String {
 }
 
 /// `Biden 12/15/2` for first alignment, final alignment and delegates, or `Biden 12` for votes.
-fn short(row: &v1::GroupResult, wording: &Wording) -> String {
+fn short_row(row: &v1::GroupResult, wording: &Wording) -> String {
     let name = wording.row(&row.group);
     if row.sde.is_empty() {
         return format!("{name} {}", row.result);
@@ -393,10 +393,10 @@ mod tests {
     #[test]
     fn effect_words_every_event_and_keeps_that_of_a_later_release() {
         for event in UnitEvent::ALL {
-            assert!(!effect(event.as_str()).contains('_'), "{event:?}");
+            assert!(!effect_text(event.as_str()).contains('_'), "{event:?}");
         }
         assert_eq!(
-            ["released", "new_act"].map(effect),
+            ["released", "new_act"].map(effect_text),
             ["published", "new_act"]
         );
     }
@@ -411,7 +411,7 @@ mod tests {
             "other",
         ];
         assert_eq!(
-            keys.map(signer),
+            keys.map(signer_name),
             ["the secretary", "a", "card 4", "ia/P-1/later", "other"]
         );
     }

@@ -37,8 +37,8 @@ impl ImportResult {
     }
 
     /// Says whether the results page will have a map.
-    pub(super) fn say_map(&self, output: Output) {
-        let said = match Map::of(&self.roster) {
+    pub(super) fn print_map(&self, output: Output) {
+        let status = match Map::of(&self.roster) {
             Ok(map) => format!("the results page will show the counties of {}", map.state()),
             Err(why @ NoMap::SeveralStates(_)) => format!(
                 "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
@@ -46,7 +46,7 @@ impl ImportResult {
             ),
             Err(why) => format!("none, because {why}"),
         };
-        output.say(&format!("map: {said}"));
+        output.say(&format!("map: {status}"));
     }
 
     /// Shows each sheet with its number of precincts, if there are contests.
@@ -58,7 +58,7 @@ impl ImportResult {
     }
 
     /// Prints the files that were written, and the commands to run next.
-    pub(super) fn tell(
+    pub(super) fn print_result(
         &self,
         output: Output,
         list: &Path,
