@@ -124,7 +124,7 @@ impl Audit {
         let unseen = audited.unseen.iter();
         let unseen = unseen.map(|(code, why)| (code.as_str(), *why));
         let names = |(code, hits): (&FindingCode, &Vec<PlacedFinding>)| {
-            let names = hits.iter().map(|hits| hits.subject.as_str());
+            let names = hits.iter().map(|hit| hit.subject.as_str());
             (code.as_str(), names.collect::<Value>())
         };
         let findings = audited.findings.iter();
@@ -304,7 +304,7 @@ fn by_severity(audited: &Audited) -> Vec<(FindingCode, &[PlacedFinding])> {
 fn findings_table(audited: &Audited) -> String {
     let row = |(code, hits): (FindingCode, &[PlacedFinding])| {
         let count = |has_kind: fn(&Subject) -> bool| {
-            let subjects = hits.iter().filter(|hits| has_kind(&hits.subject));
+            let subjects = hits.iter().filter(|hit| has_kind(&hit.subject));
             subjects.count().to_string()
         };
         [
@@ -329,10 +329,10 @@ fn sentences(audited: &Audited, show_all: bool) -> Option<String> {
         .filter(|(code, _)| is_shown(*code))
         .flat_map(|(_, hits)| hits);
     let mut rows = hits
-        .map(|hits| {
+        .map(|hit| {
             [
-                hits.subject.as_str().to_owned(),
-                hits.finding.for_headquarters(),
+                hit.subject.as_str().to_owned(),
+                hit.finding.for_headquarters(),
             ]
         })
         .peekable();

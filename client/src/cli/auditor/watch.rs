@@ -45,14 +45,14 @@ const MAX_TRIES: u32 = 40;
 impl Watch {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.reader.connect(output, &self.network)?;
-        let mut progress = ShownChanges {
+        let mut state = ShownChanges {
             changes: 0,
             tree_size: 0,
             wording: None,
         };
         let mut tries = 0;
         loop {
-            match self.follow(output, &connections, &mut progress).await {
+            match self.follow(output, &connections, &mut state).await {
                 Ok(StreamEnd::Complete) => return Ok(Exit::Done),
                 Ok(StreamEnd::Interrupted) => tries = 0,
                 Err(failure)
@@ -73,7 +73,7 @@ impl Watch {
         &self,
         output: Output,
         connections: &Connections,
-        progress: &mut ShownChanges,
+        state: &mut ShownChanges,
     ) -> Outcome<StreamEnd> {
         let request = v1::WatchResultsRequest {
             units: self.units,
@@ -89,32 +89,29 @@ impl Watch {
             })
             .await
             .map_err(|error: Error| contest::no_answer("follow the results", &error))?;
-        while self
-            .changes
-            .is_none_or(|changes| progress.changes < changes)
-        {
+        while self.changes.is_none_or(|changes| state.changes < changes) {
             let Ok(Some(wire)) = stream.message().await else {
                 return Ok(StreamEnd::Interrupted);
             };
             // After a change to a node that is behind, older results are not shown.
-            if wire.tree_size < progress.tree_size {
+            if wire.tree_size < state.tree_size {
                 continue;
             }
-            if progress.changes == 0
+            if state.changes == 0
                 && let Some(hint) = self.contest.hint(&wire.contest, &wire.other_contests)
             {
                 output.say(&hint);
             }
-            progress.tree_size = wire.tree_size;
-            progress.changes = progress.changes.saturating_add(1);
+            state.tree_size = wire.tree_size;
+            state.changes = state.changes.saturating_add(1);
             let snapshot = Snapshot::from(wire);
-            let wording = match progress.wording.take() {
+            let wording = match state.wording.take() {
                 Some(wording) => wording,
                 None if output.json => Wording::json(),
                 None => Wording::default().with_zone_of(&self.network).await,
             };
             output.result("tally.results/v1", &snapshot, || snapshot.heading(&wording))?;
-            progress.wording = Some(wording);
+            state.wording = Some(wording);
         }
         Ok(StreamEnd::Complete)
     }

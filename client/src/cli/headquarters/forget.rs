@@ -232,8 +232,8 @@ fn request_text(count: u64, election: &Election) -> String {
     })
 }
 
-/// Waits until every node of the manifest has deleted the data, or until `timeout` has passed. Returns the nodes that have
-/// deleted it, and those that have not.
+/// Waits until every node of the manifest has deleted the data, or until `timeout` has passed. Returns the nodes that
+/// have deleted it, and those that have not.
 async fn wait_for_deletion(
     desks: &Desks,
     election: &Election,

@@ -34,8 +34,8 @@ impl NoteSigners {
     }
 }
 
-/// Checks the existing signatures and the keys that will sign. If `may_be_partial`, the note is not sent yet, so signatures
-/// may be missing.
+/// Checks the existing signatures and the keys that will sign. If `may_be_partial`, the note is not sent yet, so
+/// signatures may be missing.
 pub(crate) fn check(
     election: &Election,
     leaf: &Leaf,
@@ -125,16 +125,13 @@ fn check_allowed(
     if required.allows(unit, holder) {
         return Ok(());
     }
-    let description = match holder {
+    let owner = match holder {
         Place::Role(role) => format!("a key of role {role}"),
         Place::Slot { unit, slot } => format!("the key of {} of {unit}", describe::holder(*slot)),
     };
     Err(
         Failure::new(Exit::Usage, format!("`{name}` cannot sign this"))
-            .why(format!(
-                "it is {description}; {} may",
-                required_text(required)
-            ))
+            .why(format!("it is {owner}; {} may", required_text(required)))
             .now("`tally key show FILE` shows who owns a key"),
     )
 }

@@ -60,13 +60,13 @@ impl Assemble {
                  without --out each note is written beside its text",
             ));
         }
-        let mut versions = VersionFiles::read(&self.notes, &self.bundle)?;
+        let mut known = VersionFiles::read(&self.notes, &self.bundle)?;
         let mut complete = false;
         for group in groups {
-            complete |= self.join(output, group, &mut versions)?;
+            complete |= self.join(output, group, &mut known)?;
         }
         if let Some(folder) = self.out_bundle.as_ref().filter(|_| complete) {
-            let complete_bundle = versions.into_bundle()?;
+            let complete_bundle = known.into_bundle()?;
             bundle::write_folder(&complete_bundle, folder).or_unwritable(folder)?;
             output.say(&format!("the bundle is in {}", folder.display()));
         }
@@ -106,25 +106,20 @@ impl Assemble {
     }
 
     /// Joins the signatures of one text and writes them; returns whether there are enough.
-    fn join(
-        &self,
-        output: Output,
-        group: SignedText,
-        versions: &mut VersionFiles,
-    ) -> Outcome<bool> {
+    fn join(&self, output: Output, group: SignedText, known: &mut VersionFiles) -> Outcome<bool> {
         let SignedText {
             folder,
             manifest,
             input,
         } = group;
-        let before = versions.previous_version(&manifest)?;
+        let before = known.previous_version(&manifest)?;
         let authorising = before.as_ref().unwrap_or(&manifest);
         check_signed(authorising, &input)?;
         let note = signed_note(&input.text, input.signatures)?;
         let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
         let missing = authorising.authority.threshold.saturating_sub(count);
         if missing == 0 {
-            versions.add(&note)?;
+            known.add(&note)?;
         }
         let out = self
             .out

@@ -28,7 +28,7 @@ pub(super) fn unit_label(roster: &Roster, unit: &Unit) -> String {
 /// The card of one key.
 pub(super) fn card(
     election: &Election,
-    unit_label: &str,
+    label: &str,
     slot: Slot,
     key: &SignerKey,
     pages: Option<&CardAddresses>,
@@ -66,13 +66,7 @@ pub(super) fn card(
             ],
         ),
     };
-    let mut card = key_card(
-        election,
-        title,
-        ("unit / precinto", unit_label),
-        key,
-        advice,
-    );
+    let mut card = key_card(election, title, ("unit / precinto", label), key, advice);
     let mut night_facts = Vec::new();
     if let Some(pages) = pages {
         let fingerprint = Fingerprint::of(*election.genesis());
@@ -146,7 +140,7 @@ fn key_card(
 /// numbers and unlike keys.
 pub(super) fn vouchers(
     election: &Election,
-    unit_label: &str,
+    label: &str,
     codes: impl Iterator<Item = impl ToString>,
 ) -> Card {
     let notice = Notice {
@@ -161,7 +155,7 @@ pub(super) fn vouchers(
         title: "Telephone codes / Códigos para el teléfono".to_owned(),
         notice: Some(notice),
         facts: vec![
-            ("unit / precinto".to_owned(), unit_label.to_owned()),
+            ("unit / precinto".to_owned(), label.to_owned()),
             telephone(election),
             ("election / elección".to_owned(), election.id().to_string()),
         ],
