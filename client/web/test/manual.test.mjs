@@ -12,6 +12,7 @@ import { needs } from "./tools.mjs";
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), "tally-manual-"));
 const MDBOOK = needs("mdBook");
+const FOR_CONTRIBUTORS = ["CONTRIBUTING.md", "architecture.md", "decisions.md", "releases.md", "testing.md"];
 const faults = [];
 let [browser, page] = [];
 
@@ -30,12 +31,12 @@ after(async () => {
 
 const open = (name) => page.goto(pathToFileURL(join(folder, name)).href);
 
-test("the sidebar has every page, and the search finds a finding's code", MDBOOK, async () => {
+test("the sidebar has every page for a party, and the search finds a finding's code", MDBOOK, async () => {
   await open("index.html");
   const links = await page.locator("mdbook-sidebar-scrollbox a[href]").evaluateAll((all) => all.map((it) => it.href));
   const pages = readdirSync(join(root, "docs")).filter((name) => name.endsWith(".md") && name !== "SUMMARY.md");
   const missing = pages.filter((name) => !links.some((link) => link.endsWith(`/docs/${name.replace(/md$/, "html")}`)));
-  assert.deepEqual(missing, []);
+  assert.deepEqual(missing.sort(), FOR_CONTRIBUTORS);
 
   await page.getByRole("button", { name: "Toggle Searchbar" }).click();
   await page.getByRole("searchbox").pressSequentially("E_rival_differs");
