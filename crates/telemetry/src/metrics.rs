@@ -222,9 +222,9 @@ mod tests {
     const MANUAL: &str = "\
 # Metrics
 
-For administrators who write alerts or dashboards. A node has these at `/metrics` on its operations port. Every series of a closed set
-is there from the start, at 0. Moments (`…_timestamp_seconds`) are by the node's own clock: compare them with its
-`tally_clock_timestamp_seconds`, not with `time()`. A test writes this page.
+For administrators who write alerts or dashboards. A node serves its metrics at `/metrics` on its operations port. If a
+label has a fixed list of values, the series for each value exists from the start, at 0. Times (`…_timestamp_seconds`)
+come from the node's own clock: compare them with its `tally_clock_timestamp_seconds`, not with `time()`.
 
 The canary (port 7310) and the backups (port 7320) have their own:
 
