@@ -69,7 +69,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     // The service retries without intervention.
     let service = bring(&[]);
     let is_search = |asked: &&String| *asked == "UID SEARCH ALL";
-    until(async || server.asked().iter().filter(is_search).count() == 2).await;
+    until(async || server.commands().iter().filter(is_search).count() == 2).await;
     server.recover();
     until(async || server.messages_in("Tally taken") == Some(3)).await;
     service.signal(Signal::INT).unwrap();

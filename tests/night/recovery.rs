@@ -302,7 +302,7 @@ fn amended_and_certified(laptop: &Laptop<'_>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
-    let mut night = Night::of(testkit::Contest::Count, 7, &Scale::units(6));
+    let mut night = Night::generate_contest(testkit::Contest::Count, 7, &Scale::units(6));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();

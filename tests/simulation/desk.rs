@@ -300,7 +300,7 @@ impl Desk {
             }
         };
         let clocks = cosigner::clocks(UnixSeconds::new(clock), self.stage.clocks());
-        let tell = |event: &Event| self.tracer.happened(event);
+        let tell = |event: &Event| self.tracer.on_event(event);
         let answer = self
             .cosigner
             .consider(asked, durable, root_at, clocks, tell);

@@ -200,7 +200,7 @@ pub struct Tracer {
 impl replica::Observer for Tracer {
     fn applied(&self, _entries: usize, _took: std::time::Duration) {}
 
-    fn happened(&self, event: &Event) {
+    fn on_event(&self, event: &Event) {
         let place = &self.place;
         if let Event::Flushed { index, .. } = *event {
             place.look(place.disk.wrote() >= Some(index), || {

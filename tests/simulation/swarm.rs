@@ -85,7 +85,7 @@ pub fn plan(seed: u64) -> Plan {
     config.apply_entries = [1, 4, 128][generator.below(3) as usize];
     config.append_entries = [1, 64, 1_024][generator.below(3) as usize];
     config.snapshot_every = [15, 60, 5_000][generator.below(3) as usize];
-    config.tell_after = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
+    config.announce_delay = Duration::from_micros([0, 600, 2_000][generator.below(3) as usize]);
     config.proposal_deadline = Duration::from_secs(1);
     config.membership_deadline = Duration::from_secs(1);
     config.transfer_deadline = Duration::from_secs(1);

@@ -10,7 +10,7 @@ use merkle::TreeSize;
 use proto::members::next_voters;
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
-use replica::{Error, Former, Replica, ReplicaStatus, Role};
+use replica::{Error, FormerVoter, Replica, ReplicaStatus, Role};
 use tokio::time::sleep;
 
 use crate::host;
@@ -49,7 +49,7 @@ async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<()
     match next_voters(&node_status(&status), &nodes) {
         Some(voters) => {
             replica
-                .change_voters(expected, voters, Former::Leaves)
+                .change_voters(expected, voters, FormerVoter::Leaves)
                 .await
         }
         None => Ok(()),

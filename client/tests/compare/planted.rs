@@ -28,7 +28,7 @@ fn comparison_lists_exactly_the_planted_cells_in_a_vote() {
 }
 
 fn check(contest: Contest, seeds: &[u64]) {
-    let night = Night::of(contest, 50, &Scale::iowa_2020());
+    let night = Night::generate_contest(contest, 50, &Scale::iowa_2020());
     let rows: Vec<_> = night
         .reports
         .iter()

@@ -13,7 +13,7 @@ use super::{generated, plan_of};
 use crate::tally;
 
 fn roster(contest: Contest, units: u64) -> Roster {
-    Night::of(contest, 1, &Scale::units(units)).roster
+    Night::generate_contest(contest, 1, &Scale::units(units)).roster
 }
 
 fn form(lines: &str) -> Rules {

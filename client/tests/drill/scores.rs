@@ -22,7 +22,7 @@ struct Played {
 
 impl Played {
     fn of(contest: Contest) -> Self {
-        Self::of_night(Night::of(contest, 1, &Scale::units(90)))
+        Self::of_night(Night::generate_contest(contest, 1, &Scale::units(90)))
     }
 
     fn of_night(night: Night) -> Self {
@@ -89,7 +89,7 @@ impl Played {
     }
 
     fn score(&self) -> Score {
-        Score::of(
+        Score::compute(
             &self.plan,
             &self.journal,
             &self.records,
@@ -213,8 +213,9 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
     for contest in CONTESTS {
         let mut played = Played::of(contest);
         let export = played.export(None);
-        let differences =
-            |records: &Records, csv: &str| TotalsCheck::of(records, csv.as_bytes()).differences;
+        let differences = |records: &Records, csv: &str| {
+            TotalsCheck::compute(records, csv.as_bytes()).differences
+        };
         assert_eq!(differences(&played.records, &export), [""; 0]);
         for level in [",state,", ",county,"] {
             assert!(!differences(&played.records, &export.replace(level, ",other,")).is_empty());
@@ -238,7 +239,7 @@ fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
     let exports = ids.map(|id| played.export(id));
     let wrong_totals = |records: &Records| {
         let checks = ids.iter().zip(&exports);
-        let checks = checks.map(|(id, csv)| TotalsCheck::of_contest(records, *id, csv.as_bytes()));
+        let checks = checks.map(|(id, csv)| TotalsCheck::for_contest(records, *id, csv.as_bytes()));
         checks.reduce(TotalsCheck::and).unwrap().differences
     };
     assert_eq!(wrong_totals(&played.records), [""; 0]);

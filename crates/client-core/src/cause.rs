@@ -16,7 +16,7 @@ use crate::clock::timestamp;
 const MAX_CHARS: usize = 500;
 
 /// A node's text, made safe to show: on one line, and not longer than the nodes' own sentences are.
-pub fn said(text: &str) -> String {
+pub fn sanitise(text: &str) -> String {
     let line = printable::line(text);
     if line.chars().count() <= MAX_CHARS {
         return line;
@@ -37,7 +37,7 @@ pub fn causes(error: &dyn Error) -> Vec<String> {
 }
 
 /// The innermost cause of an error.
-pub fn of(error: &(dyn Error + 'static)) -> String {
+pub fn root_cause(error: &(dyn Error + 'static)) -> String {
     let mut innermost = error;
     loop {
         if let Some(sentence) = certificate_error(innermost).and_then(explain_validity) {
@@ -45,7 +45,7 @@ pub fn of(error: &(dyn Error + 'static)) -> String {
         }
         match innermost.source() {
             Some(source) => innermost = source,
-            None => return said(&innermost.to_string()),
+            None => return sanitise(&innermost.to_string()),
         }
     }
 }
@@ -116,7 +116,7 @@ mod tests {
             not_before: at(1_580_760_000),
         });
         assert_eq!(
-            of(&behind),
+            root_cause(&behind),
             "this machine's clock says 2019-02-03 20:00 UTC, and the node's certificate begins on \
              2020-02-03 20:00 UTC: set the clock"
         );
@@ -124,7 +124,7 @@ mod tests {
             time: at(1_612_382_400),
             not_after: at(1_583_020_800),
         });
-        let sentence = of(&ahead);
+        let sentence = root_cause(&ahead);
         assert!(sentence.contains("2021-02-03 20:00 UTC") && sentence.contains("2020-03-01"));
         assert!(sentence.contains("set the clock"), "{sentence}");
     }
@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn said_cuts_a_nodes_text_to_one_printable_line() {
         let words = format!("no\u{1b}[2J\nReceived. {}", "a".repeat(9_000));
-        let shown = said(&words);
+        let shown = sanitise(&words);
         assert!(shown.starts_with("no\\u{1b}[2J Received. aaa"), "{shown}");
         assert!(shown.chars().count() <= MAX_CHARS + 1);
     }

@@ -4,7 +4,7 @@
 //! submission   from a sheet to a receipt: read, sign, store, send, verify
 //! bundle       the files that verify a receipt: read from a folder or fetched from a node
 //! form         a receipt as a file, as JSON, and as the text of a QR code
-//! place        where the current log has a leaf, or whether it has lost it
+//! leaf_index   where the current log has a leaf, or whether it has lost it
 //! text_repair  undo what mail programs and git do to text files
 //! cause        why a connection failed, in words for people
 //! shell        quoting for commands that people copy from the screen
@@ -20,7 +20,7 @@ pub mod cause;
 pub mod clock;
 pub mod disk;
 pub mod form;
-pub mod place;
+pub mod leaf_index;
 pub mod random;
 pub mod shell;
 pub mod submission;

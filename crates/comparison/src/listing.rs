@@ -92,18 +92,18 @@ impl<'a> Listing<'a> {
     }
 
     /// The text, and how to dispute the differences.
-    pub fn words_with_next_step(&self) -> String {
+    pub fn text_with_next_step(&self) -> String {
         if self.parts.iter().all(|it| it.listed.is_empty()) {
-            return self.words();
+            return self.text();
         }
         format!(
             "{}\nTo dispute them, add `--dispute REASON --key FILE`. --top and --unit choose precincts.",
-            self.words()
+            self.text()
         )
     }
 
     /// The summary is last, where it stays on the screen.
-    pub fn words(&self) -> String {
+    pub fn text(&self) -> String {
         let units = self.parts.iter();
         let units = units.flat_map(|part| part.listed.iter().map(|it| part.unit_lines(it)));
         let key_columns = self.layout.place_columns().join("`, `");

@@ -284,7 +284,8 @@ fn with_session(request: RequestBuilder, session: Option<&str>) -> RequestBuilde
 }
 
 async fn send_request(request: RequestBuilder) -> Result<Vec<u8>, NotDone> {
-    let unavailable = |error: reqwest::Error| NotDone::Unavailable(client_core::cause::of(&error));
+    let unavailable =
+        |error: reqwest::Error| NotDone::Unavailable(client_core::cause::root_cause(&error));
     let answer = request.send().await.map_err(unavailable)?;
     let status = answer.status();
     let body = answer.bytes().await.map_err(unavailable)?.to_vec();

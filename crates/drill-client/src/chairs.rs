@@ -32,7 +32,7 @@ pub struct Chairs<'a> {
     /// Takes photographs and requests for a call.
     pub desks: Desks,
     /// How long a request to the desks is retried.
-    pub patience: Duration,
+    pub retry_timeout: Duration,
     /// Has every note before it is sent.
     pub outbox: Outbox<Directory>,
     /// The keys of each unit.
@@ -218,7 +218,7 @@ impl Chairs<'_> {
             }
             Ok(())
         };
-        let deadline = self.clock.monotonic() + self.patience;
+        let deadline = self.clock.monotonic() + self.retry_timeout;
         loop {
             match attempt().await {
                 Ok(()) => return Ok(Answer::Done),

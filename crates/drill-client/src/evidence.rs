@@ -40,7 +40,7 @@ impl Evidence {
         }
         let receipts = check_receipts(view, election, &self.outbox)?;
         let is_complete = receipts.verified + receipts.problems.len() >= self.journal.receipts();
-        Ok(is_complete.then(|| Score::of(plan, &self.journal, records, receipts, totals)))
+        Ok(is_complete.then(|| Score::compute(plan, &self.journal, records, receipts, totals)))
     }
 
     /// Checks every contest against the records at the time of the export. If a contest's file is missing, all its
@@ -50,7 +50,7 @@ impl Evidence {
             let contest = part.contest().map(|contest| contest.id);
             let mut files = self.exports.iter();
             let file = files.find(|(head, _)| ContestId::parse(&head.contest) == contest);
-            TotalsCheck::of_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
+            TotalsCheck::for_contest(records, contest, file.map_or(&[], |(_, csv)| csv))
         });
         checks.reduce(TotalsCheck::and)
     }

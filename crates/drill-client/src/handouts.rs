@@ -10,7 +10,7 @@ use pdf::statement::{Block, Column, Statement};
 use crate::error::{FolderError, unwritable};
 use crate::saved::{CHAIRS_LIST, Drill};
 use crate::units::TelephoneCodes;
-use crate::words::{self, clock, unit_label};
+use crate::words::{self, format_clock, unit_label};
 
 /// The file with the timetable and the answers.
 pub const LEADER: &str = "leader.pdf";
@@ -110,12 +110,12 @@ impl Handouts<'_> {
         ];
         if drill.saved.outage {
             let (off, on) = plan.outage();
-            rows.push(row(&clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
-            rows.push(row(&clock(on), "Switch it on again."));
+            rows.push(row(&format_clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
+            rows.push(row(&format_clock(on), "Switch it on again."));
         }
         rows.extend([
-            row(&clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
-            row(&clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
+            row(&format_clock(plan.last_arrival()), "The last chair has reported. Supervisors now see the missing ones under Chairs, Call now."),
+            row(&format_clock(plan.length()), &format!("Run: {}\nRead the score aloud. Let headquarters finish, and score again.", drill.command("score"))),
         ]);
         let mistake_rows = Mistake::ALL.into_iter().filter_map(|kind| {
             let planted = plan
@@ -155,7 +155,7 @@ impl Handouts<'_> {
         let rows = self.drill.saved.plan.units.iter().filter_map(|entry| {
             let mistake = words::task(Task::Planted(entry.mistake?)).to_owned();
             Some([
-                clock(Duration::from_millis(entry.at_ms)),
+                format_clock(Duration::from_millis(entry.at_ms)),
                 unit_label(self.roster, &entry.unit),
                 entry.unit.id.to_string(),
                 mistake,
@@ -175,7 +175,7 @@ impl Handouts<'_> {
     }
 
     fn callers_page(&self, player: &Player, entry: &UnitPlan) -> Vec<Block> {
-        let at = clock(Duration::from_millis(entry.at_ms));
+        let at = format_clock(Duration::from_millis(entry.at_ms));
         let story = match entry.channel {
             Channel::Call => {
                 format!("At {at} from the start, the drill asks headquarters to call you.")

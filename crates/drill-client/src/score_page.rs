@@ -14,7 +14,7 @@ use pdf::statement::{Block, Column, Statement};
 use crate::error::FolderError;
 use crate::handouts::{document, text_table};
 use crate::saved::Drill;
-use crate::words::{self, clock, first_few, unit_label};
+use crate::words::{self, first_few, format_clock, unit_label};
 
 const SCORE: &str = "score.pdf";
 
@@ -160,7 +160,7 @@ impl ScorePage<'_> {
         if self.score.steps_to_come > 0 {
             sentences.push(format!(
                 "Its clock is at {}, with {} so far.",
-                clock(self.journal.elapsed()),
+                format_clock(self.journal.elapsed()),
                 counted(self.score.units, "precinct")
             ));
         }
@@ -429,7 +429,7 @@ fn lead_text(names: &[String]) -> String {
 }
 
 fn outage(outage: &Outage) -> String {
-    let time = |ms| clock(Duration::from_millis(ms));
+    let time = |ms| format_clock(Duration::from_millis(ms));
     format!(
         "the {}node {} did not respond from {} to {}, and {} came meanwhile",
         if outage.was_leader { "leading " } else { "" },

@@ -8,7 +8,7 @@ use drill::score::Task;
 use lists::import::WHOLE;
 
 /// The drill's clock as minutes and seconds, such as `7:05`.
-pub fn clock(time: Duration) -> String {
+pub fn format_clock(time: Duration) -> String {
     format!("{}:{:02}", time.as_secs() / 60, time.as_secs() % 60)
 }
 

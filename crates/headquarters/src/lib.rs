@@ -80,7 +80,7 @@ pub use state::rows::{Forgotten, KnownImage};
 pub use state::secret::SecretHash;
 pub use state::security_key::{AddedKey, SecurityKey, Touch};
 pub use view::{
-    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStanding, QueueView,
+    AdmissionRequestView, CallProgress, DecisionView, Headquarters, KeyStatus, QueueView,
     StationView,
 };
 pub use views::card_holders::{CardHolder, CardHolders};

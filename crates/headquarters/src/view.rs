@@ -139,7 +139,7 @@ pub struct CallProgress {
 
 /// Whether a person at headquarters has a key that signs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum KeyStanding {
+pub enum KeyStatus {
     /// Two registrars have not admitted a key yet.
     NotAdmitted,
     /// At least one key is in force.
@@ -220,16 +220,16 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// What the registrars have decided about a person's keys.
-    pub fn key_standing(&self, election: &str, number: PersonNumber) -> Result<KeyStanding, Fault> {
-        let (ledger, mut standing) = (self.rows.ledger(), KeyStanding::NotAdmitted);
+    pub fn key_status(&self, election: &str, number: PersonNumber) -> Result<KeyStatus, Fault> {
+        let (ledger, mut standing) = (self.rows.ledger(), KeyStatus::NotAdmitted);
         for name in ["person", "desk"].map(|kind| format!("{election}/{kind}/{}", number.0)) {
             for key in ledger.keys_in_force(&name)? {
                 if !self.refuses_key(&key.name, key.id)? {
-                    return Ok(KeyStanding::InForce);
+                    return Ok(KeyStatus::InForce);
                 }
             }
             if ledger.knows_revoked_key_named(&name)? {
-                standing = KeyStanding::Revoked;
+                standing = KeyStatus::Revoked;
             }
         }
         Ok(standing)
@@ -422,7 +422,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
 
     /// Checks a chair's question about the state of her call, a signed [`CallQuestion`], and
     /// returns her unit.
-    pub fn asked_for_call(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
+    pub fn verify_call_question(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
         let question = self
             .rows
             .verify_chair(note, |request: &CallQuestion| &request.unit);

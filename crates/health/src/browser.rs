@@ -206,7 +206,7 @@ where
 }
 
 pub(crate) fn describe_error(error: reqwest::Error) -> String {
-    wording::plain_cause(&cause::of(&error.without_url()))
+    wording::plain_cause(&cause::root_cause(&error.without_url()))
 }
 
 fn between<'t>(text: &'t str, start: &str, end: char) -> Option<&'t str> {

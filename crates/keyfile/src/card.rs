@@ -94,7 +94,7 @@ impl CardForm {
     }
 
     /// The form of the card that begins with this group.
-    pub fn of_first(group: &str) -> Result<Self, BadCard> {
+    pub fn from_first_group(group: &str) -> Result<Self, BadCard> {
         let is_long = Self::Long.check_group(1, group).is_ok();
         let form = if is_long { Self::Long } else { Self::Short };
         form.check_group(1, group).map(|()| form)
@@ -145,7 +145,7 @@ impl CardForm {
 impl TypedCard {
     /// Whether the card can be one of the election whose first manifest has this hash. Always `true` for
     /// cards of 13 groups, because they do not contain the fingerprint.
-    pub fn may_be_of(&self, genesis: &[u8; 32]) -> bool {
+    pub fn matches_election(&self, genesis: &[u8; 32]) -> bool {
         self.election
             .is_none_or(|election| election == fingerprint_prefix(genesis))
     }
@@ -162,7 +162,7 @@ pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
 
 /// The groups of a key's card, in order. They are secret. `genesis` is the hash of the election's first
 /// manifest.
-pub fn typed(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
+pub fn card_groups(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
     let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
         Some(secret) => {
             let election = fingerprint_prefix(genesis).into_iter();
@@ -186,7 +186,7 @@ pub fn typed(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
 
 /// Reads the groups as people type them: lower case is accepted, `O` is read as 0, `I` and `L` as 1, and
 /// hyphens and white space are ignored.
-pub fn read_typed(text: &str) -> Result<TypedCard, BadCard> {
+pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     let symbols = symbols_in(text).map_err(|character| {
         let before = text.split(character).next().unwrap_or_default();
         let index = symbols_in(before).map_or(0, |symbols| symbols.len());
@@ -320,11 +320,11 @@ mod tests {
     }
 
     fn card(seed: &[u8; 32]) -> Vec<String> {
-        typed(seed, &GENESIS)
+        card_groups(seed, &GENESIS)
     }
 
     fn seed_of(text: &str) -> Result<[u8; 32], BadCard> {
-        read_typed(text).map(|card| card.seed)
+        parse_card(text).map(|card| card.seed)
     }
 
     #[test]
@@ -332,7 +332,7 @@ mod tests {
         for first in [0, 1, 77, 255] {
             for (seed, symbols) in seeds(first).into_iter().zip([35, 65]) {
                 let groups = card(&seed);
-                let form = CardForm::of_first(&groups[0]).unwrap();
+                let form = CardForm::from_first_group(&groups[0]).unwrap();
                 assert_eq!(groups.concat().len(), symbols);
                 assert_eq!(groups.len(), form.groups());
                 let is_valid_group = |first: usize| {
@@ -363,9 +363,9 @@ mod tests {
 
     #[test]
     fn a_card_says_whose_election_it_is_and_an_older_one_does_not() {
-        let [new, older] = seeds(9).map(|seed| read_typed(&card(&seed).concat()).unwrap());
-        assert!(new.may_be_of(&GENESIS) && older.may_be_of(&GENESIS));
-        assert!(!new.may_be_of(&[0x9F; 32]) && older.may_be_of(&[0x9F; 32]));
+        let [new, older] = seeds(9).map(|seed| parse_card(&card(&seed).concat()).unwrap());
+        assert!(new.matches_election(&GENESIS) && older.matches_election(&GENESIS));
+        assert!(!new.matches_election(&[0x9F; 32]) && older.matches_election(&[0x9F; 32]));
     }
 
     /// Changes every symbol of every group into every other symbol.
@@ -382,7 +382,7 @@ mod tests {
                     wrong[index] = other;
                     let groups = vec![index / GROUP_LEN + 1];
                     let wrong = String::from_utf8(wrong).unwrap();
-                    assert_eq!(read_typed(&wrong), Err(BadCard::Misread { groups }));
+                    assert_eq!(parse_card(&wrong), Err(BadCard::Misread { groups }));
                 }
             }
         }
@@ -396,11 +396,11 @@ mod tests {
                 let mut wrong = text.clone().into_bytes();
                 wrong.swap(index, index + 1);
                 let wrong = String::from_utf8(wrong).unwrap();
-                assert_eq!(wrong == text, read_typed(&wrong).is_ok(), "{index}");
+                assert_eq!(wrong == text, parse_card(&wrong).is_ok(), "{index}");
             }
             let mut groups = card(&seed);
             groups.swap(2, 5);
-            let error = read_typed(&groups.join(" ")).unwrap_err();
+            let error = parse_card(&groups.join(" ")).unwrap_err();
             assert_eq!(error, BadCard::Misread { groups: vec![3, 6] });
             assert!(
                 error
@@ -414,19 +414,19 @@ mod tests {
     fn of_an_unfinished_card_it_is_said_what_is_wrong_so_far() {
         let groups = card(&seeds(9)[0]);
         let length = |found| BadCard::Length { found, groups: 7 };
-        assert_eq!(read_typed("ABCD"), Err(length(4)));
-        assert_eq!(read_typed(&groups[..3].concat()), Err(length(15)));
+        assert_eq!(parse_card("ABCD"), Err(length(4)));
+        assert_eq!(parse_card(&groups[..3].concat()), Err(length(15)));
         // One letter is missing in the second group.
         let mut short = groups.concat();
         short.remove(7);
         assert_eq!(
-            read_typed(&short),
+            parse_card(&short),
             Err(BadCard::Misread { groups: vec![2] })
         );
         let symbol = BadCard::Symbol {
             group: 2,
             character: 'U',
         };
-        assert_eq!(read_typed(&format!("{} 1U", groups[0])), Err(symbol));
+        assert_eq!(parse_card(&format!("{} 1U", groups[0])), Err(symbol));
     }
 }

@@ -25,7 +25,7 @@ use std::path::PathBuf;
 
 use note::{Algorithm, CosignerKey, KeyError, SecretKeyError, SignerKey, VerifierKey};
 
-pub use card::{BadCard, CardForm, TypedCard, card_seed, read_typed, typed};
+pub use card::{BadCard, CardForm, TypedCard, card_groups, card_seed, parse_card};
 pub use disk::{read, write_new, write_over};
 pub use passphrase::{CREDENTIAL, Passphrase, credential_file};
 pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};
@@ -117,8 +117,8 @@ pub enum Error {
     /// The passphrase is missing, is too short or too long, or has more than one line.
     #[error(
         "a passphrase is one line of {} to {} bytes",
-        Passphrase::SHORTEST,
-        Passphrase::LONGEST
+        Passphrase::MIN_BYTES,
+        Passphrase::MAX_BYTES
     )]
     BadPassphrase,
 }

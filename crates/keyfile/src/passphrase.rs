@@ -22,16 +22,16 @@ pub struct Passphrase {
 
 impl Passphrase {
     /// Minimum length in bytes. Shorter passphrases can be guessed, however much a guess costs.
-    pub const SHORTEST: usize = 8;
+    pub const MIN_BYTES: usize = 8;
 
     /// Maximum length in bytes. A longer text means that the wrong file was named.
-    pub const LONGEST: usize = 1024;
+    pub const MAX_BYTES: usize = 1024;
 
     /// Reads one line, with or without its line end.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let line = text.strip_suffix('\n').unwrap_or(text);
         let line = line.strip_suffix('\r').unwrap_or(line);
-        let is_valid = (Self::SHORTEST..=Self::LONGEST).contains(&line.len())
+        let is_valid = (Self::MIN_BYTES..=Self::MAX_BYTES).contains(&line.len())
             && !line.contains(['\n', '\r', '\0']);
         if is_valid {
             Ok(Self {
@@ -89,7 +89,7 @@ mod tests {
             Passphrase::parse("eight ch\r\n").unwrap().as_bytes(),
             b"eight ch"
         );
-        let long = "x".repeat(Passphrase::LONGEST + 1);
+        let long = "x".repeat(Passphrase::MAX_BYTES + 1);
         for bad in ["", "\n", "short", "two lines\nof text", long.as_str()] {
             assert!(Passphrase::parse(bad).is_err(), "{bad:?}");
         }

@@ -19,7 +19,7 @@ use crate::{Warn, names};
 const MAX_HEADER_LINES: usize = 30;
 
 /// Tidies the names, and splits `Yes/No` into its answers. At least one must remain.
-pub fn tidied(names: &[String]) -> Result<Vec<String>> {
+pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
     let names = names.iter().flat_map(|name| {
         let answers: Vec<String> = name.split('/').map(text::name).collect();
         if is_question(&answers) {
@@ -31,7 +31,7 @@ pub fn tidied(names: &[String]) -> Result<Vec<String>> {
     let names: Vec<String> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() {
         return Err(ListError::new("no candidate was given")
-            .now("give --candidate NAME, once for each, or --candidates FILE"));
+            .advise("give --candidate NAME, once for each, or --candidates FILE"));
     }
     Ok(names)
 }
@@ -53,7 +53,7 @@ pub fn rules_of_contests(
         if mentions_threshold {
             return failure;
         }
-        failure.now(
+        failure.advise(
             "give each precinct only its own contests in a column `contests`, or save lines with \
                  --no-write-ins and --no-blank-ballots",
         )
@@ -110,7 +110,7 @@ pub struct CandidateList {
 
 impl CandidateList {
     /// A list that has only names.
-    pub fn of(names: Vec<String>) -> Self {
+    pub fn from_names(names: Vec<String>) -> Self {
         Self {
             names,
             ..Self::default()
@@ -138,7 +138,9 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
         })?;
         let mut head = text.lines().take(MAX_HEADER_LINES);
         if !head.any(is_header) {
-            return Ok(CandidateList::of(text.lines().map(str::to_owned).collect()));
+            return Ok(CandidateList::from_names(
+                text.lines().map(str::to_owned).collect(),
+            ));
         }
     }
     let unreadable = ListError::new("the list of candidates cannot be read");
@@ -149,7 +151,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     }
     if let Some(column) = ContestColumns::dividing(&table) {
         let what = format!("the column `{column}` puts the candidates into several contests");
-        return Err(ListError::new(what).now(
+        return Err(ListError::new(what).advise(
             "give this file with --contests instead of --candidates; if all run against each other, delete the column",
         ));
     }
@@ -180,7 +182,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
 
 fn no_names_error() -> ListError {
     ListError::new("no column looks like the names of the candidates")
-        .now("write `Candidate` above them")
+        .advise("write `Candidate` above them")
 }
 
 #[cfg(test)]
@@ -199,7 +201,7 @@ mod tests {
         ] {
             std::fs::write(&file, text).unwrap();
             let names = read(&file, text.as_bytes(), |_| ()).unwrap().names;
-            let names = tidied(&names).unwrap();
+            let names = clean_names(&names).unwrap();
             assert_eq!(names, ["Ana Ruiz", "O’Malley, Jo"], "{text}");
         }
     }

@@ -24,7 +24,7 @@ impl NumberedPerson {
     }
 
     /// Names the card that ends.
-    pub fn ending(&self) -> Option<String> {
+    pub fn describe_replaced(&self) -> Option<String> {
         let CardHolder { name, role, .. } = self.ends.as_ref()?;
         let role = role_name(*role);
         let card = format!("card {} of {name} ({role})", self.number);
@@ -84,12 +84,14 @@ pub fn assign(
 /// Refuses to give a person's number to another.
 pub fn check_owners(numbered: &[NumberedPerson]) -> Result<()> {
     let taken = numbered.iter().filter(|card| card.is_taken_over());
-    let taken: Vec<String> = taken.filter_map(NumberedPerson::ending).collect();
+    let taken: Vec<String> = taken
+        .filter_map(NumberedPerson::describe_replaced)
+        .collect();
     if taken.is_empty() {
         return Ok(());
     }
     let what = "this list would end other people's cards; no card was made";
-    Err(ListError::new(what).why(taken).now(
+    Err(ListError::new(what).why(taken).advise(
         "leave out the numbers and --first, so that new names get new numbers; \
          or give --replace to end these cards",
     ))
@@ -136,7 +138,10 @@ mod tests {
         let cards = assigned(&list, None).unwrap();
         let numbers: Vec<u32> = cards.iter().map(|card| card.number).collect();
         assert_eq!(numbers, [5, 2, 4, 6]);
-        let ended: Vec<String> = cards.iter().filter_map(NumberedPerson::ending).collect();
+        let ended: Vec<String> = cards
+            .iter()
+            .filter_map(NumberedPerson::describe_replaced)
+            .collect();
         assert_eq!(ended, ["card 2 of Bo (supervisor)"]);
         check_owners(&cards).unwrap();
     }

@@ -35,7 +35,7 @@ impl<'f> ChairFile<'f> {
         let column_error = |what: String| {
             ListError::new(what)
                 .why([known_columns(&table)])
-                .now("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
+                .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
         let choices = choices(&table, sheet, chosen);
         let columns = Columns::among(kinds, &table, &choices).map_err(column_error)?;
@@ -73,7 +73,7 @@ impl<'f> ChairFile<'f> {
         let reading =
             import::read_chairs(&self.table, &self.columns, roster, clock).map_err(|problems| {
                 problems_error(self.file, &problems, "nothing was loaded")
-                    .now("correct the list and run the command again")
+                    .advise("correct the list and run the command again")
             })?;
         warn_of_lines(&reading, warn);
         let chairs = reading.chairs;
@@ -82,7 +82,7 @@ impl<'f> ChairFile<'f> {
                 "`{}` has no people; nothing was loaded",
                 self.file.display()
             );
-            return Err(ListError::new(what).now(
+            return Err(ListError::new(what).advise(
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
         }
@@ -126,7 +126,7 @@ fn end_time(chair: &ListedChair) -> Option<Timestamp> {
 }
 
 /// The earliest and the latest end, as they were understood.
-pub fn ends(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
+pub fn describe_end_times(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
     let ends = || chairs.iter().filter_map(end_time);
     let (first, last) = (ends().min()?, ends().max()?);
     Some(if first == last {

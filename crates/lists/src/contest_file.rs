@@ -13,7 +13,7 @@ use crate::table::{checked_list, has_several_sheets, problems_error};
 use crate::{Warn, names};
 
 /// The contests and their sheets.
-pub type Assigned = (Vec<Contest>, Sheets);
+pub type ContestsAndSheets = (Vec<Contest>, Sheets);
 
 /// The contests, and the file that lists them.
 #[derive(Debug)]
@@ -31,13 +31,13 @@ impl<'f> ContestFile<'f> {
         let table = checked_list(read, file, "contests", warn).map_err(|failure| {
             if has_several {
                 // --sheet chooses the sheet with the precincts.
-                failure.now("save the sheet with the contests as a file of its own")
+                failure.advise("save the sheet with the contests as a file of its own")
             } else {
                 failure
             }
         })?;
         let columns = ContestColumns::find(&table).map_err(|what| {
-            ListError::new(format!("in `{}`, {what}", file.display())).now(
+            ListError::new(format!("in `{}`, {what}", file.display())).advise(
                 "write `Contest` and `Candidate` above the columns, and give each candidate a row; if all run for one office, give the file with --candidates instead",
             )
         })?;
@@ -74,7 +74,7 @@ impl<'f> ContestFile<'f> {
         let what = format!(
             "the column `{column}` seems to say which contests a precinct has; nothing was written"
         );
-        Err(ListError::new(what).now(format!(
+        Err(ListError::new(what).advise(format!(
             "if its cells name contests, give --column 'contests={column}'; join several columns with `+`\n\
              if it is one contest's column, write only `x` or `yes` where a precinct has that contest\n\
              otherwise list each precinct's contests in one column `contests`, and give --column contests=contests\n\
@@ -88,7 +88,7 @@ impl<'f> ContestFile<'f> {
         list: &mut List,
         columns: &Columns,
         marks: &ContestMarks,
-    ) -> Result<Assigned> {
+    ) -> Result<ContestsAndSheets> {
         let mut contests = self.contests.clone();
         let sheets =
             import::assign_split_sheets(&mut list.precincts, columns, marks, &mut contests);
@@ -126,5 +126,5 @@ pub fn warn_of_unassigned(contests: &[Contest], sheets: &Sheets, warn: Warn) {
 
 fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
     problems_error(file, problems, "nothing was written")
-        .now("correct the file and run the command again")
+        .advise("correct the file and run the command again")
 }

@@ -25,7 +25,7 @@ impl ListError {
         self
     }
 
-    pub(crate) fn now(mut self, now: impl Into<String>) -> Self {
+    pub(crate) fn advise(mut self, now: impl Into<String>) -> Self {
         self.now = Some(now.into());
         self
     }

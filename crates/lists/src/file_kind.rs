@@ -47,7 +47,7 @@ impl ExpectedFileKind {
             found.description(),
             self.description()
         );
-        Err(ListError::new(what).now(self.remedy(found, path)))
+        Err(ListError::new(what).advise(self.remedy(found, path)))
     }
 
     /// Returns an error that names the wrong kind of file, if it is one; else the given error.

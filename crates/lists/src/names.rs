@@ -51,7 +51,7 @@ pub fn fault(name: &str) -> Option<String> {
 }
 
 /// As [`fault`], for a name that is also printed on cards.
-pub fn printed(name: &str) -> Option<String> {
+pub fn print_fault(name: &str) -> Option<String> {
     fault(name).or_else(|| {
         let letters = pdf::unprintable(name);
         let letters: String = letters.into_iter().collect();

@@ -40,7 +40,7 @@ pub fn role_name(role: Role) -> String {
 pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
     let table = read_table(path).map_err(|error| {
         let error = ListError::new("the list of people cannot be read").why(causes(&error))
-            .now("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in");
+            .advise("give a workbook or a CSV file with the columns `name` and `role`; `tally election import` writes one to fill in");
         ExpectedFileKind::People.or_other(path, error)
     })?;
     table.warnings().for_each(|warning| warn(&warning));
@@ -52,7 +52,7 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
                 line,
                 &format!("`{}` is not a role at headquarters", row.text("role")),
             )
-            .now("a role is operator, reviewer, supervisor, publisher or mailbox")
+            .advise("a role is operator, reviewer, supervisor, publisher or mailbox")
         })?;
         let number = row.optional("number").filter(|number| !number.is_empty());
         let number = number.map(|number| {
@@ -67,7 +67,7 @@ pub fn people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
         if name.is_empty() {
             return Err(line_error(line, "this person has no name"));
         }
-        if let Some(fault) = names::printed(&name) {
+        if let Some(fault) = names::print_fault(&name) {
             return Err(line_error(line, &fault));
         }
         people.push(ListedPerson {

@@ -6,7 +6,7 @@ use caucus::Roster;
 use client_core::cause::causes;
 use spreadsheet::Table;
 
-use crate::contest_file::{Assigned, ContestFile};
+use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::error::{ListError, Result};
 use crate::import::{
     self, Choice, ColumnKind, Columns, ContestMarks, JoinRows, Night, Precinct, Problem, Reading,
@@ -79,13 +79,13 @@ impl<'a> PrecinctFile<'a> {
         &self,
         join: Option<JoinRows>,
         earlier: Option<&Roster>,
-    ) -> Result<(Reading, Roster, Assigned)> {
+    ) -> Result<(Reading, Roster, ContestsAndSheets)> {
         let (file, columns, night) = (self.file, &self.columns, self.night);
         let mut reading = import::read_precincts(&self.table, columns, night, join, names::fault)
             .map_err(|problems| lines_error(file, &problems))?;
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut reading.list, columns, marks)?,
-            None => Assigned::default(),
+            None => ContestsAndSheets::default(),
         };
         let precincts = &reading.list.precincts;
         let roster = import::roster(precincts, night, earlier)
@@ -117,7 +117,7 @@ impl<'a> PrecinctFile<'a> {
             join,
         };
         match attempt.advice(columns, precincts) {
-            Some(advice) => failure.now(advice),
+            Some(advice) => failure.advise(advice),
             None => failure,
         }
     }
@@ -133,7 +133,7 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
     let column_error = |what: &str, remedy: &str| {
         ListError::new(what)
             .why([known_columns(table)])
-            .now(format!(
+            .advise(format!(
                 "{remedy}; `tally election import --help` lists every WHAT"
             ))
     };
@@ -183,7 +183,7 @@ fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
 }
 
 fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
-    problems_error(file, problems, "nothing was written").now(
+    problems_error(file, problems, "nothing was written").advise(
         "correct the list and run the command again; if a column was guessed wrongly, name the right one with --column",
     )
 }
@@ -193,5 +193,5 @@ fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) ->
     ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why(problems.first())
         .why([known_columns(table)])
-        .now("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
+        .advise("name the columns that tell precincts apart, such as --column county=Town --column id=Ward+Precinct")
 }

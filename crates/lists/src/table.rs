@@ -33,7 +33,7 @@ pub fn checked_list(
         let failure =
             ListError::new(format!("the list of {what} cannot be read")).why(causes(&error));
         if has_several_sheets(&error) {
-            return failure.now(
+            return failure.advise(
                 "to read them as one list, such as a sheet for each county, give --sheet all; to read one of them, give --sheet NAME",
             );
         }
@@ -42,7 +42,7 @@ pub fn checked_list(
     table.warnings().for_each(|warning| warn(&warning));
     if table.header().is_empty() {
         let failure = ListError::new(format!("`{}` is empty", file.display()));
-        return Err(failure.now(format!("save the spreadsheet with the {what} again")));
+        return Err(failure.advise(format!("save the spreadsheet with the {what} again")));
     }
     Ok(table)
 }

@@ -22,7 +22,7 @@ use crate::{Replica, ReplicaStatus, Role};
 
 /// What happens to a voter that loses its vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Former {
+pub enum FormerVoter {
     /// It is removed from the cluster.
     Leaves,
     /// It stays a member without a vote.
@@ -71,14 +71,14 @@ impl<S: State> Replica<S> {
         &self,
         expected: u64,
         voters: BTreeSet<u64>,
-        former: Former,
+        former: FormerVoter,
     ) -> Result<(), Error> {
         let status = self.leader_status()?;
         if !status.joint && status.members.voters == voters {
             return Ok(());
         }
         let change = ChangeMembers::ReplaceAllVoters(voters);
-        self.change(expected, change, former == Former::Follows)
+        self.change(expected, change, former == FormerVoter::Follows)
             .await
     }
 

@@ -74,7 +74,7 @@ pub struct ReplicaConfig {
     pub apply_entries: usize,
     /// How long a written step waits before it is announced. Zero except in tests, where it exposes
     /// code that pairs data read from the state with an announced position.
-    pub tell_after: Duration,
+    pub announce_delay: Duration,
     /// Most proposals waiting to be written to the log. If the queue is full, proposing waits.
     pub queue: u64,
     /// A snapshot is made after this many entries.
@@ -113,7 +113,7 @@ impl ReplicaConfig {
             append_entries: 1024,
             append_bytes: 1024 * 1024,
             apply_entries: 128,
-            tell_after: Duration::ZERO,
+            announce_delay: Duration::ZERO,
             queue: 8192,
             snapshot_every: 20_000,
             keep_entries: 20_000,
@@ -199,7 +199,7 @@ pub trait Observer: Send + Sync {
     fn applied(&self, entries: usize, took: Duration);
 
     /// An event for the trace of a run. Ignored by default.
-    fn happened(&self, _event: &Event) {}
+    fn on_event(&self, _event: &Event) {}
 }
 
 impl Observer for () {

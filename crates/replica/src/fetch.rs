@@ -181,7 +181,7 @@ async fn drop_contradicted<L: Log>(
     log.truncate_after(last_kept).await?;
     config
         .observer
-        .happened(&Event::Truncated { index: last_kept });
+        .on_event(&Event::Truncated { index: last_kept });
     Ok(())
 }
 

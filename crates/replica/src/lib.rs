@@ -59,7 +59,7 @@ pub mod rocks;
 pub mod seams;
 pub mod trace;
 
-pub use change::Former;
+pub use change::FormerVoter;
 pub use config::{BlockingExecutor, Observer, ReplicaConfig};
 pub use error::{Error, RefusedMessage};
 pub use fetch::{fetch_missing_state, last_stored, other_members};
@@ -157,12 +157,12 @@ impl<S: State> Replica<S> {
     ) -> Result<Self, Error> {
         let mut raft_config = config.openraft()?;
         check_complete(&*log, &*state)?;
-        if log.torn() {
+        if log.is_torn() {
             rejoin(&config, &*log, &*state, &*transport).await?;
         }
         let watermark = Arc::new(watermark_at_start(&config, &*log, &state).await?);
-        let torn_log = Arc::new(TornLogRecovery::new(log.torn()));
-        raft_config.enable_elect = !log.torn();
+        let torn_log = Arc::new(TornLogRecovery::new(log.is_torn()));
+        raft_config.enable_elect = !log.is_torn();
         let seeds = Arc::new(Seeds::new(config.seed));
         let machine = Machine::new(Arc::clone(&state), Arc::clone(&watermark), &config);
         let digests = machine.digests();
@@ -338,7 +338,7 @@ impl<S: State> Replica<S> {
 
     /// Passes an event from outside consensus to the observer, for the trace.
     pub fn emit(&self, event: &Event) {
-        self.inner.config.observer.happened(event);
+        self.inner.config.observer.on_event(event);
     }
 
     /// The digest of the ledger's state without leaves, as it was after this log entry. `None`
@@ -459,7 +459,7 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         tracing::warn!(
             "a power cut tore the log; the operator has accepted the loss, so this node votes at once"
         );
-        return log.repaired().await.map_err(Error::fatal);
+        return log.mark_repaired().await.map_err(Error::fatal);
     }
     torn_log::save_newest_vote(config, log, state, transport).await
 }
@@ -479,6 +479,6 @@ async fn watermark_at_start<L: Log, S: State>(
     let durable = syncing.await.map_err(Error::fatal)?;
     let bounds = log.bounds().map_err(Error::fatal)?;
     let (applied, last) = (durable.log_index, bounds.last.map(|last| last.index));
-    config.observer.happened(&Event::Started { applied, last });
+    config.observer.on_event(&Event::Started { applied, last });
     Ok(DurableWatermark::new(durable, last))
 }

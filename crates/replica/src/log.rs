@@ -203,7 +203,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         let saving = self.log.save(Fact::Vote, wire::vote_to_bytes(vote));
         self.candidacy.while_saving(vote, saving).await?;
         self.flushes.end();
-        self.observer.happened(&Event::Voted {
+        self.observer.on_event(&Event::Voted {
             term: vote.leader_id.term,
             node: vote.leader_id.node_id,
             committed: vote.committed,
@@ -215,7 +215,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         if let Some(committed) = committed {
             self.log
                 .note(Fact::Committed, wire::log_id_to_bytes(committed));
-            self.observer.happened(&Event::Committed {
+            self.observer.on_event(&Event::Committed {
                 index: committed.index,
                 term: committed.leader_id.term,
             });
@@ -250,7 +250,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         let torn_log = Arc::clone(&self.torn_log);
         let observer = Arc::clone(&self.observer);
         if let Some(last) = last {
-            observer.happened(&Event::Appended {
+            observer.on_event(&Event::Appended {
                 index: last.index,
                 term: last.leader_id.term,
             });
@@ -260,7 +260,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         let done = move |result: io::Result<()>| {
             flushes.end();
             if let (Ok(()), Some(last)) = (&result, last) {
-                observer.happened(&Event::Flushed {
+                observer.on_event(&Event::Flushed {
                     index: last.index,
                     term: last.leader_id.term,
                 });
@@ -277,7 +277,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         let after = last.map(|log_id| log_id.index);
         self.log.truncate_after(after).await?;
         self.watermark.truncated(after);
-        self.observer.happened(&Event::Truncated { index: after });
+        self.observer.on_event(&Event::Truncated { index: after });
         Ok(())
     }
 
@@ -287,7 +287,7 @@ impl<L: Log> RaftLogStorage<TypeConfig> for LogStore<L> {
         // Everything up to here is on disk, in the log or in a snapshot, even if the snapshot ends
         // beyond the log.
         self.torn_log.flushed(Some(to));
-        self.observer.happened(&Event::Purged { index: to.index });
+        self.observer.on_event(&Event::Purged { index: to.index });
         Ok(())
     }
 }

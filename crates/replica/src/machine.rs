@@ -38,7 +38,7 @@ pub(crate) struct Machine<S> {
     observer: Arc<dyn Observer>,
     /// Most entries in one step.
     step: usize,
-    tell_after: Duration,
+    announce_delay: Duration,
 }
 
 /// Consensus over this machine.
@@ -66,7 +66,7 @@ impl<S: State> Machine<S> {
             blocking: config.blocking,
             observer: Arc::clone(&config.observer),
             step: config.apply_entries.max(1),
-            tell_after: config.tell_after,
+            announce_delay: config.announce_delay,
         }
     }
 
@@ -87,10 +87,10 @@ impl<S: State> Machine<S> {
         self.digests.applied(step.digests);
         let last = step.sizes.last().copied();
         if let Some((index, size)) = last {
-            self.observer.happened(&Event::Applied { index, size });
+            self.observer.on_event(&Event::Applied { index, size });
         }
-        if !self.tell_after.is_zero() {
-            tokio::time::sleep(self.tell_after).await;
+        if !self.announce_delay.is_zero() {
+            tokio::time::sleep(self.announce_delay).await;
         }
         self.watermark.applied(&step.sizes);
         let mut has_answered = false;
@@ -101,7 +101,7 @@ impl<S: State> Machine<S> {
             }
         }
         if let (true, Some((index, _))) = (has_answered, last) {
-            self.observer.happened(&Event::Answered { index });
+            self.observer.on_event(&Event::Answered { index });
         }
         self.observer.applied(count, started.elapsed());
         Ok(())
@@ -254,7 +254,7 @@ impl<S: State> RaftStateMachine<TypeConfig> for Machine<S> {
             })
             .await?;
         if let Some(index) = progress.log_index {
-            self.observer.happened(&Event::Installed {
+            self.observer.on_event(&Event::Installed {
                 index,
                 size: progress.tree_size,
             });
@@ -290,7 +290,7 @@ impl<S: State> RaftSnapshotBuilder<TypeConfig> for SnapshotWriter<S> {
             // The copy may contain a step that is committed but not yet announced.
             self.watermark.until_applied(last.index).await;
             self.observer
-                .happened(&Event::Snapshot { index: last.index });
+                .on_event(&Event::Snapshot { index: last.index });
         }
         Ok(snapshot)
     }
@@ -313,7 +313,7 @@ mod tests {
     impl Observer for Told {
         fn applied(&self, _entries: usize, _took: Duration) {}
 
-        fn happened(&self, event: &Event) {
+        fn on_event(&self, event: &Event) {
             self.0.lock().unwrap().push(*event);
         }
     }

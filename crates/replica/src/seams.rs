@@ -98,12 +98,12 @@ pub trait Log: Send + Sync + 'static {
     fn fact(&self, fact: Fact) -> io::Result<Option<Bytes>>;
 
     /// Whether a power cut tore off the end of the log, so that entries or a vote that this node
-    /// has acknowledged may be missing. True at every start until [`repaired`](Log::repaired) was
+    /// has acknowledged may be missing. True at every start until [`repaired`](Log::mark_repaired) was
     /// called.
-    fn torn(&self) -> bool;
+    fn is_torn(&self) -> bool;
 
     /// Records durably that the log again has every entry that this node may have acknowledged.
-    fn repaired(&self) -> impl Future<Output = io::Result<()>> + Send;
+    fn mark_repaired(&self) -> impl Future<Output = io::Result<()>> + Send;
 }
 
 /// The state that the log's commands have produced: the ledger's tables and the last applied

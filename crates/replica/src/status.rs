@@ -174,7 +174,7 @@ pub(crate) fn report<S: State>(
             if let Some(term) = leads
                 && leads != led_term
             {
-                observer.happened(&Event::Leads { term });
+                observer.on_event(&Event::Leads { term });
             }
             led_term = leads;
             let stopped = status.role == Role::Stopped;

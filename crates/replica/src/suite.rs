@@ -89,12 +89,12 @@ impl<L: Log> Log for AnyStartLog<L> {
         self.0.fact(fact)
     }
 
-    fn torn(&self) -> bool {
-        self.0.torn()
+    fn is_torn(&self) -> bool {
+        self.0.is_torn()
     }
 
-    async fn repaired(&self) -> io::Result<()> {
-        self.0.repaired().await
+    async fn mark_repaired(&self) -> io::Result<()> {
+        self.0.mark_repaired().await
     }
 }
 

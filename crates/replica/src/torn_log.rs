@@ -93,7 +93,7 @@ pub(crate) async fn recover<S: State, L: Log, T: Transport>(
         return;
     };
     torn_log.until_flushed(last).await;
-    if let Err(error) = log.repaired().await {
+    if let Err(error) = log.mark_repaired().await {
         tracing::error!(%error, "cannot save that the log is recovered; this node still does not vote");
         return;
     }

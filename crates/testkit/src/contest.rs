@@ -5,7 +5,7 @@ use caucus::{
     Worksheet,
 };
 use drill::Random;
-use drill::sheets::{Strengths, cast_votes, hold_caucus, written};
+use drill::sheets::{Strengths, cast_votes, simulate_caucus, to_worksheet};
 
 use crate::geography::Geography;
 use crate::scale::Scale;
@@ -108,10 +108,10 @@ impl Contest {
             SUPPORT_PER_MILLE.map(|(id, weight)| (id.parse().expect("a short token"), weight)),
         );
         match self {
-            Self::Iowa2020 => hold_caucus(random, rules, &strengths, unit, attendees).into(),
+            Self::Iowa2020 => simulate_caucus(random, rules, &strengths, unit, attendees).into(),
             Self::Nevada2020 => {
-                let read = hold_caucus(random, rules, &strengths, unit, attendees);
-                written(rules, &read, |number| number * random.below(70) / 100)
+                let read = simulate_caucus(random, rules, &strengths, unit, attendees);
+                to_worksheet(rules, &read, |number| number * random.below(70) / 100)
             }
             Self::Count => {
                 let votes = cast_votes(random, rules, &strengths, attendees);

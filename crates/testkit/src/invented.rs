@@ -75,7 +75,7 @@ mod tests {
     #[test]
     fn with_invented_names_leaves_no_real_name_and_changes_no_finding() {
         for contest in [Contest::Iowa2020, Contest::Nevada2020, Contest::Count] {
-            let real = Night::of(contest, 7, &Scale::units(240));
+            let real = Night::generate_contest(contest, 7, &Scale::units(240));
             let night = real.clone().with_invented_names();
             let text = format!("{} {:?}", night.rules, night.reports).to_lowercase();
             for (name, ..) in CANDIDATES {

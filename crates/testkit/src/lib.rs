@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! Night::generate(seed, &Scale::iowa_2020())   1,678 precincts in 99 counties and 87 satellites
-//! Night::of(Contest::Count, seed, &scale)      another contest: a count, or Nevada's caucus
+//! Night::generate_contest(Contest::Count, seed, &scale)      another contest: a count, or Nevada's caucus
 //! Night::small(n)                              n units, for a test
 //! Night::straw_polls()                         12 precincts with four contests
 //! Night::from_release(dir)                     the releases of 2020 as they were published

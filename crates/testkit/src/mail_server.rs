@@ -113,7 +113,7 @@ impl MailServer {
     }
 
     /// Every command received so far, without its tag.
-    pub fn asked(&self) -> Vec<String> {
+    pub fn commands(&self) -> Vec<String> {
         lock(&self.state).asked.clone()
     }
 }

@@ -48,11 +48,11 @@ pub struct Report {
 impl Night {
     /// A generated night. The same seed and scale make the same night, to the last count.
     pub fn generate(seed: u64, scale: &Scale) -> Self {
-        Self::of(Contest::Iowa2020, seed, scale)
+        Self::generate_contest(Contest::Iowa2020, seed, scale)
     }
 
     /// A generated night of another contest.
-    pub fn of(contest: Contest, seed: u64, scale: &Scale) -> Self {
+    pub fn generate_contest(contest: Contest, seed: u64, scale: &Scale) -> Self {
         let rules = contest.rules();
         let geography = geography::generate(seed, &contest.scale(scale));
         let roster = contest.roster(&geography, &mut Random::fork(seed, "roster"));

@@ -81,7 +81,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
 fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
     for contest in [Contest::Count, Contest::Nevada2020] {
         let scale = Scale::units(300).with_slips_per_mille(100);
-        let night = Night::of(contest, 5, &scale);
+        let night = Night::generate_contest(contest, 5, &scale);
         assert_eq!(night.reports.len(), 300);
         night.roster.check(&night.rules).unwrap();
         let mut slips = 0;
@@ -106,7 +106,7 @@ fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
 /// Clark County was in three districts.
 #[test]
 fn a_county_in_two_districts_is_two_lines() {
-    let night = Night::of(Contest::Nevada2020, 5, &Scale::units(200));
+    let night = Night::generate_contest(Contest::Nevada2020, 5, &Scale::units(200));
     let mut districts: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
     for county in night.roster.counties() {
         districts.entry(&county.name).or_default().push(&county.id);

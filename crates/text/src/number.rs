@@ -13,7 +13,7 @@ pub enum DecimalMark {
 
 impl DecimalMark {
     /// The character itself.
-    pub const fn sign(self) -> char {
+    pub const fn as_char(self) -> char {
         match self {
             Self::Point => '.',
             Self::Comma => ',',
@@ -39,7 +39,7 @@ pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
     if let Some(plain) = without_exponent(text) {
         return is_digits(&plain).then_some(plain);
     }
-    let whole = match text.split_once(mark.sign()) {
+    let whole = match text.split_once(mark.as_char()) {
         Some((whole, "0" | "00")) => whole,
         Some(_) => return None,
         None => text,

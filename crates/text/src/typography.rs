@@ -21,7 +21,7 @@ pub fn name(text: &str) -> String {
 /// The text with straight quotes and plain spaces. None if that changes nothing. Use this only for
 /// formats in which other quotes and spaces have no meaning, and preferably after the original text
 /// was refused.
-pub fn straightened(text: &str) -> Option<String> {
+pub fn straighten_quotes(text: &str) -> Option<String> {
     let straight = |character: char| match character {
         '“' | '”' | '„' | '‟' | '″' => '"',
         '‘' | '’' | '‚' | '‛' | '′' => '\'',
@@ -76,8 +76,8 @@ mod tests {
     fn quotes_are_straightened_where_there_are_others() {
         let straight = "unit = \"F-005\" 'x'";
         let curly = "unit\u{a0}= “F-005” ‘x’";
-        assert_eq!(straightened(curly).as_deref(), Some(straight));
-        assert_eq!(straightened(straight), None);
+        assert_eq!(straighten_quotes(curly).as_deref(), Some(straight));
+        assert_eq!(straighten_quotes(straight), None);
     }
 
     #[test]

@@ -8,7 +8,7 @@ use std::time::Instant;
 use axum::http::request::Parts;
 use caucus::UnitId;
 use export::Shown;
-use headquarters::{Headquarters, KeyStanding, PersonNumber, Role, SecretHash};
+use headquarters::{Headquarters, KeyStatus, PersonNumber, Role, SecretHash};
 use ledger::{Fault, Reach, Tables, View};
 use merkle::LeafIndex;
 use note::SignedNote;
@@ -196,9 +196,9 @@ impl Credential {
                     return Ok(Reach::Nothing);
                 };
                 // One supervisor can admit a person. Only two registrars can let her read.
-                let key = work.key_standing(&core.whoami.election, person.number)?;
+                let key = work.key_status(&core.whoami.election, person.number)?;
                 Ok(
-                    if key == KeyStanding::InForce && person.role != Role::Mailbox {
+                    if key == KeyStatus::InForce && person.role != Role::Mailbox {
                         Reach::Everything
                     } else {
                         Reach::Nothing

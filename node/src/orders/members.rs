@@ -4,7 +4,7 @@
 use proto::v1::NodeStatus;
 use proto::v1::node_status::Member;
 use receipt::OrderVerb;
-use replica::{Former, PeerNode, ReplicaStatus, Role};
+use replica::{FormerVoter, PeerNode, ReplicaStatus, Role};
 
 use super::OrderRefusal;
 use super::rules::ManifestMembers;
@@ -37,7 +37,9 @@ pub(crate) async fn change(
         OrderVerb::Voters(voters) => {
             manifest.check_voters(voters, &leader)?;
             let voters = voters.clone();
-            replica.change_voters(expects, voters, Former::Leaves).await
+            replica
+                .change_voters(expects, voters, FormerVoter::Leaves)
+                .await
         }
         OrderVerb::Leave(ordinal) => {
             manifest.check_leave(*ordinal, &leader)?;

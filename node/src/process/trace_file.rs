@@ -84,7 +84,7 @@ impl replica::Observer for TracingObserver {
         self.metrics.apply_duration.observe(took);
     }
 
-    fn happened(&self, event: &Event) {
+    fn on_event(&self, event: &Event) {
         if let Some(trace) = &self.trace {
             trace.write(event);
         }

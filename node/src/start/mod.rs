@@ -506,7 +506,7 @@ fn settings(
     settings.snapshot_every = config.raft.keep_entries;
     settings.keep_entries = config.raft.keep_entries;
     if crate::is_mutant("told-late") {
-        settings.tell_after = Duration::from_millis(20);
+        settings.announce_delay = Duration::from_millis(20);
     }
     settings.observer = observer;
     settings

@@ -114,7 +114,7 @@ fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
     } else {
         Scale::iowa_2020()
     };
-    let mut night = Night::of(options.kind.into(), options.seed, &scale);
+    let mut night = Night::generate_contest(options.kind.into(), options.seed, &scale);
     if !options.real_names {
         night = night.with_invented_names();
     }

@@ -84,7 +84,7 @@ pub(super) async fn hold(
     let chairs = Chairs {
         client: desk.client,
         desks: Headquarters::elsewhere(&cluster.connections, cluster)?,
-        patience: PATIENT.budget,
+        retry_timeout: PATIENT.budget,
         outbox: desk.outbox,
         keys: &made.units,
         album: Album::default(),

@@ -28,7 +28,7 @@ impl Act for Activate {
         let not_a_successor = || {
             let what = format!("`{}` is not a successor manifest", self.manifest.display());
             Failure::new(Exit::Usage, what)
-                .now("give the note that the authority signed, with its line `successor`")
+                .advise("give the note that the authority signed, with its line `successor`")
         };
         let note = SignedNote::parse(&files::read(&self.manifest)?)
             .map_err(|error| not_a_successor().because(&error))?;

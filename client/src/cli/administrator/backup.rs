@@ -13,8 +13,8 @@ use client_core::clock::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
 
-use crate::cli::auditor::log::place::temporary_folder;
-use crate::cli::auditor::log::verify::{Judged, judge};
+use crate::cli::auditor::log::source::temporary_folder;
+use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
 use crate::cli::on_network;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, trust};
@@ -125,7 +125,7 @@ impl Inspect {
 
 impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
-        self.trust.remark(output);
+        self.trust.warn_if_short(output);
         let (inventory, checked) = verify_file(&self.file, &self.trust)?;
         let mut verdict = checked.verdict(&self.trust);
         if let Some(fields) = verdict.as_object_mut() {
@@ -142,7 +142,7 @@ impl VerifyBackup {
 }
 
 /// Unpacks a backup into a temporary folder and verifies it.
-pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, Judged)> {
+pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
     let inventory = open(file, Keep::Passing(temporary.path()))?;
     let checked = verify_unpacked(file, &inventory, temporary.path(), trust)?;
@@ -160,7 +160,9 @@ fn open(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
             format!("`{}` is damaged", file.display()),
         )
         .because(&error)
-        .now("use another copy of the backup; you can still read the undamaged files with `tar`"),
+        .advise(
+            "use another copy of the backup; you can still read the undamaged files with `tar`",
+        ),
     })
 }
 
@@ -170,7 +172,7 @@ fn verify_unpacked(
     inventory: &Inventory,
     folder: &Path,
     trust: &Trust,
-) -> Outcome<Judged> {
+) -> Outcome<VerifiedLog> {
     if let Some(pin) = trust::pin(trust)?
         && !pin.matches(&inventory.genesis)
     {
@@ -182,11 +184,11 @@ fn verify_unpacked(
             "its fingerprint is {}, the one given is {pin}",
             Fingerprint::of(inventory.genesis),
         ))
-        .now(
+        .advise(
             "take the backup of this election; a rehearsal and the live election have different fingerprints",
         ));
     }
-    let checked = judge(folder, trust)?;
+    let checked = verify_folder(folder, trust)?;
     let (verified, election) = (&checked.verified, &checked.election);
     let version = election.in_force(&inventory.origin, verified.size);
     let manifest = version.map(|version| version.manifest().version);
@@ -204,7 +206,7 @@ fn verify_unpacked(
             format!("the inventory of `{}` is not valid", file.display()),
         )
         .why("its log is not the one that the inventory describes")
-        .now("the inventory was changed; use another copy of the backup"));
+        .advise("the inventory was changed; use another copy of the backup"));
     }
     Ok(checked)
 }

@@ -140,7 +140,7 @@ impl Canary {
     /// Starts to compare the log with the remembered one, and the served scripts with this program's.
     fn start_comparisons(&self, observer: &Observer) -> Outcome<()> {
         let (network, sites) = (&self.remote.network, self.watch_flags.sites());
-        let folder = self.state.clone().or_else(|| args::own_folder("canary"));
+        let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         LogMemory::new(folder, network.connect()?, self.pin()?).report_to(observer);
         if !sites.is_empty() {
@@ -189,7 +189,7 @@ impl Canary {
     fn pin(&self) -> Outcome<Fingerprint> {
         trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no election to report to")
-                .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
+                .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })
     }
 
@@ -218,7 +218,7 @@ impl Reporter<'_> {
                     self.unit.id
                 ),
             )
-            .now("give the key of a unit that exists only for the canary"));
+            .advise("give the key of a unit that exists only for the canary"));
         }
         let header = chair::header(election, &mut SystemRandom, self.clock.unix());
         let report = chair::Report {
@@ -271,7 +271,7 @@ fn check_test_unit(unit: &Unit, roster: &Roster) -> Outcome<()> {
     Err(
         Failure::new(Exit::Usage, format!("people may meet at `{}`", unit.id))
             .why("the canary needs a precinct whose county sends no delegates to the state convention")
-            .now("`docs/ceremony.md` has the two lines for the roster"),
+            .advise("`docs/ceremony.md` has the two lines for the roster"),
     )
 }
 

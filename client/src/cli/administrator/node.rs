@@ -98,7 +98,7 @@ impl Keygen {
             .filter(|ordinal| (1..=receipt::MAX_ORDINAL).contains(ordinal))
             .ok_or_else(|| {
                 Failure::new(Exit::Usage, "the node's ordinal was not given")
-                    .now("give --ordinal NUMBER; no node may have had it before")
+                    .advise("give --ordinal NUMBER; no node may have had it before")
             })?;
         let name = self
             .origin
@@ -153,7 +153,7 @@ impl Keygen {
         let what = format!("`{}` is not the key of `{origin}`", file.display());
         Err(Failure::new(Exit::Usage, what)
             .why(format!("it is the key of {name}"))
-            .now("give the `log.key` of the first node of this log"))
+            .advise("give the `log.key` of the first node of this log"))
     }
 
     /// The passphrase for this node's keys. A second file only opens the given log key.

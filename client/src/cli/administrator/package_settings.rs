@@ -32,13 +32,13 @@ impl Etc {
         let path = folder.display();
         let metadata = std::fs::metadata(&folder)
             .or_fail(Exit::Usage, format!("cannot use `{path}`"))
-            .now("install the Debian package `tally` on this machine: it creates the folder")?;
+            .advise("install the Debian package `tally` on this machine: it creates the folder")?;
         let (user, group) = (metadata.uid(), metadata.gid());
         if root == Path::new("/") && group == 0 {
             let what = format!("`{path}` belongs to the group root");
             return Err(Failure::new(Exit::Usage, what)
                 .why("nodes run as the user tally and could not read their keys")
-                .now(format!("run `chown root:tally {path}`")));
+                .advise(format!("run `chown root:tally {path}`")));
         }
         Ok(Self {
             folder,
@@ -63,7 +63,7 @@ impl Etc {
             shell::path(self.path(&format!("{name}.old"))),
         );
         let what = format!("`{}` exists", path.display());
-        Err(Failure::new(Exit::Usage, what).now(format!(
+        Err(Failure::new(Exit::Usage, what).advise(format!(
             "nothing was changed; to set it up again, run `mv {from} {to}` first"
         )))
     }
@@ -132,7 +132,7 @@ fn cannot_write(path: &Path, error: &io::Error) -> Failure {
     let failure = Failure::new(Exit::Failed, format!("cannot write `{}`", path.display()));
     let failure = failure.because(error);
     if error.kind() == io::ErrorKind::PermissionDenied {
-        return failure.now("run the command as root, for example with `sudo`");
+        return failure.advise("run the command as root, for example with `sudo`");
     }
     failure
 }

@@ -9,8 +9,8 @@ use clap::{Args, Subcommand};
 use client_core::connection::NodeAddress;
 use serde_json::json;
 
-use crate::cli::shared::files::{self, Room};
-use crate::cli::shared::page_files::{exported, unpacked};
+use crate::cli::shared::files::{self, EmptyFolder};
+use crate::cli::shared::page_files::{exported, uncompressed_files};
 use crate::cli::shared::{Exit, Failure, Outcome, Output};
 
 /// Write the pages as files, for a web server that no node controls.
@@ -51,9 +51,9 @@ impl ExportPages {
             .iter()
             .map(|node| format!("https://{node}"))
             .collect();
-        let target = Room::at(&self.folder)?;
+        let target = EmptyFolder::at(&self.folder)?;
         let mut written = 0_usize;
-        for (name, file) in unpacked() {
+        for (name, file) in uncompressed_files() {
             if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {
                 target.clear();
                 return Err(failure);
@@ -63,7 +63,7 @@ impl ExportPages {
         if written == 0 {
             return Err(
                 Failure::new(Exit::Failed, "this program was built without the pages")
-                    .now("run `./ops/pages` in the checkout, then build `tally` again"),
+                    .advise("run `./ops/pages` in the checkout, then build `tally` again"),
             );
         }
         files::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;

@@ -128,7 +128,7 @@ impl Start {
                 )),
             }
         }
-        let night = effect::night(&connections).await;
+        let night = effect::fetch_night_state(&connections).await;
         if let Some(published) = night.map(|it| it.published).filter(|count| *count > 0) {
             warn(&format!(
                 "precincts that are published, as in the copy: {published}; if publishers have withheld results since, \
@@ -169,7 +169,7 @@ impl Start {
         let (manifest, clock) = (recovering_version(opened)?, SystemClock::start());
         let check = |step: Result<(), cluster::Error>| {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
-                .now("fix the problem and run this command again; it continues where it stopped")
+                .advise("fix the problem and run this command again; it continues where it stopped")
         };
         let Some(out) = &self.out else {
             check(start.recover(manifest, leaves, &clock).await)?;
@@ -215,7 +215,7 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
     recovering
         .find(|manifest| manifest.recovered.is_some())
         .ok_or_else(|| {
-            Failure::new(Exit::Usage, "the bundle has no version that recovers a log").now(
+            Failure::new(Exit::Usage, "the bundle has no version that recovers a log").advise(
                 "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
             )
         })
@@ -233,7 +233,7 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
             .why(format!(
                 "that copy has {signed} leaves; this one has {size}, and another root"
             ))
-            .now("nothing was sent; give --from the folder that `tally recover manifest` got"))
+            .advise("nothing was sent; give --from the folder that `tally recover manifest` got"))
         }
         _ => Ok(()),
     }
@@ -299,7 +299,7 @@ pub(crate) fn open_copy(
     let pin = Fingerprint::of(*opened.election.genesis());
     let election = Election::open(&indexed, pin)
         .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
-        .now("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
+        .advise("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
     opened.election = Arc::new(election);
     Ok((opened, leaves))
 }
@@ -314,7 +314,7 @@ fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<
     let first = manifests.find(|bundled| bundled.note.text_hash() == *genesis);
     let first = first.ok_or_else(|| {
         Failure::new(Exit::Usage, "the bundle has no first manifest")
-            .now("`tally election bundle DIR` fetches a complete one")
+            .advise("`tally election bundle DIR` fetches a complete one")
     })?;
     Ok(vec![first.note.bytes().to_vec()])
 }

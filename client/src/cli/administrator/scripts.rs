@@ -92,7 +92,7 @@ async fn differences(
     sites: Vec<(String, Result<Site, &'static str>)>,
     authority: &[u8],
 ) -> Vec<(String, Difference)> {
-    let expected: BTreeMap<String, Vec<u8>> = page_files::unpacked().collect();
+    let expected: BTreeMap<String, Vec<u8>> = page_files::uncompressed_files().collect();
     let paths: Vec<String> = expected.keys().map(|name| path_of(name)).collect();
     let mut differences = Vec::new();
     for (name, site) in sites {

@@ -65,7 +65,7 @@ impl ShowCanvass {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         if self.csv && output.json {
             let failure = Failure::new(Exit::Usage, "--csv and --json are two formats");
-            return Err(failure.now("give one of them"));
+            return Err(failure.advise("give one of them"));
         }
         let mut canvass = fetch(&self.reader.connect(output, &self.network)?, self.local).await?;
         canvass.units.retain(|unit| match self.state.as_slice() {
@@ -98,7 +98,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Can
         .map_err(|error| trust::no_answer("fetch the canvass", &error))?;
     serde_json::from_slice(&document.json)
         .or_fail(Exit::Invalid, "cannot read the canvass that a node sent")
-        .now("ask another node with --nodes, or update this program")
+        .advise("ask another node with --nodes, or update this program")
 }
 
 /// How many precincts agree with paper, and whether the others could change an outcome. Each contest has a line between

@@ -60,7 +60,7 @@ pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
         {
             return Failure::new(Exit::Usage, format!("cannot {action}"))
                 .why(why)
-                .now("give another id or name with --contest, or leave the option out");
+                .advise("give another id or name with --contest, or leave the option out");
         }
     }
     trust::no_answer(action, error)

@@ -163,7 +163,7 @@ impl ExportResults {
                 "the file does not have the hash that the node sent",
             )
             .why(format!("its hash is {}", hash.to_hex()))
-            .now("try again, or ask another node with --nodes"));
+            .advise("try again, or ask another node with --nodes"));
         }
         if self.format == Format::Nist
             && let Some(problem) = export::check_nist(bytes).first()
@@ -185,7 +185,7 @@ fn save_all(output: Output, folder: &Path, downloads: &[ExportFile]) -> Outcome 
         let name = Path::new(&head.file_name);
         if name.file_name() != Some(name.as_os_str()) {
             let what = format!("the node sent the file name `{}`", head.file_name);
-            return Err(Failure::new(Exit::Invalid, what).now("ask another node with --nodes"));
+            return Err(Failure::new(Exit::Invalid, what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
         files::expect_absent(&path, "give another folder with --out")?;

@@ -138,7 +138,7 @@ impl ImportReleases {
         let opened = trust::open_at(&night.join("bundle"), None)?;
         let keys = Keys::read(night, &opened.election, &places.roster)
             .or_fail(Exit::Usage, "the election's keys cannot be read")
-            .now("make it with `tally election new --development NIGHT --releases DIR`")?;
+            .advise("make it with `tally election new --development NIGHT --releases DIR`")?;
         Ok((keys, opened.bundle))
     }
 

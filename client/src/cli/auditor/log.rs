@@ -2,8 +2,8 @@
 
 pub(crate) mod archive;
 mod monitor;
-pub(crate) mod place;
 mod results_page;
+pub(crate) mod source;
 pub(crate) mod time_zone;
 pub(crate) mod verify;
 
@@ -51,5 +51,5 @@ pub(crate) fn read_leaves(folder: &Path) -> Outcome<Vec<Vec<u8>>> {
             Exit::Usage,
             format!("cannot read the log in `{}`", folder.display()),
         )
-        .now("give a folder that `tally log archive` wrote")
+        .advise("give a folder that `tally log archive` wrote")
 }

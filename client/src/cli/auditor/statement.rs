@@ -13,7 +13,7 @@ use serde_json::json;
 use statement::{Document, Extent};
 
 use super::canvass::two_lines;
-use super::log::verify::{LogSource, election_of, refusal};
+use super::log::verify::{LogSource, election_of, verify_failure};
 use super::log::{read_leaves, time_zone};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::output::warn;
@@ -122,7 +122,7 @@ impl Statement {
                 self.out.display()
             );
             let advice = "for a statement that shows the correction, give --out another name; for a current one, close and certify again";
-            return Err(Failure::new(Exit::Failed, what).now(advice));
+            return Err(Failure::new(Exit::Failed, what).advise(advice));
         }
         let advice = "it differs from this statement; give --out another name";
         files::expect_absent(&self.out, advice)?;
@@ -169,7 +169,7 @@ fn replay(path: &Path, trust: &Trust) -> Outcome<(Extent, Memory)> {
         Extent::read(&View::new(state))
     });
     let extent = extent
-        .map_err(|error| refusal(path, &error))?
+        .map_err(|error| verify_failure(path, &error))?
         .or_fail(Exit::Failed, UNREADABLE)?;
     let leaves = (0..extent.size.get()).zip(read_leaves(path)?);
     let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);

@@ -163,7 +163,7 @@ fn trace_failure(unit: &str, error: &Error) -> Failure {
         Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)) => {
             Failure::new(Exit::NoAnswer, format!("cannot {action}"))
                 .why("the election has no precinct with this id")
-                .now("give the id from its card, or a name that only this precinct has")
+                .advise("give the id from its card, or a name that only this precinct has")
         }
         Error::NoNodes | Error::SetUp { .. } | Error::AllFailed(_) => {
             contest::no_answer(&action, error)

@@ -127,7 +127,7 @@ impl AmendElection {
             if part.has_contests() {
                 let what = format!("the contest of `{input}` was not given");
                 let now = format!("give --contest with one of {}", contest_ids(rules));
-                return Err(Failure::new(Exit::Usage, what).now(now));
+                return Err(Failure::new(Exit::Usage, what).advise(now));
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
@@ -147,12 +147,12 @@ fn find_contest(rules: &Rules, input: &str) -> Outcome<ContestId> {
     if !rules.has_contests() {
         return Err(
             Failure::new(Exit::Usage, "this election has one list of candidates")
-                .now("leave out --contest and --rename-contest; --title changes the title"),
+                .advise("leave out --contest and --rename-contest; --title changes the title"),
         );
     }
     let choices = rules.parts().filter_map(Rules::contest);
     find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
-        .map_err(|failure| failure.now(format!("choose one of {}", contest_ids(rules))))
+        .map_err(|failure| failure.advise(format!("choose one of {}", contest_ids(rules))))
 }
 
 fn contest_ids(rules: &Rules) -> String {
@@ -204,14 +204,14 @@ fn new_edit(subject: EditSubject, typed: &str) -> Outcome<Edit> {
     let name = text::name(typed);
     let unusable = Failure::new(Exit::Usage, format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
-        names::printed(&name)
+        names::print_fault(&name)
     } else {
         names::fault(&name)
     };
     match fault {
         Some(fault) => Err(unusable.why(fault)),
         None => Edit::new(subject, &name)
-            .ok_or_else(|| unusable.now("write 1 to 120 visible characters")),
+            .ok_or_else(|| unusable.advise("write 1 to 120 visible characters")),
     }
 }
 
@@ -234,7 +234,7 @@ fn find_id<'k, I: Clone + ToString + 'k>(
         [only] => Ok(only.clone()),
         [] => Err(
             Failure::new(Exit::Usage, format!("there is no {what} `{input}`"))
-                .now("`tally election show --units` lists the ids"),
+                .advise("`tally election show --units` lists the ids"),
         ),
         several => {
             let ids: Vec<String> = several.iter().map(I::to_string).collect();
@@ -242,7 +242,7 @@ fn find_id<'k, I: Clone + ToString + 'k>(
                 Exit::Usage,
                 format!("more than one {what} is called `{input}`"),
             )
-            .now(format!("give one of these ids: {}", ids.join(", "))))
+            .advise(format!("give one of these ids: {}", ids.join(", "))))
         }
     }
 }
@@ -265,8 +265,9 @@ fn new_group(input: &str, others: &[Group]) -> Outcome<Group> {
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
-        Failure::new(Exit::Usage, format!("no id can be made for `{input}`"))
-            .now("give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens")
+        Failure::new(Exit::Usage, format!("no id can be made for `{input}`")).advise(
+            "give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens",
+        )
     })
 }
 
@@ -274,7 +275,7 @@ fn new_group(input: &str, others: &[Group]) -> Outcome<Group> {
 fn check_list(edits: &[Edit]) -> Outcome<()> {
     if edits.len() > Amend::MAX_EDITS {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
-        return Err(Failure::new(Exit::Usage, what).now("make the others with a second command"));
+        return Err(Failure::new(Exit::Usage, what).advise("make the others with a second command"));
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
     match pairs.find(|(one, next)| one.subject() == next.subject()) {
@@ -282,7 +283,7 @@ fn check_list(edits: &[Edit]) -> Outcome<()> {
             Exit::Usage,
             format!("{} is given twice", duplicate.subject()),
         )
-        .now("give it once")),
+        .advise("give it once")),
         None => Ok(()),
     }
 }
@@ -292,7 +293,7 @@ fn check_effect(edits: &[Edit], election: &Election) -> Outcome<()> {
     let impossible = |why: String| {
         Failure::new(Exit::Usage, "this change is not possible")
             .why(why)
-            .now("`tally election show` lists the candidates and all earlier changes")
+            .advise("`tally election show` lists the candidates and all earlier changes")
     };
     let latest = election.latest();
     let (mut rules, mut roster) = (latest.rules().clone(), latest.roster().clone());

@@ -89,7 +89,7 @@ pub(super) fn write_first(output: Output, file: &Path, out: &Path) -> Outcome {
     let parts = plan::read(output, file, names::roster, names::rules)?;
     names::warn_of_unprintable(&parts.roster);
     embargo::check_time(&parts.rules, parts.opens)
-        .now("correct `first-results` in the rule file")?;
+        .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
     let draft = ceremony::draft(&parts, None, SystemRandom.id(), now)?;
     plan::warn_of_log_keys(&draft.content);
@@ -114,7 +114,7 @@ impl NextVersion {
                 Exit::Usage,
                 "this plan changes nothing of the version in force",
             )
-            .now("edit the plan or the files that it names, then run the command again"));
+            .advise("edit the plan or the files that it names, then run the command again"));
         }
         write(output, &draft, &self.out, differences)
     }
@@ -129,7 +129,7 @@ impl MakeChairKeys {
                 Exit::Usage,
                 format!("`{}` already contains chairs' keys", self.out.display()),
             )
-            .now("give another folder; keys are never overwritten"));
+            .advise("give another folder; keys are never overwritten"));
         }
         let progress = Progress::for_keys(output, &roster);
         let units =
@@ -155,7 +155,7 @@ impl Successors {
                 Exit::Usage,
                 "this version names no spare node, so no node can be replaced",
             )
-            .now(
+            .advise(
                 "add `spare` lines to the plan's machines, made with `tally node keygen --spare`",
             ));
         }
@@ -218,5 +218,5 @@ fn write(output: Output, draft: &Draft, out: &Path, differences: Vec<String>) ->
 fn write_failure(error: &WriteError) -> Failure {
     Failure::new(Exit::Failed, "the files were not written")
         .because(error)
-        .now("give a folder that is empty or does not exist yet")
+        .advise("give a folder that is empty or does not exist yet")
 }

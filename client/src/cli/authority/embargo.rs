@@ -43,7 +43,7 @@ pub(crate) enum Offer {
 
 impl Offer {
     /// Observers may be forbidden to show figures before an election commission does.
-    pub(crate) fn of(night: Night) -> Self {
+    pub(crate) fn for_night(night: Night) -> Self {
         if night == Night::Observers {
             Self::Recommended
         } else {
@@ -53,13 +53,13 @@ impl Offer {
 }
 
 impl EmbargoOptions {
-    /// As [`Offer::of`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
+    /// As [`Offer::for_night`]. A time for the first results is easily mistaken for an embargo, so it brings the offer too.
     pub(crate) fn offer_for(&self, night: Night) -> Offer {
         let minimum = self
             .first_results
             .as_ref()
             .map_or(Offer::None, |_| Offer::Optional);
-        Offer::of(night).max(minimum)
+        Offer::for_night(night).max(minimum)
     }
 
     /// These options with the answer to the question, unless they give one.
@@ -105,7 +105,7 @@ impl EmbargoOptions {
                     Exit::Usage,
                     "an embargo needs the time at which the figures are expected",
                 )
-                .now(TIME_ADVICE)
+                .advise(TIME_ADVICE)
             };
             return rules.with_embargo().ok_or_else(missing);
         }
@@ -201,7 +201,7 @@ pub(crate) fn check_time(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
             .why(format!(
                 "the rules have `first-results {time}`, which cannot change once they are signed"
             ))
-            .now(format!("{TIME_ADVICE}, or --no-embargo")))
+            .advise(format!("{TIME_ADVICE}, or --no-embargo")))
         }
         Some(_) | None => Ok(()),
     }

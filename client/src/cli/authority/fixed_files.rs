@@ -37,7 +37,7 @@ pub(super) fn check(before: &Manifest, rules: Hash, roster: Hash) -> Outcome<()>
     .why(format!(
         "any other change of the {file} needs a new election, with new cards"
     ))
-    .now(format!(
+    .advise(format!(
         "copy `{file}.txt` from the bundle over the edited file, then use one of these commands"
     )))
 }

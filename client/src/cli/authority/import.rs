@@ -127,7 +127,7 @@ pub(crate) struct ListOptions {
 
 impl ImportPrecincts {
     pub(crate) fn run(self, output: Output) -> Outcome {
-        let folder = files::Room::at(&self.out)?;
+        let folder = files::EmptyFolder::at(&self.out)?;
         let defaults = if self.options.yes {
             Defaults::Released
         } else {
@@ -234,7 +234,7 @@ impl ListOptions {
             roster = import::with_canary(&roster, night).map_err(|why| {
                 Failure::new(Exit::Usage, "cannot add the canary")
                     .why(why)
-                    .now("give --no-canary")
+                    .advise("give --no-canary")
             })?;
         }
         size::check_units(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
@@ -279,7 +279,7 @@ impl ListOptions {
                     "a night of the kind `{}` elects delegates, and cannot have several contests",
                     night.as_str()
                 );
-                Err(Failure::new(Exit::Usage, what).now(
+                Err(Failure::new(Exit::Usage, what).advise(
                     "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
                 ))
             }
@@ -336,11 +336,11 @@ impl ListOptions {
         let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &files::read(file)?, warn)?,
             None if self.candidates.is_empty() => {
-                CandidateList::of(questions::ask_candidates(output)?)
+                CandidateList::from_names(questions::ask_candidates(output)?)
             }
-            None => CandidateList::of(self.candidates.clone()),
+            None => CandidateList::from_names(self.candidates.clone()),
         };
-        list.names = candidates::tidied(&list.names)?;
+        list.names = candidates::clean_names(&list.names)?;
         Ok(list)
     }
 

@@ -43,7 +43,7 @@ pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
             Exit::Invalid,
             format!("`{}` is not a valid manifest", file.display()),
         )
-        .now("nothing was signed; write the text again with `tally election new` or `tally election next`")
+        .advise("nothing was signed; write the text again with `tally election new` or `tally election next`")
     };
     let leaf = Leaf::parse_text(text).map_err(|error| invalid().because(&error))?;
     leaf.manifest()

@@ -221,7 +221,7 @@ impl NewElection {
             (_, _, None) => {
                 return Err(
                     Failure::new(Exit::Usage, "no folder for the election was given")
-                        .now("give --development DIR, or --plan FILE with --out DIR"),
+                        .advise("give --development DIR, or --plan FILE with --out DIR"),
                 );
             }
         };
@@ -251,7 +251,7 @@ impl NewElection {
         let election = election.or_fail(Exit::Usage, "cannot create this election")?;
         let written = ceremony::write(&election, development, now)
             .or_fail(Exit::Failed, "the election was not written")
-            .now("give a folder that is empty or does not exist yet")?;
+            .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
         self.calendar.write(&written, election.plan.opens)?;
         print_result(output, &election, &written)
@@ -318,7 +318,7 @@ impl NewElection {
     fn node_plans(&self) -> Outcome<Vec<NodePlan>> {
         let ports_too_high = || {
             Failure::new(Exit::Usage, "the nodes' ports are too high")
-                .now("give a lower --base-port, at most 65000")
+                .advise("give a lower --base-port, at most 65000")
         };
         if self.listed.is_empty() {
             return NodePlan::on_loopback(self.nodes, self.base_port).ok_or_else(ports_too_high);

@@ -125,7 +125,7 @@ impl PlanFile {
         let time = time.map_err(|why| invalid_plan(file, &format!("`{field}`: {why}")))?;
         if zone.is_none() && time.needs_zone() {
             return Err(invalid_plan(file, &format!("`{field}` has no time zone"))
-                .now("add a line such as: time_zone = \"America/Chicago\""));
+                .advise("add a line such as: time_zone = \"America/Chicago\""));
         }
         let zone = zone.unwrap_or_else(|| time.zone_or(&TimeZone::UTC));
         Ok((time.resolve(&zone)?, zone))
@@ -266,7 +266,7 @@ fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
 fn invalid_plan(file: &Path, why: &str) -> Failure {
     Failure::new(Exit::Usage, format!("`{}` cannot be used", file.display()))
         .why(why)
-        .now("`tally election plan --example` prints a plan with comments")
+        .advise("`tally election plan --example` prints a plan with comments")
 }
 
 fn invalid_line(file: &Path, line: usize, why: &str) -> Failure {

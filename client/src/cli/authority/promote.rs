@@ -83,7 +83,7 @@ impl PromoteRehearsal {
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
             return Err(Failure::new(Exit::Usage, "this election is live already")
-                .now("give the folder of a rehearsal"));
+                .advise("give the folder of a rehearsal"));
         }
         let latest = rehearsal.latest();
         let plan = self.live_plan(output, latest)?;
@@ -98,12 +98,12 @@ impl PromoteRehearsal {
                 Exit::Usage,
                 "the live election would share names or keys with the rehearsal; nothing was written",
             )
-            .now("give other names with --election and --origin");
+            .advise("give other names with --election and --origin");
             return Err(failure.why_each(reused));
         }
         let written = ceremony::write(&made, &self.out, now)
             .or_fail(Exit::Failed, "the election was not written")
-            .now("give a folder that is empty or does not exist yet")?;
+            .advise("give a folder that is empty or does not exist yet")?;
         drop(progress);
         self.calendar.write(&written, made.plan.opens)?;
         warn(&format!(

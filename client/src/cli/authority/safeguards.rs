@@ -4,7 +4,7 @@ use caucus::Rules;
 use clap::Args;
 
 /// What an election without safeguards allows.
-pub(crate) const MISSING: &str =
+pub(crate) const RISKS: &str =
     "one chair can change a confirmed or certified result, and an old release can undo a hold";
 
 // A doc comment here would replace the command's own in `--help`.
@@ -38,7 +38,7 @@ pub(crate) fn set(rules: Rules, is_wanted: bool) -> Rules {
 pub(crate) fn advise(rules: &Rules, say: impl FnOnce(&str)) {
     if !rules.has_safeguards() {
         say(&format!(
-            "this election has NO safeguards: {MISSING}; to have them, give --safeguards"
+            "this election has NO safeguards: {RISKS}; to have them, give --safeguards"
         ));
     }
 }
@@ -48,6 +48,6 @@ pub(crate) fn in_words(rules: &Rules) -> String {
     if rules.has_safeguards() {
         "yes: no single key changes a confirmed result or undoes a hold".to_owned()
     } else {
-        format!("NONE, and they cannot be added later: {MISSING}")
+        format!("NONE, and they cannot be added later: {RISKS}")
     }
 }

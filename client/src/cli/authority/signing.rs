@@ -31,7 +31,7 @@ fn check_signed(authorising: &Manifest, input: &ManifestFile) -> Outcome<()> {
                     line.name
                 ),
             )
-            .now("the text was changed, or somebody else signed it; begin again with the unsigned text"));
+            .advise("the text was changed, or somebody else signed it; begin again with the unsigned text"));
         }
     }
     Ok(())

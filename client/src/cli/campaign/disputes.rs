@@ -62,7 +62,7 @@ pub(super) async fn raise(
         .disputes
         .iter()
         .map(|leaf| session.leaf_lines(leaf).join("\n"));
-    let preview = [listing.words()]
+    let preview = [listing.text()]
         .into_iter()
         .chain(descriptions)
         .collect::<Vec<_>>()

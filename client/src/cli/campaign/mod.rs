@@ -97,7 +97,7 @@ impl Compare {
         }
         let connections = session.live_connections().ok_or_else(|| {
             Failure::new(Exit::NoAnswer, "no node of this election responds")
-                .now("check --nodes and the fingerprint; `tally status` shows each node")
+                .advise("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
         let headings = Headings::preferring(&published.rules, only.and_then(contest_id));
@@ -117,7 +117,7 @@ impl Compare {
         let comparisons = comparisons
             .collect::<Result<Vec<_>, _>>()
             .or_fail(Exit::Usage, "the figures are too large to add up")
-            .now("look for a column of other numbers under a candidate's heading")?;
+            .advise("look for a column of other numbers under a candidate's heading")?;
         let parts = parts.iter().zip(&comparisons);
         let parts = parts.map(|((_, published), it)| PartListing::new(published, it, self.top));
         let listing = Listing {
@@ -129,7 +129,7 @@ impl Compare {
         };
         match &self.dispute {
             Some(reason) => disputes::raise(&session, connections, &listing, reason).await,
-            None => output.result(SCHEMA, &listing, || listing.words_with_next_step()),
+            None => output.result(SCHEMA, &listing, || listing.text_with_next_step()),
         }
     }
 
@@ -138,7 +138,7 @@ impl Compare {
         let Remote { network, trust } = &self.remote;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
             return Err(Failure::new(Exit::Usage, "no election to compare with")
-                .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
+                .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
         if !self.template {
             network.authority()?;
@@ -171,7 +171,7 @@ impl Compare {
         if !rules.has_contests() {
             return Err(
                 Failure::new(Exit::Usage, "this election has only one list of candidates")
-                    .now("leave out --contest"),
+                    .advise("leave out --contest"),
             );
         }
         let part = rules.part_named(name);
@@ -214,9 +214,11 @@ impl Compare {
             .extension()
             .is_some_and(|it| it.eq_ignore_ascii_case("csv"))
         {
-            return Err(Failure::new(Exit::Usage, "the template is a CSV file").now(
-                "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
-            ));
+            return Err(
+                Failure::new(Exit::Usage, "the template is a CSV file").advise(
+                    "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
+                ),
+            );
         }
         files::expect_absent(
             &self.file,
@@ -239,13 +241,13 @@ impl Compare {
             return Err(self
                 .unusable()
                 .why("all its cells for figures are empty")
-                .now("fill in the figures that you have, and save the file"));
+                .advise("fill in the figures that you have, and save the file"));
         }
         if counts.units.is_empty() {
             let causes = counts.left_out.iter().take(3);
             let causes =
                 causes.filter_map(|it| Some(format!("line {}: {}", it.lines.first()?, it.why)));
-            return Err(self.unusable().why("no row can be used").why_each(causes).now(format!(
+            return Err(self.unusable().why("no row can be used").why_each(causes).advise(format!(
                 "precincts were looked up by `{}`; choose a column with `--column id=HEADER`, or none with `--column name=`",
                 layout.place_columns().join("`, `")
             )));
@@ -256,8 +258,9 @@ impl Compare {
             .find(|unit| !counts.units.contains_key(unit))
         {
             return Err(
-                Failure::new(Exit::Usage, format!("the file has no figures of `{unit}`"))
-                    .now("run the command without --unit; it shows each precinct's id in brackets"),
+                Failure::new(Exit::Usage, format!("the file has no figures of `{unit}`")).advise(
+                    "run the command without --unit; it shows each precinct's id in brackets",
+                ),
             );
         }
         counts
@@ -271,7 +274,7 @@ impl Compare {
             Exit::Usage,
             format!("`{}` cannot be compared", self.file.display()),
         )
-        .now("correct it, or fill in the table that `tally compare new.csv --template` writes")
+        .advise("correct it, or fill in the table that `tally compare new.csv --template` writes")
     }
 }
 
@@ -308,12 +311,12 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
             "their release is planned for {}",
             results.first_results
         ))
-        .now("run this again after the release; disputes can be raised then"));
+        .advise("run this again after the release; disputes can be raised then"));
     }
     let unusable_results = |why: String| {
         Failure::new(Exit::Failed, "the node's results cannot be compared")
             .why(why)
-            .now("check --nodes, and run the command again")
+            .advise("check --nodes, and run the command again")
     };
     if results.election != election.id().as_str() {
         return Err(unusable_results(format!(

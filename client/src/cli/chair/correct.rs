@@ -33,7 +33,7 @@ impl Correct {
                 "a correction needs the report that it corrects",
             )
             .why("no nodes were given")
-            .now("give --nodes host:port,… or set TALLY_NODES"));
+            .advise("give --nodes host:port,… or set TALLY_NODES"));
         };
         let current = current_report::require(connections, &reporter.unit.id).await?;
         let changes =

@@ -27,7 +27,7 @@ impl Draft {
                 Exit::Failed,
                 format!("cannot open the folder of drafts `{}`", folder.display()),
             )
-            .now("give another outbox with --outbox DIR, or the sheet as a file")?;
+            .advise("give another outbox with --outbox DIR, or the sheet as a file")?;
         Ok(Draft {
             folder,
             name: format!("{unit}.toml"),

@@ -190,7 +190,7 @@ impl Send {
             trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given")
-                .now("give --nodes host:port,… or set TALLY_NODES")
+                .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let client = Client::new(connections, Arc::clone(&opened.election));

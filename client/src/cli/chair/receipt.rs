@@ -131,7 +131,7 @@ impl ReceiptCommand {
 
 impl VerifyReceipts {
     fn run(self, output: Output) -> Outcome {
-        self.trust.remark(output);
+        self.trust.warn_if_short(output);
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
@@ -273,7 +273,7 @@ fn read_any_form(file: &Path) -> Outcome<Handed> {
             let what = format!("the receipt `{file}` was changed on its way");
             Failure::new(Exit::CannotVerify, what)
                 .because(&error)
-                .now(REFETCH_ADVICE)
+                .advise(REFETCH_ADVICE)
         } else {
             Failure::new(Exit::Invalid, format!("`{file}` is not a receipt")).because(&error)
         }
@@ -296,7 +296,7 @@ fn read_whole(file: &Path) -> Outcome<UnverifiedReceipt> {
                 file.display()
             ),
         )
-        .now("`tally receipt convert --to file --note FILE` makes a complete receipt from it")),
+        .advise("`tally receipt convert --to file --note FILE` makes a complete receipt from it")),
     }
 }
 

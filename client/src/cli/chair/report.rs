@@ -110,9 +110,9 @@ impl ReportSession {
         raw.check(&self.unit, rules).map_err(|problems| {
             let failure = sheet_file::invalid_cells(&problems);
             match &self.draft {
-                Some(draft) => failure.now(draft_advice(draft)),
+                Some(draft) => failure.advise(draft_advice(draft)),
                 None => {
-                    failure.now("correct these cells and send the sheet again; nothing was sent")
+                    failure.advise("correct these cells and send the sheet again; nothing was sent")
                 }
             }
         })
@@ -138,7 +138,7 @@ impl ReportSession {
             earlier.unwrap_or_default(),
             |raw| draft.save(raw),
         );
-        let typed = typed.map_err(|failure| failure.now(draft_advice(&draft)))?;
+        let typed = typed.map_err(|failure| failure.advise(draft_advice(&draft)))?;
         self.draft = Some(draft);
         Ok(typed)
     }
@@ -189,7 +189,7 @@ impl ReportSession {
                 ),
             )
             .why(format!("see `{name}` in `tally outbox list`"))
-            .now(if is_receipted && !self.session.output.json {
+            .advise(if is_receipted && !self.session.output.json {
                 "that report has its receipt; if the new figures are right, send them with `tally correct`"
             } else {
                 "`tally outbox send` sends the saved report; if the new figures are right, send \
@@ -278,7 +278,9 @@ impl ReportSession {
             );
             return Err(failure
                 .why_each(findings.iter().map(remarks::finding_line))
-                .now("correct the sheet; if the paper has the same figures, send it with --yes"));
+                .advise(
+                    "correct the sheet; if the paper has the same figures, send it with --yes",
+                ));
         }
         // For operators the whole leaf has been shown already, and a dry run ends with it.
         if self.channel.is_none() && !options.dry_run {
@@ -303,7 +305,7 @@ impl ReportSession {
         if !skips_question && output.can_ask() && !output.ask(&question)? {
             let failure = Failure::new(Exit::Interrupted, "nothing was sent");
             return Err(match &self.draft {
-                Some(draft) => failure.now(draft_advice(draft)),
+                Some(draft) => failure.advise(draft_advice(draft)),
                 None => failure,
             });
         }
@@ -352,7 +354,7 @@ fn check_channel(
         Some(Channel::Room) => Some(("a report cannot have the channel `room`", SECRETARY_ADVICE)),
     };
     match problem {
-        Some((what, now)) => Err(Failure::new(Exit::Usage, what).now(now)),
+        Some((what, now)) => Err(Failure::new(Exit::Usage, what).advise(now)),
         None => Ok(()),
     }
 }
@@ -367,7 +369,7 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
                     Exit::Usage,
                     format!("this is the key of the secretary of {id}; only the chair reports"),
                 )
-                .now(SECRETARY_ADVICE)),
+                .advise(SECRETARY_ADVICE)),
                 Some((id, Slot::A | Slot::B)) => session
                     .unit(&id)
                     .await
@@ -377,7 +379,7 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
         }
         _ => Err(
             Failure::new(Exit::Usage, "a chair's report has one signature")
-                .now("give one --key; two operators must also give --channel"),
+                .advise("give one --key; two operators must also give --channel"),
         ),
     }
 }
@@ -408,5 +410,5 @@ fn foreign_key_failure(key: &VerifierKey) -> Failure {
         "this key does not report for a unit of this election",
     )
     .why(format!("its name is `{name}`"))
-    .now("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
+    .advise("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
 }

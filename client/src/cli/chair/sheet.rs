@@ -66,5 +66,5 @@ pub(crate) fn unknown_unit(unit: &UnitId) -> Failure {
         Exit::Usage,
         format!("there is no unit `{unit}` in this election"),
     )
-    .now("check the precinct's id on the sheet; `tally election show --units` lists all")
+    .advise("check the precinct's id on the sheet; `tally election show --units` lists all")
 }

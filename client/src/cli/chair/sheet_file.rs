@@ -20,7 +20,7 @@ pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
 pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Outcome<Unit> {
     let id = UnitId::parse(id_text)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
-        .now("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
+        .advise("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
     unit_to_ask(session, Some(id)).await
 }
 
@@ -28,7 +28,7 @@ pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Ou
 pub(crate) async fn unit_to_ask(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
     let id = id.ok_or_else(|| {
         Failure::new(Exit::Usage, "neither a sheet nor a unit was given")
-            .now("give the sheet as a file, or --unit UNIT to be asked")
+            .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
     let known = session.unit(&id).await;
     known.ok_or_else(|| sheet::unknown_unit(&id))
@@ -46,7 +46,7 @@ pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
         format!("cannot read the sheet `{}`", file.display()),
     )
     .why(error.to_string())
-    .now("`tally sheet UNIT` prints an empty one to fill in")
+    .advise("`tally sheet UNIT` prints an empty one to fill in")
 }
 
 /// The failure for a sheet with invalid cells; it lists all of them.

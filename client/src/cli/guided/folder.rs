@@ -56,7 +56,7 @@ impl Folder {
         if matches!(folder.try_lock(), Err(TryLockError::WouldBlock)) {
             let what = format!("`tally` is running in `{}` already", self.0.display());
             return Err(
-                Failure::new(Exit::Usage, what).now("stop it with Ctrl-C in its terminal first")
+                Failure::new(Exit::Usage, what).advise("stop it with Ctrl-C in its terminal first")
             );
         }
         // Some shared and removable disks have no locks.

@@ -6,7 +6,7 @@ use headquarters::{DeskKey, Offer, PersonNumber};
 use note::{KeyName, VerifierKey, b64};
 use receipt::{Election, Leaf};
 
-use super::not_done;
+use super::desk_failure;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, warn,
@@ -163,7 +163,10 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
     let majority = nodes / 2 + 1;
     if answers.len() < majority {
         if let Some(error @ NotDone::Refused { .. }) = refusal {
-            return Err(not_done("headquarters did not list the new keys", &error));
+            return Err(desk_failure(
+                "headquarters did not list the new keys",
+                &error,
+            ));
         }
         let what = format!(
             "only {} of {nodes} nodes listed the new keys",
@@ -171,7 +174,7 @@ async fn fetch_offers(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Of
         );
         return Err(Failure::new(Exit::NoAnswer, what)
             .why("a majority must agree, because a single node could show false keys")
-            .now("give all nodes in --nodes, and start those that are down"));
+            .advise("give all nodes in --nodes, and start those that are down"));
     }
     let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|desk| desk.offered).collect();
     let (agreed, others) = offers::compare(&node_offers, majority);

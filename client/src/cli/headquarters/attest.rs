@@ -51,7 +51,7 @@ impl Act for Attest {
             .or_else(|| own_unit.is_some().then_some(Channel::Room));
         let channel = channel.ok_or_else(|| {
             Failure::new(Exit::Usage, "`--channel` is missing")
-                .now("say where the figures came from: paper, phone, photo or room")
+                .advise("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = match &self.sheet {
             Some(file) => read_sheet(session, file).await?,
@@ -60,7 +60,7 @@ impl Act for Attest {
         let rules = session.rules();
         let figures = sheet.check(&unit, rules, evidence).map_err(|problems| {
             sheet_file::invalid_cells(&problems)
-                .now("correct these cells; use \"-\" for one that cannot be read")
+                .advise("correct these cells; use \"-\" for one that cannot be read")
         })?;
         if channel == Channel::Paper && rules.has_safeguards() {
             let warning = "if this entry differs from the report, you cannot replace it, and reviewers must decide";

@@ -13,7 +13,7 @@ use receipt::Election;
 use receipt::leaf::Role;
 
 use super::admit::{self, Enrolment, SendOutcome};
-use super::{not_done, restore};
+use super::{desk_failure, restore};
 use crate::cli::on_network;
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPages};
 use crate::cli::shared::paper_size::PaperSize;
@@ -100,7 +100,7 @@ impl StaffCards {
             self.confirm(output, &numbered)?;
             self.confirm_roles(output, &numbered)?;
             let cards = self.print(&election, &numbered)?;
-            let time = proofs_since(&desks).await;
+            let time = proof_time(&desks).await;
             let lists = match time {
                 Some(time) => notes_with_keys(&election, &cards, time, registrar),
                 None => notes_of(&election, &cards, registrar),
@@ -109,7 +109,7 @@ impl StaffCards {
             for list in &lists {
                 let answer = desks.ask(None, list).await;
                 answer.map_err(|error| {
-                    not_done("the cards do not work yet", &error).now(format!(
+                    desk_failure("the cards do not work yet", &error).advise(format!(
                         "delete `{}` and run the command again",
                         self.out.display()
                     ))
@@ -137,7 +137,10 @@ impl StaffCards {
             warn(UNPROVEN_WARNING);
         }
         let numbers: Vec<u32> = numbered.iter().map(|card| card.number).collect();
-        let ended: Vec<String> = numbered.iter().filter_map(NumberedPerson::ending).collect();
+        let ended: Vec<String> = numbered
+            .iter()
+            .filter_map(NumberedPerson::describe_replaced)
+            .collect();
         let facts = Facts::default()
             .with("people", numbered.len())
             .with("numbers", numbers)
@@ -171,7 +174,9 @@ impl StaffCards {
             card_numbers::check_owners(numbered)?;
         }
         let unnamed = numbered.iter().filter(|card| card.person.number.is_none());
-        let ending: Vec<String> = unnamed.filter_map(NumberedPerson::ending).collect();
+        let ending: Vec<String> = unnamed
+            .filter_map(NumberedPerson::describe_replaced)
+            .collect();
         if ending.is_empty() || self.yes || self.replace {
             return Ok(());
         }
@@ -180,10 +185,12 @@ impl StaffCards {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
-        Err(Failure::new(Exit::Interrupted, what).why_each(ending).now(
-            "take them out of the list; or give --yes to replace their cards; \
+        Err(Failure::new(Exit::Interrupted, what)
+            .why_each(ending)
+            .advise(
+                "take them out of the list; or give --yes to replace their cards; \
              give a namesake an unused number in the column `number`",
-        ))
+            ))
     }
 
     /// Shows a person at a terminal who gets which role, and asks.
@@ -285,7 +292,7 @@ async fn card_holders(
     for list in &empty {
         let desk = desks.ask(None, list).await;
         holders = desk
-            .map_err(|error| not_done("no card was made", &error))?
+            .map_err(|error| desk_failure("no card was made", &error))?
             .cards;
     }
     Ok(holders.unwrap_or_else(|| {
@@ -311,7 +318,7 @@ const UNPROVEN_WARNING: &str = "these cards are unproven: a single node could ac
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
-pub(crate) async fn proofs_since(desks: &Desks) -> Option<u64> {
+pub(crate) async fn proof_time(desks: &Desks) -> Option<u64> {
     let states = desks.each().await;
     if !states.iter().any(|state| state.proofs) {
         return None;

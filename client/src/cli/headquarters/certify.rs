@@ -47,7 +47,7 @@ impl Act for Certify {
     async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
         let connections = session.connections.as_ref().ok_or_else(|| {
             Failure::new(Exit::Usage, "no nodes were given to fetch the results from")
-                .now("give --nodes host:port,… or set TALLY_NODES")
+                .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let results = fetch_results(connections, None).await?;
         let certified = newest_totals(connections, results.tree_size).await?;
@@ -160,7 +160,7 @@ async fn show_results(
             Exit::Invalid,
             format!("leaf {} is not the totals in the note", certified.index),
         )
-        .now("ask another node with --nodes")
+        .advise("ask another node with --nodes")
     })?;
     let contests = contests_text(session, connections, &totals, &results).await?;
     // The check comes second, so it notices every change that the fetched figures include.
@@ -216,7 +216,7 @@ async fn contests_text(
 
 /// The failure if there are no current totals to certify.
 fn no_totals_failure(what: &str) -> Failure {
-    Failure::new(Exit::Usage, what).now(warnings::CLOSE_FIRST)
+    Failure::new(Exit::Usage, what).advise(warnings::CLOSE_FIRST)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.

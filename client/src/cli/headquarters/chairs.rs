@@ -8,11 +8,11 @@ use client_core::clock::timestamp;
 use desk_client::chair_lists;
 use headquarters::ListedChair;
 use jiff::tz::TimeZone;
-use lists::chair_file::{ChairFile, ends};
+use lists::chair_file::{ChairFile, describe_end_times};
 use lists::import::{Choice, Clock, ColumnKind};
 use receipt::{Election, ElectionKind};
 
-use super::not_done;
+use super::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::calendar::zone;
 use crate::cli::shared::{
@@ -87,12 +87,14 @@ impl SendChairList {
             let desks = self.remote.network.desks()?;
             let desk_state = desks.desk(None).await;
             let desk_state =
-                desk_state.map_err(|error| not_done("the list was not loaded", &error))?;
+                desk_state.map_err(|error| desk_failure("the list was not loaded", &error))?;
             if !desk_state.proofs {
                 let why = "a node has an earlier release, which cannot store the list";
                 return Err(Failure::new(Exit::Refused, "the list was not loaded")
                     .why(why)
-                    .now("upgrade all nodes first; `tally cluster status` shows their releases"));
+                    .advise(
+                        "upgrade all nodes first; `tally cluster status` shows their releases",
+                    ));
             }
             let progress =
                 Progress::start(output, "loading the chairs of", chairs.len(), "precincts");
@@ -107,8 +109,8 @@ impl SendChairList {
                 progress.set(done * chairs.len() / parts.len());
                 let answer = desks.ask(None, part).await;
                 answer.map_err(|error| {
-                    not_done("the list was not loaded, or only in part", &error)
-                        .now("run the command again")
+                    desk_failure("the list was not loaded, or only in part", &error)
+                        .advise("run the command again")
                 })?;
             }
             Ok(())
@@ -121,7 +123,7 @@ impl SendChairList {
             .with("people", people)
             .with("precincts_with_a_chair", with_chair.count())
             .with("precincts_with_an_end", with_end.count())
-            .with_any("caucuses_end", ends(&chairs, &clock))
+            .with_any("caucuses_end", describe_end_times(&chairs, &clock))
             .with("precincts", precincts);
         let headline = "Headquarters has the list; precincts that are not in it keep their chairs.\n\
                         Delete the file when you no longer need it. It has:";
@@ -161,7 +163,7 @@ impl SendChairList {
         let roster = election.latest().roster();
         let chairs = list.read(roster, clock, self.remove, warn)?;
         if !self.yes {
-            if let Some(ends) = ends(&chairs, clock) {
+            if let Some(ends) = describe_end_times(&chairs, clock) {
                 output.say(&format!("the caucuses end {ends}"));
             }
             guessed_columns::confirm(&guess, output)?;

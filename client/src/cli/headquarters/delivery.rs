@@ -13,7 +13,7 @@ use mailbox::mail::{Taken, unreadable};
 use mailbox::subprocess::take_apart;
 use receipt::{Election, VoucherCode};
 
-use super::not_done;
+use super::desk_failure;
 use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Remote, secrets, trust};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
@@ -127,9 +127,9 @@ async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> Outcome<Ses
         "print a card of the role `mailbox` and write its code into the file for --card-file";
     let card = VoucherCode::parse(&first_line(file)?)
         .or_fail(Exit::Refused, "the card's code cannot be read")
-        .now(advice)?;
+        .advise(advice)?;
     let session = Session::begin(desks, election, &card, PIN, "mailbox").await;
-    session.map_err(|error| not_done("the program cannot sign in", &error).now(advice))
+    session.map_err(|error| desk_failure("the program cannot sign in", &error).advise(advice))
 }
 
 /// The first line of a secret file. Warns if other users of the machine can read it.

@@ -89,7 +89,7 @@ impl Act for AnswerDispute {
             Some(leaf) => {
                 return Err(Failure::new(Exit::Usage, "that leaf is not a dispute")
                     .why(format!("it is of kind {}", leaf.kind()))
-                    .now("give the dispute's number in the log, its hash or its receipt"));
+                    .advise("give the dispute's number in the log, its hash or its receipt"));
             }
             None => warn(
                 "the dispute could not be shown, because neither a node nor a receipt was given",
@@ -113,7 +113,7 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
     let form = rules.form();
     let mut failure = Failure::new(Exit::Usage, format!("the sheet has no cell `{cell}`"))
         .why(format!("each group has {}", names(form.columns())))
-        .now("give a group, a column and a number; numbers of the room have no group");
+        .advise("give a group, a column and a number; numbers of the room have no group");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
         if !columns.is_empty() {
             failure = failure.why(format!("{row} has {}", names(columns)));
@@ -136,7 +136,7 @@ fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
             Exit::Usage,
             format!("{cell} is already {claimed}"),
         )
-        .now("give only cells that should have another number")),
+        .advise("give only cells that should have another number")),
         None => Ok(()),
     }
 }

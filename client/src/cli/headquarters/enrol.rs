@@ -58,7 +58,7 @@ impl Act for Enrol {
             (_, _, None) => {
                 return Err(
                     Failure::new(Exit::Usage, "neither a unit nor a role was given")
-                        .now("give --unit and --slot, or --role"),
+                        .advise("give --unit and --slot, or --role"),
                 );
             }
         };

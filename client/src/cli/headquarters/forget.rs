@@ -11,7 +11,7 @@ use headquarters::{DeskRequest, Forget as Says, parse_signed_text, signed_text};
 use note::b64;
 use receipt::Election;
 
-use super::{not_done, photographs, read_half_signed, sign_or_save};
+use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Signers, SigningSession, warn};
 
@@ -104,7 +104,7 @@ impl Forget {
             note: String::from_utf8_lossy(note.bytes()).into_owned(),
         };
         let answer = desks.ask(None, &request).await;
-        answer.map_err(|error| not_done("nothing was deleted", &error))?;
+        answer.map_err(|error| desk_failure("nothing was deleted", &error))?;
         print_status(output, &desks, &session.election, time, wait).await
     }
 }
@@ -126,7 +126,7 @@ async fn refuse_early(
     let is_sent = !options.dry_run && options.sign_only.is_none();
     if is_sent && earlier_signers.saturating_add(session.keys.len()) < 2 {
         let advice = "give --key twice, or use --sign-only FILE here and --note FILE there";
-        return Err(refusal.why("two registrars must sign this").now(advice));
+        return Err(refusal.why("two registrars must sign this").advise(advice));
     }
     Ok(())
 }
@@ -214,7 +214,7 @@ async fn count_deletions(desks: &Desks) -> Outcome<u64> {
     let states = desks.each().await;
     if states.is_empty() {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
-        return Err(Failure::new(Exit::NoAnswer, "no node answers").now(advice));
+        return Err(Failure::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
     let times = states.iter().filter_map(|desk| desk.forgotten.as_ref());
     Ok(times

@@ -98,7 +98,7 @@ fn print_public_key(output: Output, key: &VerifierKey) -> Outcome {
 fn key_name(name: &str) -> Outcome<KeyName> {
     KeyName::parse(name).map_err(|_| {
         Failure::new(Exit::Usage, format!("`{name}` cannot be the name of a key"))
-            .now("names have no spaces, no `+` and at most 128 characters")
+            .advise("names have no spaces, no `+` and at most 128 characters")
     })
 }
 
@@ -123,7 +123,7 @@ impl NewKey {
             (_, _, None) => {
                 return Err(
                     Failure::new(Exit::Usage, "the owner of the key was not given")
-                        .now("give --unit and --slot, or --person"),
+                        .advise("give --unit and --slot, or --person"),
                 );
             }
         };

@@ -14,7 +14,7 @@ use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
 use super::delivery::Delivery;
-use super::not_done;
+use super::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{
@@ -143,7 +143,10 @@ impl Mail {
                 Err(PollError::Desk(error))
                     if self.once || matches!(error, NotDone::Refused { .. }) =>
                 {
-                    return Err(not_done("headquarters did not accept the messages", &error));
+                    return Err(desk_failure(
+                        "headquarters did not accept the messages",
+                        &error,
+                    ));
                 }
                 Err(PollError::Mail(error)) if self.once => {
                     return Err(

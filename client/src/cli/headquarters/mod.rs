@@ -71,7 +71,7 @@ impl HeadquartersCommand {
     }
 }
 
-pub(crate) fn not_done(what: &str, error: &NotDone) -> Failure {
+pub(crate) fn desk_failure(what: &str, error: &NotDone) -> Failure {
     let exit = match error {
         NotDone::Refused { .. } => Exit::Refused,
         NotDone::Unavailable(_) => Exit::NoAnswer,
@@ -87,7 +87,7 @@ fn read_half_signed<S: Signable>(
     let wrong_file = || {
         let what = format!("`{}` is not a request of this kind", file.display());
         Failure::new(Exit::Usage, what)
-            .now("take the file that the same command wrote with --sign-only for this election")
+            .advise("take the file that the same command wrote with --sign-only for this election")
     };
     let note = SignedNote::parse(&files::read(file)?).map_err(|_| wrong_file())?;
     let request = parse_signed_text::<S>(note.text()).ok_or_else(wrong_file)?;

@@ -10,7 +10,7 @@ use merkle::{Hash, sha256};
 use note::{SignerKey, UnixSeconds, b64};
 use receipt::ReadRequest;
 
-use super::not_done;
+use super::desk_failure;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, files};
 
 /// The folder for photographs without a precinct. No unit's id has a space.
@@ -23,7 +23,7 @@ const LIST_FILE: &str = "photographs.csv";
 pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
     let registrar = session.first_key()?;
     let failure = |error: NotDone| {
-        not_done(
+        desk_failure(
             "the photographs were not saved, and nothing was deleted",
             &error,
         )
@@ -142,5 +142,5 @@ fn wrong_answer() -> Failure {
         Exit::Invalid,
         "a node sent another photograph than it listed; nothing was deleted",
     )
-    .now("ask another node with --nodes")
+    .advise("ask another node with --nodes")
 }

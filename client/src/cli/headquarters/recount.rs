@@ -92,7 +92,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
     let raw = sheet_file::read(file)?;
     let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
     let worksheet = raw.check(&unit, session.rules()).map_err(|problems| {
-        sheet_file::invalid_cells(&problems).now("correct these cells; nothing was sent")
+        sheet_file::invalid_cells(&problems).advise("correct these cells; nothing was sent")
     })?;
     Ok((unit, worksheet))
 }
@@ -101,7 +101,7 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
 async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit, Worksheet)> {
     let leaf = entry.find(session).await?.leaf.ok_or_else(|| {
         Failure::new(Exit::Usage, "that entry cannot be read")
-            .now("give --nodes host:port,… or name the entry by its receipt")
+            .advise("give --nodes host:port,… or name the entry by its receipt")
     })?;
     let worksheet = leaf.worksheet();
     let known_unit = match leaf.unit() {
@@ -120,7 +120,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         };
         return Err(Failure::new(Exit::Usage, "that entry has no whole sheet")
             .why(why)
-            .now("check the number with `tally canvass`, or give the sheet as a file"));
+            .advise("check the number with `tally canvass`, or give the sheet as a file"));
     };
     let unit = match known_unit {
         Some(unit) => unit,

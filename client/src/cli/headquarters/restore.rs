@@ -12,7 +12,7 @@ use note::b64;
 use serde::Serialize;
 
 use super::delivery::Delivery;
-use super::not_done;
+use super::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, files, warn,
@@ -116,7 +116,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
             let list = list.ok_or_else(|| {
                 let what = format!("`{}` is not a list of cards", file.display());
                 Failure::new(Exit::Usage, what)
-                    .now("give the `.lists` file that `tally headquarters cards` wrote")
+                    .advise("give the `.lists` file that `tally headquarters cards` wrote")
             })?;
             match desks.ask(None, &list).await {
                 Ok(_) => accepted = accepted.saturating_add(1),
@@ -124,7 +124,7 @@ async fn resend_lists(desks: &Desks, list_files: &[PathBuf]) -> Outcome<usize> {
                 Err(error @ NotDone::Refused { .. }) => {
                     warn(&format!("a list was skipped: {error}"));
                 }
-                Err(error) => return Err(not_done("the cards do not work yet", &error)),
+                Err(error) => return Err(desk_failure("the cards do not work yet", &error)),
             }
         }
     }
@@ -146,7 +146,8 @@ async fn restore_photographs(
         let Some(hash) = Hash::from_hex(&name) else {
             continue;
         };
-        let failed = |error: NotDone| not_done("headquarters did not accept a photograph", &error);
+        let failed =
+            |error: NotDone| desk_failure("headquarters did not accept a photograph", &error);
         let is_known = delivery.has_report_of(&b64::encode_hash(&hash))
             || delivery.desks.has_image(&hash).await.map_err(failed)?;
         if is_known {

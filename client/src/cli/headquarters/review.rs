@@ -104,7 +104,7 @@ fn check_take(
     let no_figures = |why: String| {
         Failure::new(Exit::Usage, format!("that leaf has no figures for {unit}"))
             .why(why)
-            .now("give a rival report, or a second record without unreadable cells")
+            .advise("give a rival report, or a second record without unreadable cells")
     };
     if leaf.unit() != Some(unit) {
         let owner = leaf

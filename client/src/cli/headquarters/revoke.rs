@@ -84,7 +84,7 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let oldest = keys.next().ok_or_else(|| {
         let what = format!("card {number} has no key that can sign");
         Failure::new(Exit::Usage, what)
-            .now("check the number on the card; the key may be revoked already")
+            .advise("check the number on the card; the key may be revoked already")
     })?;
     if keys.next().is_none() {
         let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_own(&it.key));
@@ -108,9 +108,9 @@ async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReferenc
         Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),
         Some(_) => Err(
             Failure::new(Exit::Usage, format!("several keys have the id {id}"))
-                .now("give the public key with --verifier FILE"),
+                .advise("give the public key with --verifier FILE"),
         ),
         None => Err(Failure::new(Exit::Usage, format!("no key has the id {id}"))
-            .now("check the id, or give the public key with --verifier FILE")),
+            .advise("check the id, or give the public key with --verifier FILE")),
     }
 }

@@ -162,14 +162,14 @@ impl AddUnit {
             (Some(id), _) if rules.sheet(id).is_some() => return Ok(Some(id.clone())),
             (Some(_), None) => {
                 let what = "all precincts of this election have the same sheet";
-                return Err(Failure::new(Exit::Usage, what).now("leave --sheet out"));
+                return Err(Failure::new(Exit::Usage, what).advise("leave --sheet out"));
             }
             (Some(id), Some(_)) => format!("there is no sheet `{id}`"),
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
         Err(Failure::new(Exit::Usage, what)
             .why_each(sheets(rules, session.election.latest().roster()))
-            .now("give --sheet with the one of these that has the precinct's contests"))
+            .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
     fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
@@ -183,7 +183,7 @@ impl AddUnit {
             (None, None) => {
                 return Err(
                     Failure::new(Exit::Usage, "neither a county nor a pool was given")
-                        .now("give --county for a precinct, or --pool for a satellite"),
+                        .advise("give --county for a precinct, or --pool for a satellite"),
                 );
             }
         };
@@ -192,7 +192,7 @@ impl AddUnit {
             kind,
             name: self.name.clone(),
         };
-        if let Some(fault) = names::printed(&unit.name) {
+        if let Some(fault) = names::print_fault(&unit.name) {
             return Err(Failure::new(Exit::Usage, "this name cannot be used").why(fault));
         }
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.
@@ -202,7 +202,9 @@ impl AddUnit {
                 format!("`{}` cannot be signed on the night", unit.name),
             )
             .why("an act is a signed note, which can have only ASCII letters")
-            .now("write the name without accents; a roster made before the night may have them"));
+            .advise(
+                "write the name without accents; a roster made before the night may have them",
+            ));
         }
         // The act has a line of the roster file, so the line must be valid.
         Unit::parse_line(&unit.to_line()).map_err(|what| {
@@ -211,7 +213,7 @@ impl AddUnit {
                 "this cannot be written as a line of the roster",
             )
             .why(what)
-            .now("a name is printable, without spaces at its ends, at most 120 characters")
+            .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
         let version = session.election.latest();
         let (roster, rules) = (version.roster(), version.rules());
@@ -225,7 +227,7 @@ impl AddUnit {
         let known = known.map(|unit| format!("`{}` is already on the roster", unit.id));
         if let Some(problem) = known.or(unknown) {
             return Err(Failure::new(Exit::Usage, problem)
-                .now("`tally election show --units` lists counties, pools and units"));
+                .advise("`tally election show --units` lists counties, pools and units"));
         }
         Ok(unit)
     }
@@ -243,7 +245,7 @@ impl Act for Merge {
         if self.from == self.into {
             return Err(
                 Failure::new(Exit::Usage, "a precinct cannot be merged with itself")
-                    .now("give the precinct that no longer reports, then the one that does"),
+                    .advise("give the precinct that no longer reports, then the one that does"),
             );
         }
         session.check_unit(&self.from);
@@ -280,7 +282,7 @@ impl Merge {
                 "`{}` has the sheet `{one}`, and `{}` has `{other}`",
                 self.from, self.into
             ))
-            .now("let each report its own sheet, even if they meet in one room")),
+            .advise("let each report its own sheet, even if they meet in one room")),
             _ => Ok(()),
         }
     }
@@ -317,13 +319,13 @@ fn precinct_size(
         (true, Some(delegates), _) => Ok(Some(delegates.get())),
         (true, None, _) => Err(
             Failure::new(Exit::Usage, "the number of delegates was not given")
-                .now("give --delegates"),
+                .advise("give --delegates"),
         ),
         (false, Some(_), _) => Err(Failure::new(
             Exit::Usage,
             "this election counts votes and elects no delegates",
         )
-        .now("give --voters instead, or leave it out if the number is unknown")),
+        .advise("give --voters instead, or leave it out if the number is unknown")),
         (false, None, voters) => Ok(voters),
     }
 }

@@ -10,7 +10,7 @@ use mailbox::photo;
 use merkle::{Hash, sha256};
 use note::{SignedNote, b64};
 
-use super::{not_done, read_half_signed, sign_or_save};
+use super::{desk_failure, read_half_signed, sign_or_save};
 use crate::cli::shared::{
     Exit, Facts, Failure, OrFail, Outcome, Output, Signers, SigningSession, files,
 };
@@ -76,7 +76,7 @@ impl Scan {
                 if release.copy != copy {
                     let what = "the signed note names another copy";
                     let now = "give the same file in --copy as the other person";
-                    return Err(Failure::new(Exit::Usage, what).now(now));
+                    return Err(Failure::new(Exit::Usage, what).advise(now));
                 }
                 session
                     .output
@@ -126,8 +126,9 @@ fn refuse_original(
             "nothing is covered in `{}`: it shows the original photograph",
             copy.display()
         );
-        return Err(Failure::new(Exit::Usage, what)
-            .now("paint over every name and signature, save the picture, and give it in --copy"));
+        return Err(Failure::new(Exit::Usage, what).advise(
+            "paint over every name and signature, save the picture, and give it in --copy",
+        ));
     }
     Ok(())
 }
@@ -154,14 +155,14 @@ async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<
         if matches!(&error, NotDone::Refused { code, .. } if code == "not_recorded") {
             let what = "no report of this precinct names this photograph; nothing was changed";
             return Failure::new(Exit::Refused, what)
-                .now("give in --of the very file that was sent with the report");
+                .advise("give in --of the very file that was sent with the report");
         }
-        not_done("nothing was changed", &error)
+        desk_failure("nothing was changed", &error)
     })?;
     let mut facts = Facts::default();
     if let Some(picture) = picture {
         let upload = desks.send_image(picture).await;
-        let hash = upload.map_err(|error| not_done("the copy was not sent", &error))?;
+        let hash = upload.map_err(|error| desk_failure("the copy was not sent", &error))?;
         facts = facts.with("copy", hash.to_hex());
     }
     let headline = match (picture, signatures) {

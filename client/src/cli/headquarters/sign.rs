@@ -56,7 +56,7 @@ impl SignNote {
                 Exit::Usage,
                 "--sign-only cannot write several notes to one file",
             )
-            .now("sign each note with a separate command"));
+            .advise("sign each note with a separate command"));
         }
         let notes = self.notes.iter().map(|file| read_acts(file));
         let notes = notes.collect::<Outcome<Vec<_>>>()?;
@@ -89,14 +89,14 @@ fn read_acts(file: &Path) -> Outcome<Acts> {
             Exit::Usage,
             format!("`{}` is not a signed note", file.display()),
         )
-        .now("copy the file again that --sign-only wrote, without changes")
+        .advise("copy the file again that --sign-only wrote, without changes")
     };
     let act = |bytes: &[u8]| {
         let note = SignedNote::parse(bytes).map_err(|error| not_a_note().because(&error))?;
         if note.text().starts_with(ScanRelease::HEAD) {
             let what = format!("`{}` releases a scanned sheet", file.display());
             return Err(Failure::new(Exit::Usage, what)
-                .now("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
+                .advise("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
         }
         let leaf = Leaf::parse(&note).map_err(|error| not_a_note().because(&error))?;
         let signatures = note.signatures().to_vec();
@@ -139,7 +139,7 @@ async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
     if !acts.all().all(is_ours) {
         return Err(
             Failure::new(Exit::Usage, "this note belongs to another election")
-                .now("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
+                .advise("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
         );
     }
     let signatures = acts.first.signatures.iter();

@@ -57,11 +57,11 @@ impl Network {
     pub(crate) fn authority(&self) -> Outcome<&Path> {
         if self.nodes.is_empty() {
             return Err(Failure::new(Exit::Usage, "no nodes were given")
-                .now("give --nodes host:port,host:port or set TALLY_NODES"));
+                .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
         self.ca.as_deref().or_else(|| system_authorities().map(Path::new)).ok_or_else(|| {
             Failure::new(Exit::Usage, "no certificate to verify the nodes")
-                .now("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
+                .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
     }
 }
@@ -92,7 +92,7 @@ pub(crate) struct Trust {
 impl Trust {
     /// Warns if the fingerprint is the short code of earlier elections. The client accepts it, but the author of the
     /// election could have made a second one with the same code.
-    pub(crate) fn remark(&self, output: Output) {
+    pub(crate) fn warn_if_short(&self, output: Output) {
         warn_if_short(self.fingerprint, output);
     }
 }
@@ -106,7 +106,7 @@ pub(crate) struct Remote {
     pub(crate) trust: Trust,
 }
 
-/// As [`Trust::remark`], for a fingerprint alone.
+/// As [`Trust::warn_if_short`], for a fingerprint alone.
 pub(crate) fn warn_if_short(fingerprint: Option<Fingerprint>, output: Output) {
     if fingerprint.is_some_and(|code| code.is_short()) {
         output.say(
@@ -117,7 +117,7 @@ pub(crate) fn warn_if_short(fingerprint: Option<Fingerprint>, output: Output) {
 }
 
 /// A folder of this program among the user's data.
-pub(crate) fn own_folder(name: &str) -> Option<PathBuf> {
+pub(crate) fn data_folder(name: &str) -> Option<PathBuf> {
     let variable = |name| std::env::var_os(name).map(PathBuf::from);
     let data = variable("XDG_DATA_HOME").or_else(|| Some(variable("HOME")?.join(".local/share")));
     Some(data?.join("tally").join(name))
@@ -138,10 +138,10 @@ impl OutboxFolder {
         if let Some(folder) = &self.outbox {
             return Ok(folder.clone());
         }
-        own_folder("outbox").ok_or_else(|| {
+        data_folder("outbox").ok_or_else(|| {
             Failure::new(Exit::Usage, "no folder for the outbox")
                 .why("neither TALLY_OUTBOX nor HOME is set")
-                .now("give --outbox DIR")
+                .advise("give --outbox DIR")
         })
     }
 
@@ -154,7 +154,7 @@ impl OutboxFolder {
                 Exit::Failed,
                 format!("cannot open the outbox `{}`", folder.display()),
             )
-            .now("nothing was sent; give another folder with --outbox DIR")
+            .advise("nothing was sent; give another folder with --outbox DIR")
     }
 }
 

@@ -35,7 +35,7 @@ impl SecondPages {
                 Exit::Usage,
                 "--pages and --second-pages are the same address",
             )
-            .now("give a second name that leads to other machines"));
+            .advise("give a second name that leads to other machines"));
         }
         if election.kind() == ElectionKind::Live {
             for url in second

@@ -57,7 +57,7 @@ impl ChosenReport {
                 Exit::Usage,
                 "this act must name the unit's current report, and no node was given to ask",
             )
-            .now("give --nodes host:port,…, or --of with the leaf's hash or receipt")),
+            .advise("give --nodes host:port,…, or --of with the leaf's hash or receipt")),
         }
     }
 }

@@ -143,14 +143,14 @@ pub(crate) fn majority(connections: &Connections, election: &Election) -> usize 
 fn inconsistent_node(why: &str) -> Failure {
     Failure::new(Exit::Invalid, "a node contradicts itself about the unit")
         .why(why)
-        .now("ask another node with --nodes, and tell headquarters")
+        .advise("ask another node with --nodes, and tell headquarters")
 }
 
 /// Fetches the current report of a unit; fails if there is none.
 pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{unit}` has no report yet"))
-            .now("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
+            .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
     })
 }
 
@@ -174,7 +174,7 @@ pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcom
         .map(|entry| entry.to_vec())
         .ok_or_else(|| {
             Failure::new(Exit::Usage, format!("there is no leaf {index} in the log"))
-                .now("`tally log archive DIR` fetches all leaves")
+                .advise("`tally log archive DIR` fetches all leaves")
         })
 }
 

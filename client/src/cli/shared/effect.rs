@@ -37,7 +37,7 @@ pub(crate) async fn fetch(connections: &Connections, text: &str) -> Option<ActEf
 }
 
 /// The state of the election.
-pub(crate) async fn night(connections: &Connections) -> Option<NightState> {
+pub(crate) async fn fetch_night_state(connections: &Connections) -> Option<NightState> {
     fetch(connections, "").await?.before
 }
 

@@ -17,7 +17,7 @@ pub(crate) fn from_files(paths: &[PathBuf]) -> Outcome<Vec<Evidence>> {
     evidence.dedup_by_key(|item| item.hash);
     if evidence.len() > MAX_EVIDENCE {
         return Err(Failure::new(Exit::Usage, "too many files for one sheet")
-            .now(format!("give at most {MAX_EVIDENCE} files")));
+            .advise(format!("give at most {MAX_EVIDENCE} files")));
     }
     Ok(evidence)
 }

@@ -46,7 +46,7 @@ impl Failure {
     ) -> Failure {
         let known: Vec<String> = known.map(|name| format!("`{name}`")).collect();
         let what = format!("there is no {what} `{name}`");
-        Failure::new(Exit::Usage, what).now(format!("choose one of {}", known.join(", ")))
+        Failure::new(Exit::Usage, what).advise(format!("choose one of {}", known.join(", ")))
     }
 
     /// Adds a cause.
@@ -74,7 +74,7 @@ impl Failure {
 
     /// Sets what to do next.
     #[must_use]
-    pub(crate) fn now(mut self, now: impl Into<String>) -> Failure {
+    pub(crate) fn advise(mut self, now: impl Into<String>) -> Failure {
         self.now = Some(now.into());
         self
     }
@@ -104,14 +104,14 @@ impl<T, E: Error> OrFail<T> for Result<T, E> {
 
 /// Adds advice to an outcome that may be a failure.
 pub(crate) trait Advise {
-    /// See [`Failure::now`].
+    /// See [`Failure::advise`].
     #[must_use]
-    fn now(self, now: impl Into<String>) -> Self;
+    fn advise(self, now: impl Into<String>) -> Self;
 }
 
 impl<T> Advise for Outcome<T> {
-    fn now(self, now: impl Into<String>) -> Self {
-        self.map_err(|failure| failure.now(now))
+    fn advise(self, now: impl Into<String>) -> Self {
+        self.map_err(|failure| failure.advise(now))
     }
 }
 

@@ -19,7 +19,7 @@ pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
             Exit::Usage,
             format!("`{path}` is larger than {max_mib} MiB"),
         )
-        .now("check that it is the right file; no file of an election is so large")
+        .advise("check that it is the right file; no file of an election is so large")
     })
 }
 
@@ -53,7 +53,7 @@ pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
             Exit::Usage,
             format!("`{}` is not a public key", file.display()),
         )
-        .now("`tally key show FILE` prints the public half of a secret key")
+        .advise("`tally key show FILE` prints the public half of a secret key")
 }
 
 /// Tells the user if the election's copy of a file differs from the file in line ends, spaces or accents. The copy is
@@ -73,20 +73,22 @@ pub(crate) fn report_normalisation(output: Output, path: &Path, stored_text: &st
 const LOST_AND_FOUND: &str = "lost+found";
 
 /// An empty folder to fill. It may exist before, for example as the mount point of a disk.
-pub(crate) struct Room<'p> {
+pub(crate) struct EmptyFolder<'p> {
     path: &'p Path,
     existed: bool,
 }
 
-impl<'p> Room<'p> {
+impl<'p> EmptyFolder<'p> {
     /// Refuses a folder that contains files.
-    pub(crate) fn at(path: &'p Path) -> Outcome<Room<'p>> {
+    pub(crate) fn at(path: &'p Path) -> Outcome<EmptyFolder<'p>> {
         let existed = path.exists();
         if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
             let what = format!("`{}` is not empty", path.display());
-            return Err(Failure::new(Exit::Usage, what).now("give a new folder, or an empty one"));
+            return Err(
+                Failure::new(Exit::Usage, what).advise("give a new folder, or an empty one")
+            );
         }
-        Ok(Room { path, existed })
+        Ok(EmptyFolder { path, existed })
     }
 
     /// Removes everything that was written, as far as possible. A folder that existed before is kept.
@@ -151,7 +153,9 @@ pub(crate) fn unrestrict_folder(path: &Path) -> Outcome<()> {
 /// Fails with this advice if the file exists.
 pub(crate) fn expect_absent(path: &Path, advice: &str) -> Outcome<()> {
     if path.exists() {
-        return Err(Failure::new(Exit::Usage, format!("`{}` exists", path.display())).now(advice));
+        return Err(
+            Failure::new(Exit::Usage, format!("`{}` exists", path.display())).advise(advice),
+        );
     }
     Ok(())
 }

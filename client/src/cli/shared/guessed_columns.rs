@@ -17,7 +17,7 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
         if output.ask_with_default("Are these the right columns?", true)? {
             return Ok(());
         }
-        return Err(Failure::new(Exit::Interrupted, "nothing was written").now(
+        return Err(Failure::new(Exit::Interrupted, "nothing was written").advise(
                 "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none",
             ));
     }
@@ -27,5 +27,5 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
     let what = "the columns were guessed and must be confirmed";
     let failure = Failure::new(Exit::Usage, what).why_each(guesses);
     Err(failure
-        .now("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
+        .advise("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
 }

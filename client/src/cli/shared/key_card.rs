@@ -33,7 +33,7 @@ pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
             .map(|key| CardContent::Scanned(Box::new(key)))
             .map_err(|error| secrets::failure(Path::new("the scanned code"), &error));
     }
-    keyfile::read_typed(text)
+    keyfile::parse_card(text)
         .map(CardContent::Typed)
         .or_fail(Exit::Usage, "the card was not read")
 }
@@ -49,13 +49,13 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
                 Exit::Usage,
                 format!("this is the card of {}", key.verifier().name()),
             )
-            .now(format!("take the card of {name}, or name the other one")));
+            .advise(format!("take the card of {name}, or name the other one")));
         }
-        CardContent::Typed(card) if !card.may_be_of(election.genesis().as_bytes()) => {
+        CardContent::Typed(card) if !card.matches_election(election.genesis().as_bytes()) => {
             return Err(
                 Failure::new(Exit::Usage, "this card is for another election")
                     .why(format!("the bundle is that of {}", election.id()))
-                    .now("take the card of this election, or give --bundle and --fingerprint of the other one"),
+                    .advise("take the card of this election, or give --bundle and --fingerprint of the other one"),
             );
         }
         CardContent::Typed(card) => SignerKey::from_seed(name, card.seed),
@@ -74,7 +74,7 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
                     "what was typed has the key id {}",
                     key.verifier().id()
                 ))
-                .now(
+                .advise(
                     "compare the name and every group with the card; if the card was made on \
                      the night, scan its code, or use `tally key from-card` with --key-id",
                 ),
@@ -94,7 +94,7 @@ pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> Outcome<()> {
         .why(format!(
             "what was typed has the key id {typed_id}, the card {printed_id}"
         ))
-        .now("compare the name and every group with the card"))
+        .advise("compare the name and every group with the card"))
 }
 
 /// Completes the name of a key. People may give all of it, `P-0001/b`, `hq/operator-1`, or only a unit for its chair.
@@ -110,7 +110,7 @@ fn full_name(election: &Election, short_name: &str) -> Outcome<KeyName> {
             Exit::Usage,
             format!("`{short_name}` is not the name of a card"),
         )
-        .now("give the name on the card, or only the unit for the chair's card")
+        .advise("give the name on the card, or only the unit for the chair's card")
 }
 
 fn is_scanned(text: &str) -> bool {
@@ -132,7 +132,7 @@ fn ask_groups(echo: bool) -> Outcome<String> {
         let validate = move |typed: &String| match form {
             Some(form) => form.check_group(number, typed),
             None if is_scanned(typed) => Ok(()),
-            None => CardForm::of_first(typed).map(drop),
+            None => CardForm::from_first_group(typed).map(drop),
         };
         let typed = if echo {
             dialoguer::Input::new()
@@ -148,7 +148,7 @@ fn ask_groups(echo: bool) -> Outcome<String> {
         if is_scanned(&typed) {
             return Ok(typed);
         }
-        form = form.or_else(|| CardForm::of_first(&typed).ok());
+        form = form.or_else(|| CardForm::from_first_group(&typed).ok());
         groups.push(typed);
     }
     Ok(groups.join(" "))

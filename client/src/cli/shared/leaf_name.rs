@@ -66,7 +66,7 @@ impl LeafName {
                 Exit::Usage,
                 format!("leaf {index} cannot be fetched without a node"),
             )
-            .now("give --nodes host:port,… or name the leaf by its hash or its receipt")),
+            .advise("give --nodes host:port,… or name the leaf by its hash or its receipt")),
         }
     }
 }
@@ -89,7 +89,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLea
                 file.display()
             ),
         )
-        .now("`tally outbox list` lists the leaves of the reports in this outbox")?;
+        .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;
     trust::require_known_kind(&unverified, election)?;
     let receipt =
         verified(&unverified, election).map_err(|why| trust::invalid_receipt(file, why))?;
@@ -145,7 +145,7 @@ async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<Fo
         .filter(|found| found.hash == *hash)
         .ok_or_else(|| {
             Failure::new(Exit::Usage, "no node has a leaf with this hash")
-                .now("check the hash; or give the leaf's number or receipt")
+                .advise("check the hash; or give the leaf's number or receipt")
         })
 }
 

@@ -1,7 +1,7 @@
 //! Warns of names that printed papers cannot show.
 
 use caucus::{Roster, Rules, counted};
-pub(crate) use lists::names::{fault, printed, roster, rules};
+pub(crate) use lists::names::{fault, print_fault, roster, rules};
 
 /// Warns of the names of precincts and counties that the printed font lacks.
 pub(crate) fn warn_of_unprintable(roster: &Roster) {

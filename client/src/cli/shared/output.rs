@@ -93,7 +93,7 @@ impl Output {
         if self.can_ask() {
             failure
         } else {
-            failure.now(advice)
+            failure.advise(advice)
         }
     }
 

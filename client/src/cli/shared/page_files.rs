@@ -10,7 +10,7 @@ use super::warn;
 const COMPRESSED: [&str; 2] = [".br", ".gz"];
 
 /// Every file by its name, without the compressed copies.
-pub(crate) fn unpacked() -> impl Iterator<Item = (String, Vec<u8>)> {
+pub(crate) fn uncompressed_files() -> impl Iterator<Item = (String, Vec<u8>)> {
     let names = PageFiles::iter().filter(|name| !COMPRESSED.iter().any(|end| name.ends_with(end)));
     names.filter_map(|name| Some((name.to_string(), PageFiles::get(&name)?.data.into_owned())))
 }

@@ -302,7 +302,7 @@ impl Terminal {
         }
         Err(Failure::new(Exit::Usage, "no sheet was given")
             .why("standard input is not a terminal")
-            .now("give the sheet as a file; `tally sheet UNIT` prints an empty one"))
+            .advise("give the sheet as a file; `tally sheet UNIT` prints an empty one"))
     }
 }
 

@@ -30,7 +30,7 @@ pub(crate) struct ReadKeyFlag {
 }
 
 impl ReadKeyFlag {
-    pub(crate) fn of(read_key: Option<PathBuf>) -> Self {
+    pub(crate) fn new(read_key: Option<PathBuf>) -> Self {
         Self {
             read_key,
             ..Self::default()
@@ -58,7 +58,7 @@ impl ReadKeyFlag {
         let (Some(_), Ok(connections)) = (&self.read_key, network.connect()) else {
             return false;
         };
-        let night = effect::night(&connections).await;
+        let night = effect::fetch_night_state(&connections).await;
         night.is_none_or(|night| night.embargoed)
     }
 }

@@ -70,7 +70,7 @@ impl Passphrases {
         }
         if !output.can_ask() {
             return Err(Failure::new(Exit::Usage, "the keys are encrypted")
-                .now("give --passphrase-file FILE, or run the command at a terminal"));
+                .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         dialoguer::Password::new()
             .with_prompt("passphrase of the machines' keys")
@@ -135,9 +135,9 @@ impl Passphrases {
                 Passphrase::parse(&typed).or_fail(Exit::Usage, "this passphrase cannot be used")
             }
             [] => Err(Failure::new(Exit::Usage, "no passphrase to encrypt with")
-                .now("give --passphrase-file FILE, or run the command at a terminal")),
+                .advise("give --passphrase-file FILE, or run the command at a terminal")),
             [..] => Err(Failure::new(Exit::Usage, "one key has one passphrase")
-                .now("give --passphrase-file once")),
+                .advise("give --passphrase-file once")),
         }
     }
 }
@@ -159,7 +159,7 @@ pub(crate) fn open_pem(path: &Path, sealed: &str, typed: &str) -> Outcome<String
     Passphrase::parse(typed)
         .and_then(|passphrase| keyfile::open_pem(&name, sealed, &passphrase))
         .or_fail(Exit::Usage, "the key of a certificate was not opened")
-        .now("give the passphrase that was chosen for the machines in `tally election setup`")
+        .advise("give the passphrase that was chosen for the machines in `tally election setup`")
 }
 
 fn salting() -> Salting {
@@ -252,7 +252,7 @@ fn passphrase_needed(path: &Path, file: &KeyFile) -> Failure {
         format!("the key in `{}` is encrypted", path.display()),
     )
     .why(format!("it is the key of {}", file.verifier().name()))
-    .now("give --passphrase-file FILE, or run the command at a terminal")
+    .advise("give --passphrase-file FILE, or run the command at a terminal")
 }
 
 /// Why a key file cannot be used.
@@ -268,7 +268,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
             Failure::new(Exit::Usage, format!("the key in `{file_name}` was not opened"))
                 .because(error)
-                .now("check that the passphrase belongs to this key; `tally key show FILE` names the key")
+                .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
         keyfile::Error::Plain(_)
         | keyfile::Error::NotPublic(_)
@@ -278,7 +278,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         | keyfile::Error::BadPassphrase => {
             Failure::new(Exit::Usage, format!("`{file_name}` is not a secret key"))
                 .because(error)
-                .now("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
+                .advise("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }
     }
 }

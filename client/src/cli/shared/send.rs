@@ -109,7 +109,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
                     "the note could not be saved, so it was not sent",
                 )
                 .because(&error)
-                .now("make room or give another folder with --outbox DIR, and try again"));
+                .advise("make room or give another folder with --outbox DIR, and try again"));
             }
         }
     }
@@ -151,7 +151,7 @@ pub(crate) async fn deliver(
                 result
                     .words
                     .extend(rival::compare_attestation(&client, receipted.receipt.leaf()).await);
-                let night = super::effect::night(connections).await;
+                let night = super::effect::fetch_night_state(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
                     result.words.push_str("\nThe receipt contains what you signed. Share it only once the embargo has ended.");
                 }
@@ -321,5 +321,5 @@ fn pending_result(result: SendResult, not_yet: &NotYet, connections: &Connection
 pub(crate) fn outbox_failure(error: &client_core::outbox::Error) -> Failure {
     Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
         .because(error)
-        .now("the report itself is in the outbox; `tally outbox send` fetches the answer again")
+        .advise("the report itself is in the outbox; `tally outbox send` fetches the answer again")
 }

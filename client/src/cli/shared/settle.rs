@@ -201,7 +201,7 @@ impl SigningSession {
                     "{} people must sign this, so nothing was signed",
                     signers.needed
                 );
-                return Err(Failure::new(Exit::Refused, what).now(SIGN_TOGETHER));
+                return Err(Failure::new(Exit::Refused, what).advise(SIGN_TOGETHER));
             }
         }
         if lacks_signers && options.sign_only.is_none() {

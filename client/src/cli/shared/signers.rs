@@ -55,7 +55,7 @@ pub(crate) fn check(
                     Exit::Invalid,
                     format!("the signature by `{}` is not valid", line.name),
                 )
-                .now("the note was changed after it was signed; create it again"));
+                .advise("the note was changed after it was signed; create it again"));
             }
             check_allowed(&required, leaf.unit(), &holder, line.name.as_str())?;
         }
@@ -69,7 +69,7 @@ pub(crate) fn check(
         if signers.iter().any(|signer| signer == name) {
             return Err(
                 Failure::new(Exit::Usage, format!("`{name}` would sign twice"))
-                    .now("the second person must sign with another key"),
+                    .advise("the second person must sign with another key"),
             );
         }
         let holder = match known(election, name) {
@@ -99,7 +99,7 @@ pub(crate) fn check(
             format!("{} must sign this together", required_text(&required)),
         )
         .why(format!("{} of {needed} signatures", signers.len()))
-        .now(SIGN_TOGETHER));
+        .advise(SIGN_TOGETHER));
     }
     Ok(NoteSigners {
         names: signers,
@@ -132,7 +132,7 @@ fn check_allowed(
     Err(
         Failure::new(Exit::Usage, format!("`{name}` cannot sign this"))
             .why(format!("it is {owner}; {} may", required_text(required)))
-            .now("`tally key show FILE` shows who owns a key"),
+            .advise("`tally key show FILE` shows who owns a key"),
     )
 }
 

@@ -114,7 +114,7 @@ impl Signers {
         if self.cards.len() > 1 && !output.can_ask() {
             return Err(
                 Failure::new(Exit::Usage, "standard input can have only one card")
-                    .now("run the command at a terminal, where it asks for each card"),
+                    .advise("run the command at a terminal, where it asks for each card"),
             );
         }
         for card in &self.cards {
@@ -174,7 +174,7 @@ impl SigningSession {
         let Some(connections) = self.live_connections().filter(|_| may_need_key) else {
             return Ok(());
         };
-        if effect::night(connections)
+        if effect::fetch_night_state(connections)
             .await
             .is_some_and(|it| !it.embargoed)
         {

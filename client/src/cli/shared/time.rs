@@ -49,10 +49,10 @@ impl WrittenTime {
         let moment = zone.to_ambiguous_timestamp(time);
         if moment.is_ambiguous() {
             return Err(unusable("the clocks change then, and skip or repeat it")
-                .now("add its distance from UTC, such as -06:00"));
+                .advise("add its distance from UTC, such as -06:00"));
         }
         let seconds = moment.unambiguous().ok().and_then(unix_seconds);
-        seconds.ok_or_else(|| unusable("the year is out of range").now(FORMAT_ADVICE))
+        seconds.ok_or_else(|| unusable("the year is out of range").advise(FORMAT_ADVICE))
     }
 
     /// Whether the moment depends on the zone that [`WrittenTime::resolve`] gets.

@@ -34,8 +34,9 @@ pub(crate) enum PinSource {
 /// Opens the bundle in the folder of `--bundle`.
 pub(crate) fn open_folder(trust: &Trust) -> Outcome<VerifiedElection> {
     let folder = trust.bundle.as_ref().ok_or_else(|| {
-        Failure::new(Exit::Usage, "no election bundle")
-            .now("give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one")
+        Failure::new(Exit::Usage, "no election bundle").advise(
+            "give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one",
+        )
     })?;
     open_at(folder, trust.fingerprint)
 }
@@ -63,7 +64,7 @@ pub(crate) fn open_at(
             Exit::Usage,
             format!("cannot read the bundle in `{}`", folder.display()),
         )
-        .now("`tally election bundle DIR` fetches one from a node")?;
+        .advise("`tally election bundle DIR` fetches one from a node")?;
     let pinned = fingerprint.map_or(PinSource::FromBundle, |_| PinSource::Given);
     let pin = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
@@ -76,7 +77,7 @@ pub(crate) fn open_at(
             Exit::Invalid,
             format!("the bundle in `{}` is not valid", folder.display()),
         )
-        .now("compare the fingerprint with the one published; fetch the bundle again")?;
+        .advise("compare the fingerprint with the one published; fetch the bundle again")?;
     Ok(VerifiedElection {
         bundle,
         election: Arc::new(election),
@@ -101,7 +102,7 @@ pub(crate) async fn open_for_sending(
     outbox: &Path,
 ) -> Outcome<(VerifiedElection, Option<Connections>, bool)> {
     let Remote { network, trust } = remote;
-    trust.remark(output);
+    trust.warn_if_short(output);
     let saved = saved_bundle(trust, outbox)?;
     let pin = match (&saved, trust.fingerprint) {
         (_, Some(given)) => given,
@@ -109,7 +110,7 @@ pub(crate) async fn open_for_sending(
         (None, None) => {
             return Err(Failure::new(Exit::Usage, "no election to report to")
                 .why("neither a bundle nor a fingerprint was given")
-                .now("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
+                .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
     };
     let saved = match saved {
@@ -144,7 +145,7 @@ pub(crate) async fn open_for_sending(
                     "the nodes serve another election; nothing was sent",
                 )
                 .because(&error)
-                .now(
+                .advise(
                     "check the addresses and the fingerprint; if both are right, tell headquarters",
                 ))
             }
@@ -227,12 +228,14 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
     let causes = errors
         .iter()
         .map(|(address, node_error)| format!("{address}: {node_error}"));
-    Failure::new(Exit::NoAnswer, what).why_each(causes).now(now)
+    Failure::new(Exit::NoAnswer, what)
+        .why_each(causes)
+        .advise(now)
 }
 
 /// The failure if a node refuses figures that are under embargo.
 pub(crate) fn embargoed(action: &str, notice: &str) -> Failure {
-    Failure::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).now(
+    Failure::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
         "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
          readers and headquarters read everything, and campaigns nothing\n\
          a chair reads her own precinct, and so does a secretary once she has sent her entry",
@@ -246,7 +249,7 @@ pub(crate) fn invalid_receipt(file: &Path, why: String) -> Failure {
         format!("the receipt `{}` is not valid", file.display()),
     )
     .why(why)
-    .now("`tally receipt verify FILE` shows every check")
+    .advise("`tally receipt verify FILE` shows every check")
 }
 
 /// What to do about a leaf of a later release.
@@ -263,7 +266,7 @@ pub(crate) fn require_known_kind(receipt: &UnverifiedReceipt, election: &Electio
         .why(format!(
             "its entry is of the kind `{kind}`, which this program does not know"
         ))
-        .now(UPDATE_ADVICE)),
+        .advise(UPDATE_ADVICE)),
         Some(_) | None => Ok(()),
     }
 }

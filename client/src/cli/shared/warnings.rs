@@ -42,7 +42,7 @@ pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
         Failure::new(Exit::Refused, what).why(sentence(warning, wording))
     };
     match Code::parse(&warning.code).and_then(remedy) {
-        Some(remedy) => failure.now(remedy),
+        Some(remedy) => failure.advise(remedy),
         None => failure,
     }
 }

@@ -332,5 +332,5 @@ fn classify_error(error: reqwest::Error) -> Trouble {
     if error.is_timeout() {
         return Trouble::TimedOut;
     }
-    Trouble::Unreachable(cause::of(&error))
+    Trouble::Unreachable(cause::root_cause(&error))
 }

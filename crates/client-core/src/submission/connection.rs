@@ -452,14 +452,14 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
     use tonic::Code;
     match status.code() {
         Code::Unavailable | Code::Unknown if status.source().is_some() => {
-            Trouble::Unreachable(cause::of(status))
+            Trouble::Unreachable(cause::root_cause(status))
         }
-        Code::Unavailable => Trouble::Unavailable(cause::said(status.message())),
+        Code::Unavailable => Trouble::Unavailable(cause::sanitise(status.message())),
         Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
-            Trouble::Unavailable(cause::said(status.message()))
+            Trouble::Unavailable(cause::sanitise(status.message()))
         }
         Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
-            Trouble::Unavailable(cause::said(status.message()))
+            Trouble::Unavailable(cause::sanitise(status.message()))
         }
         Code::ResourceExhausted => Trouble::Busy(requested_pause(status)),
         Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
@@ -483,11 +483,11 @@ pub(crate) fn trouble(status: &tonic::Status) -> Trouble {
 /// is also in the node's log.
 fn with_request_id(status: &tonic::Status) -> String {
     use tonic::Code;
-    let message = cause::said(status.message());
+    let message = cause::sanitise(status.message());
     let id = status.metadata().get("x-request-id");
     match (status.code(), id.and_then(|id| id.to_str().ok())) {
         (Code::Internal | Code::DataLoss | Code::Unknown, Some(id)) => {
-            format!("{message} (request {})", cause::said(id))
+            format!("{message} (request {})", cause::sanitise(id))
         }
         _ => message,
     }
@@ -512,9 +512,9 @@ impl From<v1::Refusal> for Refused {
             leaf_index,
         } = refusal;
         Refused {
-            code: cause::said(&code),
-            message: cause::said(&message),
-            advice: cause::said(&advice),
+            code: cause::sanitise(&code),
+            message: cause::sanitise(&message),
+            advice: cause::sanitise(&advice),
             leaf_index,
         }
     }
@@ -553,7 +553,7 @@ pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
         .chain(checks)
         .chain(sentences);
     for text in texts.chain(&mut status.allowed_builds) {
-        *text = cause::said(text);
+        *text = cause::sanitise(text);
     }
     status
 }

@@ -270,8 +270,8 @@ fn blank_table(part: &Rules) -> String {
 /// ones.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let text = text.trim_start_matches('\u{feff}');
-    read_exactly(text).or_else(|error| match text::straightened(text) {
-        Some(straightened) => read_exactly(&straightened),
+    read_exactly(text).or_else(|error| match text::straighten_quotes(text) {
+        Some(straighten_quotes) => read_exactly(&straighten_quotes),
         None => Err(error),
     })
 }

@@ -103,7 +103,7 @@ pub struct TaskScore {
 
 impl Score {
     /// Scores the steps that the journal has. `records` must not be older than the journal.
-    pub fn of(
+    pub fn compute(
         plan: &Plan,
         journal: &Journal,
         records: &Records,

@@ -33,12 +33,12 @@ type Sums = BTreeMap<[String; 4], u128>;
 
 impl TotalsCheck {
     /// `records` and `export` must be of the same size of the log.
-    pub fn of(records: &Records, export: &[u8]) -> Self {
-        Self::of_contest(records, None, export)
+    pub fn compute(records: &Records, export: &[u8]) -> Self {
+        Self::for_contest(records, None, export)
     }
 
     /// The same for the export of one contest. As in exports, the default is the first.
-    pub fn of_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
+    pub fn for_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
         let rules = &records.rules;
         let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
         let part = part.or_else(|| rules.parts().next()).unwrap_or(rules);

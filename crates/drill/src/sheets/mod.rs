@@ -10,7 +10,7 @@ mod true_sheets;
 mod written;
 
 pub(crate) use race::Race;
-pub use rooms::{Strengths, cast_votes, hold_caucus};
+pub use rooms::{Strengths, cast_votes, simulate_caucus};
 pub use slips::{Slip, first_error, slip};
 pub use true_sheets::{Unsatisfiable, complete, generate};
-pub use written::written;
+pub use written::to_worksheet;

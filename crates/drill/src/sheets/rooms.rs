@@ -7,7 +7,7 @@ use caucus::{
     Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
 };
 
-use super::written::written;
+use super::written::to_worksheet;
 use crate::random::Random;
 
 /// How popular each group is, relative to the others.
@@ -18,7 +18,7 @@ const LEAVER_ROOMS_PER_MILLE: u64 = 400;
 const LEAVERS_PER_MILLE: u64 = 80;
 
 /// A sheet that follows the rules, with every game of chance played and recorded.
-pub fn hold_caucus(
+pub fn simulate_caucus(
     random: &mut Random,
     rules: &Rules,
     strengths: &Strengths,
@@ -210,7 +210,7 @@ fn award_delegates(
     counts: &mut Alignments,
 ) -> BTreeMap<GroupId, Delegates> {
     loop {
-        match award(rules, unit, &written(rules, counts, |_| 0)) {
+        match award(rules, unit, &to_worksheet(rules, counts, |_| 0)) {
             Award::Settled { by, .. } => return by,
             Award::TieToBreak(tie) => match break_tie(random, rules, tie) {
                 Some(tie) => counts.ties.push(tie),

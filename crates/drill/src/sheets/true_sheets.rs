@@ -8,9 +8,9 @@ use super::checks::satisfy;
 use super::contests::{fold_sheet, shared_cells, whole_cells};
 use super::marks::apply_marks;
 use super::race::Race;
-use super::rooms::{Strengths, cast_votes, hold_caucus};
+use super::rooms::{Strengths, cast_votes, simulate_caucus};
 use super::slips::first_error;
-use super::written::written;
+use super::written::to_worksheet;
 use crate::random::Random;
 
 /// How many sheets are drawn for a unit before the generator gives up.
@@ -206,9 +206,9 @@ impl Generator<'_> {
         let strengths = self.strengths.get(&contest_of(rules));
         let strengths = &strengths.cloned().unwrap_or_default();
         let counted = if rules.award().is_some() {
-            let room = hold_caucus(&mut self.random, rules, strengths, unit, people);
+            let room = simulate_caucus(&mut self.random, rules, strengths, unit, people);
             let percent_early = self.random.below(70);
-            written(rules, &room, |number| number * percent_early / 100)
+            to_worksheet(rules, &room, |number| number * percent_early / 100)
         } else {
             self.draw_votes(rules, strengths, people)
                 .with(room.iter().cloned())

@@ -6,7 +6,11 @@ use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, Rules, Sum, Worksh
 
 /// The sheet from which an award reads these figures. If the award adds up two columns, `early` returns the
 /// part of a number that belongs in the first. The sheet is empty if the rules award nothing.
-pub fn written(rules: &Rules, counts: &Alignments, mut early: impl FnMut(u64) -> u64) -> Worksheet {
+pub fn to_worksheet(
+    rules: &Rules,
+    counts: &Alignments,
+    mut early: impl FnMut(u64) -> u64,
+) -> Worksheet {
     let Some(reads) = rules.award().map(AwardRules::reads) else {
         return Worksheet::new([], Vec::new());
     };

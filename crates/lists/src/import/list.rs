@@ -263,7 +263,7 @@ fn may_have_decimals(text: &str, mark: Option<DecimalMark>, kind: ColumnKind) ->
             .is_some_and(|(_, fraction)| fraction.len() == 3)
     };
     match mark {
-        Some(mark) => has_three_after(mark.sign()),
+        Some(mark) => has_three_after(mark.as_char()),
         None => kind != ColumnKind::Voters && (has_three_after('.') || has_three_after(',')),
     }
 }

@@ -16,7 +16,7 @@ use async_imap::imap_proto::{
     AttributeValue, MailboxDatum, Outcome, Response, ResponseCode, Status,
 };
 use async_imap::{Authenticator, Client, Session};
-use client_core::cause::said;
+use client_core::cause::sanitise;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
@@ -96,7 +96,7 @@ impl Connection {
             };
             session.map_err(|(error, _)| match error {
                 Error::No(why) | Error::Bad(why) => {
-                    MailboxError::SignIn(said(server_text_in(&why)))
+                    MailboxError::SignIn(sanitise(server_text_in(&why)))
                 }
                 Error::ConnectionLost => MailboxError::Closed(String::new()),
                 other => other.into(),
@@ -217,7 +217,7 @@ fn server_text_in(description: &str) -> &str {
 
 /// The server's text, made safe to show.
 fn text_of(outcome: &Outcome<'_>) -> String {
-    said(outcome.information.as_deref().unwrap_or_default())
+    sanitise(outcome.information.as_deref().unwrap_or_default())
 }
 
 pub(super) async fn with_timeout<T>(

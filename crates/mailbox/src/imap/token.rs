@@ -13,7 +13,7 @@
 
 use std::time::Duration;
 
-use client_core::cause::{of, said};
+use client_core::cause::{root_cause, sanitise};
 use reqwest::Url;
 use reqwest::header::CONTENT_TYPE;
 use serde::Deserialize;
@@ -81,7 +81,7 @@ impl TokenFile {
 
     /// Requests a token. It is valid for about an hour, and needed only when a connection begins.
     pub async fn token(&self) -> Result<String, TokenError> {
-        let unreachable = |error: reqwest::Error| TokenError::Unreachable(of(&error));
+        let unreachable = |error: reqwest::Error| TokenError::Unreachable(root_cause(&error));
         let client = reqwest::Client::builder().timeout(RESPONSE_TIMEOUT).build();
         let request = client.map_err(unreachable)?.post(self.token_url.clone());
         let request = request.header(CONTENT_TYPE, "application/x-www-form-urlencoded");
@@ -101,7 +101,7 @@ impl TokenFile {
             Some(response) => {
                 let why = [response.error, response.error_description];
                 let why: Vec<String> = why.into_iter().flatten().collect();
-                Err(TokenError::Refused(said(&why.join(": "))))
+                Err(TokenError::Refused(sanitise(&why.join(": "))))
             }
             None => Err(TokenError::Refused(format!("it answers with {status}"))),
         }

@@ -52,7 +52,7 @@ struct Told(Mutex<Vec<Event>>);
 impl Observer for Told {
     fn applied(&self, _entries: usize, _took: Duration) {}
 
-    fn happened(&self, event: &Event) {
+    fn on_event(&self, event: &Event) {
         self.0.lock().unwrap().push(*event);
     }
 }

@@ -123,11 +123,11 @@ impl Log for RocksLog {
         Ok(self.database.meta(key(fact))?)
     }
 
-    fn torn(&self) -> bool {
+    fn is_torn(&self) -> bool {
         self.database.recovery() == Recovery::TornTail
     }
 
-    async fn repaired(&self) -> io::Result<()> {
+    async fn mark_repaired(&self) -> io::Result<()> {
         self.submit(LogDb::caught_up).await
     }
 }

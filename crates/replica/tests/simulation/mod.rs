@@ -27,7 +27,7 @@ use bytes::Bytes;
 use ledger::{Memory, View};
 use merkle::LeafIndex;
 use replica::seams::State as _;
-use replica::{Former, Replica, codec};
+use replica::{FormerVoter, Replica, codec};
 
 use cluster::{Cluster, Fault, Place, cluster, plan};
 use sim::disk::SimState;
@@ -261,7 +261,7 @@ fn a_new_leader_changes_its_members_when_it_is_told_to() {
             let expected = status.membership_index.unwrap_or_default();
             let voters = [status.ordinal, former].into();
             leader
-                .change_voters(expected, voters, Former::Follows)
+                .change_voters(expected, voters, FormerVoter::Follows)
                 .await?;
             Ok(())
         });

@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, AddedKey, Answer, Command, DeskRequest, KeyStanding, Person, PersonNumber, Refusal,
+    Act, AddedKey, Answer, Command, DeskRequest, KeyStatus, Person, PersonNumber, Refusal,
     SecretHash, SecurityKey, Touch,
 };
 use receipt::VoucherCode;
@@ -114,10 +114,10 @@ async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> 
         && let Some((person, key)) = signed_in::with_key(core, session).await?
     {
         let is_work = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
-        if is_work && key == KeyStanding::Revoked {
+        if is_work && key == KeyStatus::Revoked {
             return Ok(Answer::Refused(Refusal::Dismissed));
         }
-        if matches!(act, Act::DropProposal { .. }) && key != KeyStanding::InForce {
+        if matches!(act, Act::DropProposal { .. }) && key != KeyStatus::InForce {
             return Ok(Answer::Refused(Refusal::NotYours));
         }
         author = Some(person.number);

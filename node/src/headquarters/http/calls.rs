@@ -34,7 +34,7 @@ pub(crate) async fn call(
     let own_unit = id.clone();
     let read = core.read_tables(ReadFor::Chair, move |core, tables| {
         let work = Headquarters::new(tables, core.now().get());
-        let signed_for = work.asked_for_call(&signed_request)?;
+        let signed_for = work.verify_call_question(&signed_request)?;
         if !signed_for.is_ok_and(|signed_for| signed_for == own_unit.as_str()) {
             return Ok((false, None));
         }

@@ -8,7 +8,7 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap};
 use axum::response::Response;
 use headquarters::{
-    DecisionView, Desk, Headquarters, ItemId, KeyStanding, Me, Offer, OfferedKey, Person, Queue,
+    DecisionView, Desk, Headquarters, ItemId, KeyStatus, Me, Offer, OfferedKey, Person, Queue,
     Role, SecretHash, SecurityKeyView, Session,
 };
 use ledger::{Fault, RuleChange, Tables, View};
@@ -93,7 +93,7 @@ pub(super) async fn desk_response(
             CallerKind::AnybodyElse => {}
         }
         if let Some((person, session)) = signed_in {
-            if work.key_standing(&desk.election, person.number)? != KeyStanding::Revoked {
+            if work.key_status(&desk.election, person.number)? != KeyStatus::Revoked {
                 desk.item = work.item_of(person.number)?;
                 desk.given = work.given_to(person.number)?;
             }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::extract::{FromRef, FromRequestParts};
 use axum::http::HeaderMap;
 use axum::http::request::Parts;
-use headquarters::{KeyStanding, Person, SecretHash};
+use headquarters::{KeyStatus, Person, SecretHash};
 
 use crate::Core;
 use crate::front::claim::session;
@@ -38,7 +38,7 @@ pub(super) async fn person(
         Some(session) => with_key(core, session).await?,
         None => None,
     };
-    let found = found.filter(|(_, key)| *key != KeyStanding::Revoked);
+    let found = found.filter(|(_, key)| *key != KeyStatus::Revoked);
     Ok(found.map(|(person, _)| person))
 }
 
@@ -46,13 +46,13 @@ pub(super) async fn person(
 pub(super) async fn with_key(
     core: &Arc<Core>,
     session: SecretHash,
-) -> Result<Option<(Person, KeyStanding)>, Problem> {
+) -> Result<Option<(Person, KeyStatus)>, Problem> {
     let election = core.whoami.election.clone();
     let reading = work::read(core, move |work| {
         let Some((person, _)) = work.signed_in(&session)? else {
             return Ok(None);
         };
-        let key = work.key_standing(&election, person.number)?;
+        let key = work.key_status(&election, person.number)?;
         Ok(Some((person, key)))
     });
     Ok(reading.await?)

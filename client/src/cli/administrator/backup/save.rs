@@ -15,8 +15,8 @@ use proto::v1::NodeStatus;
 use receipt::Election;
 
 use super::{describe, inventory_json};
-use crate::cli::auditor::log::place::InForce;
-use crate::cli::auditor::log::{archive, place};
+use crate::cli::auditor::log::source::ActivationProof;
+use crate::cli::auditor::log::{archive, source};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, warn};
 
@@ -107,12 +107,13 @@ pub(super) async fn save(
     if out.exists() {
         return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
-    let temporary = place::temporary_folder()?;
-    let pin = place::pin(&remote.trust, temporary.path())?;
-    let sources = place::sources(output, &[], &remote.network, reader)?;
-    let (_, election) = place::bundle(&sources, pin, InForce::ByReceipt).await?;
+    let temporary = source::temporary_folder()?;
+    let pin = source::pin(&remote.trust, temporary.path())?;
+    let sources = source::sources(output, &[], &remote.network, reader)?;
+    let (_, election) = source::bundle(&sources, pin, ActivationProof::ByReceipt).await?;
     let sources = longest_first(sources, &election).await;
-    let (log_copy, _) = archive::fill(temporary.path(), &sources, pin, InForce::ByReceipt).await?;
+    let (log_copy, _) =
+        archive::fill(temporary.path(), &sources, pin, ActivationProof::ByReceipt).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
     let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(pin))
         .or_fail(Exit::Invalid, "the log is not valid")?;
@@ -161,5 +162,5 @@ fn save_failure(error: &WriteError) -> Failure {
     };
     Failure::new(exit, "the backup was not saved")
         .because(error)
-        .now(now)
+        .advise(now)
 }

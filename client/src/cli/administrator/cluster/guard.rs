@@ -60,7 +60,7 @@ impl Guard {
         Err(
             Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"))
                 .why(voters)
-                .now(advice),
+                .advise(advice),
         )
     }
 }
@@ -84,7 +84,7 @@ pub(super) async fn confirm_drain(
     let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.describe_as(noun));
     let advice =
         "first fix the faults in `tally status`; --force drains it, and can stop reporting";
-    Err(Failure::new(Exit::Unhealthy, what).why(why).now(advice))
+    Err(Failure::new(Exit::Unhealthy, what).why(why).advise(advice))
 }
 
 /// The word for the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.

@@ -74,7 +74,7 @@ impl OrderOptions {
 impl OrderSession {
     pub(crate) fn controls(&self) -> Outcome<Controls<'_>> {
         let key = self.keys.first().ok_or_else(|| {
-            Failure::new(Exit::Usage, "no key to sign with").now("give --key FILE")
+            Failure::new(Exit::Usage, "no key to sign with").advise("give --key FILE")
         })?;
         Ok(Controls {
             connections: &self.connections,
@@ -321,7 +321,7 @@ fn unfinished_failure(
     let what = format!("{by} has taken the place of {out} in the manifest, but is not ready");
     Failure::new(advice(&error).0, what)
         .because(&error)
-        .now(format!(
+        .advise(format!(
             "check that the other nodes' firewalls let {by} in; put its address into TALLY_NODES, \
          read `tally doctor`, and run this command again"
         ))
@@ -364,7 +364,7 @@ impl ActivateSuccessor {
                 Exit::Usage,
                 format!("no signed version in `{}`", self.folder.display()),
             )
-            .now("give the folder that `tally election next` and `tally election sign` wrote")?;
+            .advise("give the folder that `tally election next` and `tally election sign` wrote")?;
         let connections = self.remote.network.connect()?;
         let election = trust::open_folder(&self.remote.trust)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
@@ -424,7 +424,7 @@ impl From<Error> for Failure {
         if remedy.is_empty() {
             return failure;
         }
-        failure.now(remedy)
+        failure.advise(remedy)
     }
 }
 

@@ -122,13 +122,13 @@ impl ClusterCommand {
 
 impl InitCluster {
     async fn run(self, output: Output) -> Outcome {
-        self.remote.trust.remark(output);
+        self.remote.trust.warn_if_short(output);
         let opened = trust::open_folder(&self.remote.trust)?;
         if opened.pinned == PinSource::FromBundle {
             return Err(
                 Failure::new(Exit::Usage, "a fingerprint is needed to start a cluster")
                     .why("without it nothing proves that this is the right bundle")
-                    .now("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
+                    .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
             );
         }
         let connections = self.remote.network.connect()?;

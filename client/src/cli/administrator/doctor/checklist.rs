@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::cli::shared::table;
 
-use crate::cli::authority::safeguards::MISSING;
+use crate::cli::authority::safeguards::RISKS;
 
 /// The most counties that are printed, so that the list fits on a screen.
 const MAX_COUNTIES: usize = 10;
@@ -56,7 +56,7 @@ impl<'l> Checklist<'l> {
         }
         if self.list.lacks_safeguards {
             lines.push(format!(
-                "the election has NO safeguards, and they cannot be added: {MISSING}"
+                "the election has NO safeguards, and they cannot be added: {RISKS}"
             ));
         }
         lines.push(verdict(self.list));

@@ -106,7 +106,7 @@ impl Server {
     async fn send(&self, request: RequestBuilder) -> Result<String, String> {
         let text = async { request.send().await?.error_for_status()?.text().await };
         text.await
-            .map_err(|error| self.error_text(&client_core::cause::of(&error.without_url())))
+            .map_err(|error| self.error_text(&client_core::cause::root_cause(&error.without_url())))
     }
 
     /// Names the server without a password that its address may have.

@@ -15,7 +15,7 @@ use proto::v1::NodeStatus;
 use super::alerts::AlertFlags;
 use super::{backups, checklist, health, with_doc_paths};
 use crate::cli::administrator::status::health_exit;
-use crate::cli::headquarters::not_done;
+use crate::cli::headquarters::desk_failure;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
 
@@ -142,7 +142,7 @@ async fn share(
     let answers = answers.or_fail(Exit::Failed, FAILED)?;
     let stored = answers.iter().flatten().count();
     let list = first_list(answers).map_err(|error| {
-        not_done(FAILED, &error).now("without --key the command only prints the list")
+        desk_failure(FAILED, &error).advise("without --key the command only prints the list")
     })?;
     let members = node.members.len();
     if stored < members {

@@ -92,7 +92,7 @@ impl Install {
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
-                return Err(Failure::new(Exit::Usage, what).now(
+                return Err(Failure::new(Exit::Usage, what).advise(
                     "a witness needs a line in the manifest: `tally election plan --example`",
                 ));
             }

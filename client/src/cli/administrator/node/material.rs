@@ -163,7 +163,7 @@ impl Material {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
                 .or_fail(Exit::Usage, "the passphrase does not open the node's keys")
-                .now(
+                .advise(
                     "log.key and cosigner.key have the same passphrase, from `tally node keygen`",
                 )?;
         }

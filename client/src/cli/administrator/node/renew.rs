@@ -79,7 +79,7 @@ impl Renew {
                 "there is no certificate with a key in `{}`",
                 self.from.display()
             );
-            return Err(Failure::new(Exit::Usage, what).now(
+            return Err(Failure::new(Exit::Usage, what).advise(
                 "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
             ));
         }
@@ -104,7 +104,7 @@ impl Renew {
                 let what = format!("`{}` cannot be used", certificate.display());
                 Failure::new(Exit::Usage, what)
                     .because(&error)
-                    .now(format!("{remedy}; nothing was changed"))
+                    .advise(format!("{remedy}; nothing was changed"))
             })?;
             for (field, text) in ["certificate", "key"].into_iter().zip(new) {
                 accepted.push((node.folder.join(node.field(table, field)?), text));

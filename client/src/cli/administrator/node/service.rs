@@ -60,7 +60,7 @@ impl Service {
         let ca = self.remote.network.authority()?;
         let pinned = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no fingerprint was given")
-                .now("give --fingerprint CODE, as it was published, or --bundle DIR")
+                .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         self.check_read_key()?;
         let ca = install_ca(&etc, ca)?;
@@ -109,7 +109,7 @@ impl Service {
             Some(_) | None => return Ok(()),
         };
         Err(Failure::new(Exit::Usage, problem)
-            .now("give a reader's unencrypted key with --read-key FILE"))
+            .advise("give a reader's unencrypted key with --read-key FILE"))
     }
 }
 

@@ -251,7 +251,7 @@ fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Ou
                 folder.display()
             ),
         )
-        .now("check both with `tally log verify`, and keep both: two cosigned histories are evidence")),
+        .advise("check both with `tally log verify`, and keep both: two cosigned histories are evidence")),
     }
 }
 
@@ -391,7 +391,7 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
                 format!("leaf {index} of the copy differs from the one that a receipt proves"),
             )
             .why(format!("the receipt's code is {}", receipt.code()))
-            .now(
+            .advise(
                 "if machines were restored from snapshots, the log has two histories: leave out --receipts here, \
                  and follow ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
             ));

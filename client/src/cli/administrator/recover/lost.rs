@@ -143,7 +143,7 @@ impl<'p> OtherLog<'p> {
             .ok_or_else(|| {
                 let what = format!("`{}` is no cosigned log of this election", folder.display());
                 Failure::new(Exit::Invalid, what)
-                    .now("`tally log verify --from DIR` names the cause")
+                    .advise("`tally log verify --from DIR` names the cause")
             })?;
         let cosigned = endorsed.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {

@@ -96,7 +96,7 @@ impl Manifest {
             "cannot write a version that continues this log",
         )?;
         plan::warn_of_log_keys(&recovering.manifest);
-        files::Room::at(&self.out)?;
+        files::EmptyFolder::at(&self.out)?;
         files::make_folder(&self.out)?;
         let text = recovering.manifest.text();
         files::write_new(&self.out.join("manifest.txt"), text.as_bytes())?;
@@ -252,6 +252,8 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
             Exit::Usage,
             format!("`{}` is not a node's line", file.display()),
         )
-        .now("it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it")
+        .advise(
+            "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it",
+        )
     })
 }

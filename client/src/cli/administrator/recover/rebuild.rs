@@ -43,7 +43,7 @@ const MAX_GAPS: usize = 1_000;
 
 impl Rebuild {
     pub(super) fn run(self, output: Output) -> Outcome {
-        files::Room::at(&self.out)?;
+        files::EmptyFolder::at(&self.out)?;
         let opened = trust::open_folder(&self.trust)?;
         let first = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;
@@ -65,7 +65,7 @@ impl Rebuild {
             return Err(
                 Failure::new(Exit::CannotVerify, "no part of the log can be rebuilt")
                     .why("the receipts do not have all leaves of any cosigned tree")
-                    .now(
+                    .advise(
                         "give more receipts, or continue without --from: everything is sent again",
                     ),
             );
@@ -113,7 +113,7 @@ fn keep_newest_log(receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Re
         .map(|receipt| receipt.checkpoint().checkpoint().origin.clone())
         .ok_or_else(|| {
             Failure::new(Exit::CannotVerify, "no receipt is valid")
-                .now("check the bundle; it must belong to the same election as the receipts")
+                .advise("check the bundle; it must belong to the same election as the receipts")
         })?;
     let mut receipts = receipts;
     receipts.retain(|_, receipt| receipt.checkpoint().checkpoint().origin == newest);
@@ -145,7 +145,7 @@ fn longest_tree(
             Exit::Invalid,
             "the receipts' leaves do not have the root that the receipts prove",
         )
-        .now("two receipts contradict each other: keep all of them as evidence"));
+        .advise("two receipts contradict each other: keep all of them as evidence"));
     }
     Ok(Some((signed.clone(), tree)))
 }

@@ -60,7 +60,7 @@ impl Refill {
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
         let connections = connections.ok_or_else(|| {
-            Failure::new(Exit::Usage, "no nodes were given").now("give --nodes and --ca")
+            Failure::new(Exit::Usage, "no nodes were given").advise("give --nodes and --ca")
         })?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
@@ -181,7 +181,9 @@ impl Triage<'_> {
             }
             Decision::SignAgain
         } else if matches!(leaf, Leaf::Publish(_)) {
-            let night = effect::night(self.connections).await.unwrap_or_default();
+            let night = effect::fetch_night_state(self.connections)
+                .await
+                .unwrap_or_default();
             let shows_all = night.published > 0 && night.published == night.reported;
             if shows_all {
                 Decision::Done
@@ -196,7 +198,7 @@ impl Triage<'_> {
     }
 
     async fn certification(&self) -> String {
-        let night = effect::night(self.connections).await;
+        let night = effect::fetch_night_state(self.connections).await;
         night.unwrap_or_default().certification
     }
 

@@ -26,7 +26,7 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
     let state = count.states.iter().find(|state| state.name == name);
     let state = state.ok_or_else(|| {
         Failure::new(Exit::Usage, format!("`{name}` belongs to another vote"))
-            .now("put the files of each vote into a separate folder")
+            .advise("put the files of each vote into a separate folder")
     })?;
     for other in &count.others {
         warn(&format!("{other} belongs to another vote and was skipped"));

@@ -8,7 +8,7 @@ use auditor::log::source::Source;
 use clap::Args;
 use serde_json::json;
 
-use super::place::{self, InForce};
+use super::source::{self, ActivationProof};
 use super::{results_page, time_zone};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::output::warn;
@@ -44,14 +44,14 @@ pub(crate) struct Archive {
 
 impl Archive {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let pin = place::pin(&self.remote.trust, &self.folder)?;
+        let pin = source::pin(&self.remote.trust, &self.folder)?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
+        let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
         let is_secret = self.reader.reads_secrets(&self.remote.network).await;
         if is_secret {
             files::restrict_folder(&self.folder)?;
         }
-        let (archive, from) = fill(&self.folder, &sources, pin, InForce::ByReceipt).await?;
+        let (archive, from) = fill(&self.folder, &sources, pin, ActivationProof::ByReceipt).await?;
         if let Some(zone) = time_zone::read(self.from.as_deref(), &self.remote.network).await {
             time_zone::write(&Folder::at(&self.folder), &zone).or_unwritable(&self.folder)?;
         }
@@ -97,13 +97,13 @@ pub(in crate::cli) async fn fill(
     path: &Path,
     sources: &[Source],
     pin: receipt::Fingerprint,
-    in_force: InForce,
+    in_force: ActivationProof,
 ) -> Outcome<(Kept, u64)> {
     let folder = Folder::at(path);
-    let (bundle, election) = place::bundle(sources, pin, in_force).await?;
+    let (bundle, election) = source::bundle(sources, pin, in_force).await?;
     let mut archive = Kept::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
-        .now("archive into an empty folder")?;
+        .advise("archive into an empty folder")?;
     let before = archive.tree().size().get();
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {
@@ -111,7 +111,7 @@ pub(in crate::cli) async fn fill(
             Ok(Followed::Grown { .. } | Followed::Same { .. }) => {
                 archive
                     .write_bundle(&bundle, &election)
-                    .map_err(|error| place::failure(&folder, &source.name(), &error))?;
+                    .map_err(|error| source::failure(&folder, &source.name(), &error))?;
                 return Ok((archive, before));
             }
             Ok(Followed::Nothing) => {
@@ -119,7 +119,7 @@ pub(in crate::cli) async fn fill(
                 failure = failure.why(format!("{}: no checkpoint yet", source.name()));
             }
             Err(error) => {
-                let source_failure = place::failure(&folder, &source.name(), &error);
+                let source_failure = source::failure(&folder, &source.name(), &error);
                 if source_failure.exit != Exit::NoAnswer {
                     return Err(source_failure);
                 }

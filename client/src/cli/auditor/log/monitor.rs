@@ -12,7 +12,7 @@ use clap::Args;
 use client_core::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
-use super::place;
+use super::source;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, files, without_nulls};
 
@@ -63,10 +63,11 @@ pub(crate) struct Monitor {
 
 impl Monitor {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let pin = place::pin(&self.remote.trust, &self.folder)?;
-        let sources = place::sources(output, &self.from, &self.remote.network, &self.reader)?;
-        let witnesses = place::web_servers(&self.witness, &self.remote.network)?;
-        let (bundle, election) = place::bundle(&sources, pin, place::InForce::ByReceipt).await?;
+        let pin = source::pin(&self.remote.trust, &self.folder)?;
+        let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
+        let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
+        let (bundle, election) =
+            source::bundle(&sources, pin, source::ActivationProof::ByReceipt).await?;
         if self.reader.reads_secrets(&self.remote.network).await {
             files::restrict_folder(&self.folder)?;
         }
@@ -198,7 +199,7 @@ fn event_json(event: &Event) -> Value {
 fn damaged_archive(error: &auditor::log::folder::FileError) -> Failure {
     Failure::new(Exit::Invalid, "the archive is damaged")
         .because(error)
-        .now("keep it, and continue with an empty folder")
+        .advise("keep it, and continue with an empty folder")
 }
 
 fn monitor_failure(error: MonitorError) -> Failure {

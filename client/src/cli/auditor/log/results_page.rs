@@ -27,7 +27,7 @@ use receipt::{Fingerprint, Leaf, ShortCode};
 use serde::Serialize;
 use walkdir::WalkDir;
 
-use crate::cli::shared::page_files::unpacked;
+use crate::cli::shared::page_files::uncompressed_files;
 
 const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>Check a receipt</title>\n\
     <meta http-equiv=\"refresh\" content=\"0; url=../index.html#check\">\n\
@@ -93,7 +93,7 @@ pub(super) fn write(folder: &Folder, pin: Fingerprint) -> Result<(), PageError> 
     documents.remove_others()?;
     let as_of = as_of?;
     let html = PageFiles::get("board.html").ok_or(PageError::NotBuilt)?;
-    for (name, file) in unpacked().filter(|(name, _)| name.starts_with("assets/")) {
+    for (name, file) in uncompressed_files().filter(|(name, _)| name.starts_with("assets/")) {
         folder.write(&name, &file)?;
     }
     let html = archive_page(&String::from_utf8_lossy(&html.data), as_of);

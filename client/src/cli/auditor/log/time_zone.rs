@@ -8,7 +8,7 @@ use client_core::clock::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
 
-use super::place;
+use super::source;
 use crate::cli::shared::args::Network;
 
 /// The file of an archive with the zone's name. It is not signed.
@@ -25,9 +25,9 @@ pub(in crate::cli) fn parse(name: &str) -> Result<TimeZone, String> {
 pub(in crate::cli) async fn read(from: Option<&str>, network: &Network) -> Option<TimeZone> {
     let name = match from {
         None => network.desks().ok()?.time_zone().await?,
-        Some(address) if place::is_web(address) => {
+        Some(address) if source::is_web(address) => {
             from_web(
-                place::web_servers(&[address.to_owned()], network)
+                source::web_servers(&[address.to_owned()], network)
                     .ok()?
                     .first()?,
             )

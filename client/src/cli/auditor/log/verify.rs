@@ -12,7 +12,7 @@ use release::Equivalents;
 use serde_json::{Value, json};
 
 use super::archive;
-use super::place::{self, InForce};
+use super::source::{self, ActivationProof};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{Remote, Trust};
 use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust};
@@ -52,7 +52,7 @@ pub(in crate::cli) struct LogSource {
 
 impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> Outcome {
-        let log = self.source.read(output, judge).await?;
+        let log = self.source.read(output, verify_folder).await?;
         let trust = &self.source.remote.trust;
         output.result("tally.log-verified/v1", &log.verdict(trust), || {
             log.describe(trust)
@@ -68,26 +68,26 @@ impl LogSource {
         read: impl FnOnce(&Path, &Trust) -> Outcome<R>,
     ) -> Outcome<R> {
         let trust = &self.remote.trust;
-        trust.remark(output);
-        if let Some(folder) = self.from.as_deref().filter(|from| !place::is_web(from)) {
+        trust.warn_if_short(output);
+        if let Some(folder) = self.from.as_deref().filter(|from| !source::is_web(from)) {
             return read(Path::new(folder), trust);
         }
-        let temporary = place::temporary_folder()?;
-        let pin = place::pin(trust, temporary.path())?;
+        let temporary = source::temporary_folder()?;
+        let pin = source::pin(trust, temporary.path())?;
         let addresses: Vec<String> = self.from.iter().cloned().collect();
-        let sources = place::sources(output, &addresses, &self.remote.network, &self.reader)?;
-        archive::fill(temporary.path(), &sources, pin, InForce::ByReplay).await?;
+        let sources = source::sources(output, &addresses, &self.remote.network, &self.reader)?;
+        archive::fill(temporary.path(), &sources, pin, ActivationProof::ByReplay).await?;
         read(temporary.path(), trust)
     }
 }
 
 /// A valid log, and the election with which it was verified.
-pub(in crate::cli) struct Judged {
+pub(in crate::cli) struct VerifiedLog {
     pub(in crate::cli) verified: Verified,
     pub(in crate::cli) election: Election,
 }
 
-impl Judged {
+impl VerifiedLog {
     /// The result as JSON.
     pub(in crate::cli) fn verdict(&self, trust: &Trust) -> Value {
         let Verified {
@@ -193,11 +193,12 @@ impl Judged {
 }
 
 /// Verifies an archived log with the bundle in its folder.
-pub(in crate::cli) fn judge(path: &Path, trust: &Trust) -> Outcome<Judged> {
+pub(in crate::cli) fn verify_folder(path: &Path, trust: &Trust) -> Outcome<VerifiedLog> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
-    let verified = verify(&folder, &bundle, &election).map_err(|error| refusal(path, &error))?;
-    Ok(Judged { verified, election })
+    let verified =
+        verify(&folder, &bundle, &election).map_err(|error| verify_failure(path, &error))?;
+    Ok(VerifiedLog { verified, election })
 }
 
 /// The election of a log. The log's own bundle is used if it has one, because it has all manifest versions. Another
@@ -210,11 +211,11 @@ pub(in crate::cli) fn election_of(folder: &Folder, trust: &Trust) -> Outcome<(Bu
         let pin = Fingerprint::of(*given.election.genesis());
         packed::open_with(folder, &given.bundle, pin).map(|election| (given.bundle, election))
     };
-    opened.map_err(|error| refusal(folder.path(), &error))
+    opened.map_err(|error| verify_failure(folder.path(), &error))
 }
 
 /// The failure for a log that is not valid or cannot be verified.
-pub(in crate::cli) fn refusal(path: &Path, error: &VerifyError) -> Failure {
+pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failure {
     let folder: PathBuf = path.to_owned();
     let invalid = format!("the log in `{}` is not valid", folder.display());
     let unverifiable = format!("the log in `{}` cannot be verified", folder.display());
@@ -224,18 +225,18 @@ pub(in crate::cli) fn refusal(path: &Path, error: &VerifyError) -> Failure {
         }
         VerifyError::NoCheckpoint => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
-            .now("there is one when a majority of the nodes has cosigned; try again"),
+            .advise("there is one when a majority of the nodes has cosigned; try again"),
         VerifyError::NewerBundle => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
-            .now("`tally election bundle DIR` fetches the newest bundle"),
+            .advise("`tally election bundle DIR` fetches the newest bundle"),
         VerifyError::NewerProgram { .. } => Failure::new(Exit::CannotVerify, unverifiable)
             .because(error)
-            .now(trust::UPDATE_ADVICE),
+            .advise(trust::UPDATE_ADVICE),
         VerifyError::File(FileError::Wrong { .. })
         | VerifyError::Rules { .. }
         | VerifyError::Bundle(_) => Failure::new(Exit::Invalid, invalid)
             .because(error)
-            .now("keep this log and your receipts; they prove what was changed"),
+            .advise("keep this log and your receipts; they prove what was changed"),
         VerifyError::Fault(_) | VerifyError::Stopped => {
             Failure::new(Exit::Failed, unverifiable).because(error)
         }

@@ -101,7 +101,7 @@ impl BallotOptions {
             return Ok(());
         };
         let what = format!("a night of the kind `{}` {why}", night.as_str());
-        Err(Failure::new(Exit::Usage, what).now(advice))
+        Err(Failure::new(Exit::Usage, what).advise(advice))
     }
 
     /// The ballot. `dialogue` is where a missing title is asked for.

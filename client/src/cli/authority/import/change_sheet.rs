@@ -28,7 +28,7 @@ impl ListOptions {
                 Exit::Usage,
                 "options cannot change this sheet, because the import did not make it",
             )
-            .now("leave them out, and edit rules.txt in the new folder before it is signed")
+            .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
         self.ballot.check(night)?;
         let ballot = self.ballot.apply_to(ballot);
@@ -69,7 +69,7 @@ impl ListOptions {
             winning: from_file,
             delegates,
         } = if self.candidates.is_empty() && self.candidates_file.is_none() {
-            CandidateList::of(Contest::candidates_of(earlier))
+            CandidateList::from_names(Contest::candidates_of(earlier))
         } else {
             self.candidates(output)?
         };
@@ -98,7 +98,7 @@ impl ListOptions {
                 Exit::Usage,
                 "--seats, --marks and --needs are for an election with one contest",
             )
-            .now("write them into the table of contests, and give it with --contests"));
+            .advise("write them into the table of contests, and give it with --contests"));
         }
         let (mut contests, mut sheets) = Contest::all_of(earlier);
         if let Some(file) = &self.contests {
@@ -130,9 +130,8 @@ impl ListOptions {
                 Exit::Usage,
                 "the options about delegates are for an election with one contest",
             );
-            return Err(
-                failure.now("write them into the table of contests, as columns of the same names")
-            );
+            return Err(failure
+                .advise("write them into the table of contests, as columns of the same names"));
         }
         Ok(contests.iter().map(|it| it.delegates.clone()).collect())
     }
@@ -170,5 +169,5 @@ fn keep_only(sheets: &mut Sheets, contests: &[Contest]) {
 fn needs_list(why: &str) -> Failure {
     Failure::new(Exit::Usage, "this change needs the list of precincts")
         .why(why)
-        .now("give the list in place of the folder, and --keep-ids with the folder")
+        .advise("give the list in place of the folder, and --keep-ids with the folder")
 }

@@ -70,7 +70,9 @@ impl PartialOptions {
         if let Some(name) = names.find(|name| !rules.parts().any(|part| is_named(part, name))) {
             let failure =
                 Failure::new(Exit::Usage, format!("the election has no contest `{name}`"));
-            return Err(failure.now("give a name from the table of contests, or --partial for all"));
+            return Err(
+                failure.advise("give a name from the table of contests, or --partial for all")
+            );
         }
         Ok(rules.with_partial(|part| {
             self.partial || self.partial_contest.iter().any(|it| is_named(part, it))

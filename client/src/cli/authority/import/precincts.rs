@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use caucus::Roster;
 use clap::Args;
-use lists::contest_file::{Assigned, ContestFile};
+use lists::contest_file::{ContestFile, ContestsAndSheets};
 use lists::file_kind::ExpectedFileKind;
 use lists::import::{Choice, JoinRows, Night, Reading};
 use lists::precinct_file::{PrecinctFile, warn_of_ids};
@@ -37,7 +37,7 @@ impl PrecinctOptions {
         contests: Option<&ContestFile<'_>>,
         yes: bool,
         output: Output,
-    ) -> Outcome<(Reading, Roster, Assigned)> {
+    ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let earlier = self.keep_ids.as_deref().map(earlier_roster).transpose()?;

@@ -30,7 +30,7 @@ pub(super) fn ask_night(output: Output, nights: &[Night]) -> Outcome<Night> {
     let names: Vec<&str> = nights.iter().map(|night| night.as_str()).collect();
     if !output.can_ask() {
         return Err(Failure::new(Exit::Usage, "the kind of night was not given")
-            .now(format!("give --night with one of {}", names.join(", "))));
+            .advise(format!("give --night with one of {}", names.join(", "))));
     }
     let choices = nights
         .iter()
@@ -93,7 +93,7 @@ pub(super) fn ask_candidates(output: Output) -> Outcome<Vec<String>> {
 pub(super) fn parse_title(text: &str) -> Result<String, String> {
     let title =
         caucus::parse_name(&text::name(text)).ok_or("write 1 to 120 letters on one line")?;
-    names::printed(&title).map_or(Ok(title), Err)
+    names::print_fault(&title).map_or(Ok(title), Err)
 }
 
 /// Asks for the title, and offers the usual one.

@@ -55,7 +55,7 @@ impl Assemble {
                 Exit::Invalid,
                 "these notes sign different texts, and --out names one file",
             )
-            .now(
+            .advise(
                 "if they should be the same, the signers had different files: begin again with one file; \
                  without --out each note is written beside its text",
             ));

@@ -33,7 +33,7 @@ pub(super) fn changes(
             copy_flag.display()
         );
         return Err(Failure::new(Exit::Invalid, what)
-            .now("do not sign; ask the administrator for that copy"));
+            .advise("do not sign; ask the administrator for that copy"));
     }
     let Some((folder, leaves)) = copy else {
         let mut lines = ceremony::differences(before, after);

@@ -55,7 +55,7 @@ impl SignManifest {
     pub(crate) fn run(self, output: Output) -> Outcome {
         if self.out.is_some() && self.manifests.len() > 1 {
             return Err(Failure::new(Exit::Usage, "--out names one file")
-                .now("leave --out out: each signature is then written beside its manifest"));
+                .advise("leave --out out: each signature is then written beside its manifest"));
         }
         let versions = VersionFiles::read(&self.manifests, &self.bundle)?;
         let key = SessionKey::read(output, &self.passphrases, &self.key)?;
@@ -149,7 +149,7 @@ fn check_key(authorising: &Manifest, key: &VerifierKey, input: &ManifestFile) ->
             Exit::Usage,
             format!("`{}` has already signed it", key.name()),
         )
-        .now("sign with another key of the authority"));
+        .advise("sign with another key of the authority"));
     }
     Ok(())
 }

@@ -58,7 +58,7 @@ impl VersionFiles {
                         manifest.version
                     ),
                 )
-                .now("give its folder with --bundle DIR")
+                .advise("give its folder with --bundle DIR")
             })
     }
 
@@ -72,7 +72,7 @@ impl VersionFiles {
     pub(super) fn check_files(&self, manifest: &Manifest) -> Outcome<()> {
         ceremony::check_files(manifest, &self.bundle.files)
             .map_err(Failure::from)
-            .now("copy the manifest together with its files, unchanged")
+            .advise("copy the manifest together with its files, unchanged")
     }
 
     /// The rules that a manifest names. They exist if [`Self::check_files`] has passed.
@@ -105,7 +105,7 @@ impl VersionFiles {
     fn verify(&self) -> Outcome<()> {
         let pin = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
             Failure::new(Exit::CannotVerify, "version 1 is missing")
-                .now("give the folder of the bundle with --bundle DIR")
+                .advise("give the folder of the bundle with --bundle DIR")
         })?;
         Election::open(&self.bundle, pin)
             .map(|_| ())

@@ -46,7 +46,7 @@ impl Code {
 fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
     let other = ShortCode::parse(heard_code)
         .or_fail(Exit::Usage, "the code that you heard is not valid")
-        .now("ask for it again, group by group")?;
+        .advise("ask for it again, group by group")?;
     if other == *code {
         return Ok(());
     }
@@ -61,7 +61,7 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
         "the code that you heard belongs to another report",
     )
     .why(difference)
-    .now("the other person has another report or other figures: ask them to check"))
+    .advise("the other person has another report or other figures: ask them to check"))
 }
 
 /// A group of a code in the ICAO spelling alphabet, which is clear on the telephone.

@@ -73,7 +73,7 @@ impl Convert {
                 Exit::Usage,
                 "a QR code has only the hash of its report",
             )
-            .now("give the signed report with --note FILE; the outbox has every report that was sent")),
+            .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
             (Handed::Compact(compact), Some(note)) => {
                 let opened = trust::open_folder(&self.trust)?;
                 compact

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use client_core::connection::Connections;
-use client_core::{bundle, place};
+use client_core::{bundle, leaf_index};
 use merkle::LeafHash;
 use receipt::{Election, LeafKind};
 use serde::Serialize;
@@ -70,7 +70,7 @@ impl Current {
                     receipt.leaf().kind()
                 ),
             )
-            .now("give the receipt of an act for a unit; the page /check says whether a certification is current")
+            .advise("give the receipt of an act for a unit; the page /check says whether a certification is current")
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
@@ -117,7 +117,7 @@ async fn find_leaf_index(
     election: &Election,
     leaf: LeafHash,
 ) -> Outcome<Option<u64>> {
-    let answers = place::ask_all(connections, leaf).await;
+    let answers = leaf_index::ask_all(connections, leaf).await;
     let indices = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
     let majority = current_report::majority(connections, election);
     let is_common = |index: &&Option<u64>| indices().filter(|it| it == index).count() >= majority;
@@ -131,7 +131,7 @@ async fn find_leaf_index(
         )
         .why("no majority of the nodes gives one answer")
         .why_each(errors)
-        .now("the receipt is valid: keep it, and try again in a moment")
+        .advise("the receipt is valid: keep it, and try again in a moment")
     })
 }
 

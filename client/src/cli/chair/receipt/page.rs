@@ -39,7 +39,7 @@ impl Page {
         trust::require_known_kind(&unverified, &opened.election)?;
         let checked = super::require_valid(&self.file, &unverified, &opened.election);
         let (verification, receipt) = checked.map_err(|failure| {
-            failure.now("`tally receipt verify FILE` shows every check; no page was written")
+            failure.advise("`tally receipt verify FILE` shows every check; no page was written")
         })?;
         let (_, code) = qr::encode(&unverified, &opened.election)?;
         let page = PageContent {

@@ -78,7 +78,7 @@ pub(crate) fn encode(
 ) -> Outcome<(String, QrCode)> {
     let text = CompactReceipt::of(receipt, election)
         .or_fail(Exit::CannotVerify, "this receipt has no short form")
-        .now("`tally election bundle DIR` fetches the newest bundle")?
+        .advise("`tally election bundle DIR` fetches the newest bundle")?
         .to_text();
     let fits = |level| {
         let code = QrCode::with_error_correction_level(&text, level).ok()?;
@@ -90,7 +90,7 @@ pub(crate) fn encode(
                 "{} characters in version {MAX_VERSION}",
                 text.len()
             ))
-            .now("give people the file itself, or `tally receipt page`")
+            .advise("give people the file itself, or `tally receipt page`")
     })?;
     Ok((text, code))
 }
@@ -115,7 +115,7 @@ fn fit_to_terminal(text: &str, code: QrCode, columns: usize) -> Outcome<QrCode> 
     Err(
         Failure::new(Exit::Failed, "the code is wider than this terminal")
             .why(format!("it takes {} columns of {columns}", width(&code)))
-            .now("make the window wider, or write a picture with --svg FILE"),
+            .advise("make the window wider, or write a picture with --svg FILE"),
     )
 }
 

@@ -95,7 +95,8 @@ impl UpgradeReceipt {
             trust::require_known_kind(&unverified, &opened.election)?;
             let current = super::require_valid(file, &unverified, &opened.election);
             let (_, current) = current.map_err(|failure| {
-                failure.now("`tally receipt verify FILE` names every check; nothing was replaced")
+                failure
+                    .advise("`tally receipt verify FILE` names every check; nothing was replaced")
             })?;
             match fetch_final(&connections, &opened.election, file, &current).await? {
                 Ok(fetch_final) => {
@@ -130,7 +131,9 @@ impl Fetch {
         };
         let election = &opened.election;
         if self.level == Level::Final && election.latest().final_policy().is_none() {
-            return Err(Failure::new(Exit::CannotVerify, NO_WITNESS).now("ask for --level receipt"));
+            return Err(
+                Failure::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
+            );
         }
         let unverified = match fetch_receipt(&connections, leaf.clone(), level).await? {
             FoundReceipt::Receipt(unverified) => unverified,
@@ -146,7 +149,7 @@ impl Fetch {
                     Exit::Usage,
                     format!("no node has a leaf `{}`", self.name),
                 )
-                .now("ask for the code again, group by group"));
+                .advise("ask for the code again, group by group"));
             }
         };
         trust::require_known_kind(&unverified, &opened.election)?;
@@ -191,7 +194,7 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure 
         format!("there is no receipt of level {level} yet"),
     )
     .why(missing.to_text())
-    .now(now)
+    .advise(now)
 }
 
 impl From<Level> for ReceiptLevel {
@@ -297,5 +300,5 @@ fn replace(file: &Path, bytes: &[u8]) -> Outcome<()> {
     };
     write()
         .or_unwritable(file)
-        .now("the old receipt is unchanged and still valid")
+        .advise("the old receipt is unchanged and still valid")
 }

@@ -13,7 +13,7 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
     let path = folder.join(PLAN);
     let read =
         files::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
-    let saved: SavedPlan = read.now("give a folder that `tally drill plan` wrote")?;
+    let saved: SavedPlan = read.advise("give a folder that `tally drill plan` wrote")?;
     if saved.fingerprint != election.to_string() {
         let why = format!(
             "its fingerprint is {}, and the bundle's is {election}",
@@ -22,7 +22,7 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
         return Err(
             Failure::new(Exit::Usage, "the drill was planned for another election")
                 .why(why)
-                .now("source the `tally.env` of that rehearsal, or make a new plan"),
+                .advise("source the `tally.env` of that rehearsal, or make a new plan"),
         );
     }
     let folder = folder.to_owned();
@@ -36,7 +36,7 @@ impl From<FolderError> for Failure {
         match error {
             FolderError::Unreadable(..) => failure(Exit::Usage),
             FolderError::NoPhotograph(..) => {
-                failure(Exit::Usage).now("copy the drill's whole folder, or make a new plan")
+                failure(Exit::Usage).advise("copy the drill's whole folder, or make a new plan")
             }
             FolderError::Unwritable(..)
             | FolderError::Document(..)

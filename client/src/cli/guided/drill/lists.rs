@@ -19,7 +19,7 @@ const MAX_PROBLEMS: usize = 10;
 /// The people in a list of names and telephone numbers.
 pub(super) fn players(file: &Path) -> Outcome<Vec<Player>> {
     let players = read_rows(file, ("players", tables::PLAYER_COLUMNS), tables::players);
-    players.now("write the headings `Name` and `Phone`, and a row for each player")
+    players.advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
@@ -31,8 +31,9 @@ pub(super) fn precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId
     let rows = read_rows(file, ("precincts", PLACE_KINDS), |table, columns| {
         tables::precincts(table, columns, roster)
     });
-    let rows = rows
-        .now("write one id on each line, or a table with the headings `County` and `Precinct`")?;
+    let rows = rows.advise(
+        "write one id on each line, or a table with the headings `County` and `Precinct`",
+    )?;
     Ok(rows.into_iter().flatten().collect())
 }
 
@@ -45,7 +46,7 @@ pub(super) fn sheets(
     let unusable = |why: String| {
         unusable(file)
             .why(why)
-            .now("fill in the table that `tally compare new.csv --template` writes")
+            .advise("fill in the table that `tally compare new.csv --template` writes")
     };
     let headings = Headings::of(rules);
     let table = checked_list(headings.open(file, None, &[]), file, "figures", warn)?;

@@ -7,7 +7,7 @@ use auditor::log::verify::{State, verify_and_read};
 use ledger::{Fault, View};
 use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 
-use crate::cli::auditor::log::verify::{LogSource, election_of, refusal};
+use crate::cli::auditor::log::verify::{LogSource, election_of, verify_failure};
 use crate::cli::shared::{
     Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Remote, Trust, trust,
 };
@@ -24,7 +24,7 @@ pub(super) fn expect_rehearsal(trust: &Trust) -> Outcome<Fingerprint> {
             ),
         )
         .why("a drill sends invented reports, which would count")
-        .now("source the `tally.env` of a rehearsal, or run `tally rehearse --drill`"));
+        .advise("source the `tally.env` of a rehearsal, or run `tally rehearse --drill`"));
     }
     Ok(Fingerprint::of(*election.genesis()))
 }
@@ -63,7 +63,7 @@ pub(super) async fn read<R>(
                 view: View::new(state),
             })
         })
-        .map_err(|error| refusal(path, &error))?
+        .map_err(|error| verify_failure(path, &error))?
     };
     source.read(output, verify).await
 }

@@ -75,7 +75,8 @@ const POPPLER: &str = "install Poppler, on Debian with `apt-get install poppler-
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
         log::expect_rehearsal(&self.remote.trust)?;
-        let target = files::Room::at(&self.out).now("give a new folder with --out DIR")?;
+        let target =
+            files::EmptyFolder::at(&self.out).advise("give a new folder with --out DIR")?;
         let players = match &self.players {
             Some(file) => lists::players(file)?,
             // Numbers with 555-01 are reserved for fiction.
@@ -118,7 +119,7 @@ impl PlanDrill {
         let plan = planner
             .plan(&sheets)
             .or_fail(Exit::Usage, "the drill has too few precincts")
-            .now("lower --faults, --calls or --photographs")?;
+            .advise("lower --faults, --calls or --photographs")?;
         Folder::at(&self.out).create()?;
         let saved = SavedPlan {
             format: PlanFormat::V1,
@@ -155,7 +156,7 @@ impl PlanDrill {
             return Ok(true);
         }
         if self.photographs.is_some_and(|count| count > 0) {
-            return Err(Failure::new(Exit::Usage, "cannot draw photographs").now(POPPLER));
+            return Err(Failure::new(Exit::Usage, "cannot draw photographs").advise(POPPLER));
         }
         warn(&format!(
             "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER}"

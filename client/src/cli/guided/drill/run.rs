@@ -11,7 +11,7 @@ use clap::Args;
 use client_core::Client;
 use client_core::clock::SystemClock;
 use drill::{Event, Journal, Step};
-use drill_client::words::{clock, first_few};
+use drill_client::words::{first_few, format_clock};
 use drill_client::{
     Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, RunUnits, check_receipts,
     mark_played,
@@ -93,13 +93,13 @@ impl RunDrill {
         let chairs = self.keys_folder(drill);
         std::fs::read_dir(chairs)
             .or_unreadable(chairs)
-            .now("give the folder of the chairs' keys with --chairs DIR")?;
+            .advise("give the folder of the chairs' keys with --chairs DIR")?;
         Folder::at(chairs).lock().map_err(|_| {
             Failure::new(
                 Exit::Usage,
                 "another drill is playing these chairs; nothing was sent",
             )
-            .now("wait for its end, then plan again with the precincts that it has left")
+            .advise("wait for its end, then plan again with the precincts that it has left")
         })
     }
 
@@ -110,7 +110,7 @@ impl RunDrill {
         let planned = planned
             .collect::<Result<_, _>>()
             .or_fail(Exit::Usage, "cannot read the chairs' keys")
-            .now("give their folder with --chairs DIR")?;
+            .advise("give their folder with --chairs DIR")?;
         let units = RunUnits::choose(&log.view, chairs, journal, planned)
             .or_fail(Exit::Failed, UNREADABLE)?;
         if units.keys.is_empty() {
@@ -177,7 +177,7 @@ impl RunDrill {
         let playing = async {
             send_all(&chairs, steps.clone(), &pace, writer, steps_done)
                 .await
-                .now(format!("`{}` continues the drill", drill.command("run")))?;
+                .advise(format!("`{}` continues the drill", drill.command("run")))?;
             if !self.at_once {
                 tokio::time::sleep(plan.length().saturating_sub(writer.now())).await;
             }
@@ -197,7 +197,7 @@ impl RunDrill {
     ) -> Outcome<Chairs<'c>> {
         let (network, schedule) = (&self.remote.network, PATIENCE.schedule());
         Ok(Chairs {
-            patience: schedule.budget,
+            retry_timeout: schedule.budget,
             client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
             desks: network.desks()?,
             outbox: drill.outbox()?,
@@ -257,7 +257,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
 fn outdated(why: &str) -> Failure {
     Failure::new(Exit::Usage, "the plan is out of date; nothing was sent")
         .why(why)
-        .now("make a new one with `tally drill plan`")
+        .advise("make a new one with `tally drill plan`")
 }
 
 fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
@@ -267,14 +267,14 @@ fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
     }
     output.say(&format!(
         "The drill runs from {} to {}. Ctrl-C pauses it.",
-        clock(now),
-        clock(drill.saved.plan.length())
+        format_clock(now),
+        format_clock(drill.saved.plan.length())
     ));
     if drill.folder.join(CHAIRS_LIST).exists() {
         output.say(&format!(
             "Load the players' numbers now, in another terminal. This time makes missing chairs late at {}:\n  \
              tally headquarters chairs {} --ends {} --time-zone UTC --yes --key REGISTRAR.key",
-            clock(drill.saved.plan.last_arrival()),
+            format_clock(drill.saved.plan.last_arrival()),
             drill.quoted(CHAIRS_LIST),
             drill.caucuses_end()?
         ));

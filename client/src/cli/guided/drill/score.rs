@@ -54,7 +54,7 @@ impl ScoreDrill {
         let journal = drill.journal()?;
         if journal.0.is_empty() {
             return Err(Failure::new(Exit::Failed, "the drill has not begun")
-                .now(format!("run `{}`", drill.command("run"))));
+                .advise(format!("run `{}`", drill.command("run"))));
         }
         on_network(async {
             let evidence = Evidence {
@@ -95,7 +95,7 @@ impl ScoreDrill {
             .connect(output, &self.source.remote.network)?;
         match download_all(&connections, request).await {
             Err(failure) if failure.exit == Exit::Refused => Err(failure),
-            other => other.now("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
+            other => other.advise("the nodes must run: on a laptop, continue `tally rehearse` first; otherwise see `tally status`"),
         }
     }
 
@@ -122,7 +122,7 @@ impl ScoreDrill {
             Exit::CannotVerify,
             "no node has a cosigned log that is as new as the results",
         )
-        .now("run `tally doctor`, then score again"))
+        .advise("run `tally doctor`, then score again"))
     }
 }
 
@@ -147,7 +147,7 @@ fn score_log(
     let score = evidence.score(drill, &log.view, log.election, &mut records, totals);
     let score = score.or_fail(Exit::Failed, UNREADABLE)?.ok_or_else(|| {
         let what = format!("receipts are missing in {}", drill.quoted("outbox"));
-        Failure::new(Exit::CannotVerify, what).now("score in the folder in which the drill ran")
+        Failure::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
     })?;
     Ok(Some((score, records)))
 }

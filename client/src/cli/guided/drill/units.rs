@@ -63,12 +63,12 @@ impl UnitOptions {
         if units.is_empty() {
             return Err(Failure::new(Exit::Usage, "no precinct is left for a drill")
                 .why(format!("a drill plays only precincts that have no report, and that `{PLAYED}` beside the keys does not list"))
-                .now("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
+                .advise("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
         let Some(mut true_sheets) = true_sheets else {
             return generate(seed, rules, units)
                 .or_fail(Exit::Usage, "cannot invent figures for these rules")
-                .now("give true figures with --sheets FILE");
+                .advise("give true figures with --sheets FILE");
         };
         let sheets: Vec<_> = units
             .into_iter()
@@ -127,7 +127,7 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Telephon
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)
-        .now(ADVICE)?;
+        .advise(ADVICE)?;
     let units = playable_units(&log.view, chairs, |id| unit_keys(chairs, id).ok());
     let (playable, without_cards) = units.or_fail(Exit::Failed, UNREADABLE)?;
     let message = format!(
@@ -137,7 +137,7 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Telephon
     );
     match (without_cards.is_empty(), playable.is_empty()) {
         (true, _) => {}
-        (false, true) => return Err(Failure::new(Exit::Usage, message).now(ADVICE)),
+        (false, true) => return Err(Failure::new(Exit::Usage, message).advise(ADVICE)),
         (false, false) => warn(&format!(
             "{message}, which the drill leaves out: {}",
             first_few(&without_cards)

@@ -6,7 +6,7 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::checkup::restartable;
 use drill::{Event, Step};
-use drill_client::words::clock;
+use drill_client::words::format_clock;
 use drill_client::{Chairs, Drill, JournalWriter};
 use headquarters::Queue;
 
@@ -99,8 +99,8 @@ impl Watch<'_> {
         let (steps_done, length) = (self.steps_done.get(), self.drill.saved.plan.length());
         let mut parts = vec![format!(
             "{:>5} of {}  {:>3} % sent",
-            clock(now),
-            clock(length),
+            format_clock(now),
+            format_clock(length),
             100 * steps_done / self.steps.len().max(1)
         )];
         let waiting = self

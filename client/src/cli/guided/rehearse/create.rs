@@ -25,8 +25,8 @@ const UNFINISHED: &str = ".unfinished";
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
         folder.remove(UNFINISHED)?;
-        let target = files::Room::at(folder.root())
-            .map_err(|failure| failure.now("give a new folder with --out DIR"))?;
+        let target = files::EmptyFolder::at(folder.root())
+            .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
         let opens = self.opening_option()?;
@@ -91,7 +91,7 @@ impl Rehearse {
         let folder = shell::path(rehearsal.folder.root());
         let what =
             format!("the folder {folder} has a rehearsal with another list or other options");
-        Err(Failure::new(Exit::Usage, what).now(format!(
+        Err(Failure::new(Exit::Usage, what).advise(format!(
             "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
              to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
             first.rules().title(),

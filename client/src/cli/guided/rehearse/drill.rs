@@ -120,7 +120,7 @@ impl Rehearsal {
         };
         let source = LogSource {
             from: None,
-            reader: ReadKeyFlag::of(self.read_key()),
+            reader: ReadKeyFlag::new(self.read_key()),
             remote: Remote {
                 network: cluster.network()?,
                 trust,

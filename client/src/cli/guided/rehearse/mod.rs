@@ -143,7 +143,7 @@ impl Rehearse {
                 Exit::Usage,
                 "nodes that have a log cannot move to other ports",
             )
-            .now("leave --base-port out, or add --reset"));
+            .advise("leave --base-port out, or add --reset"));
         }
         nodes::expect_none_running(&rehearsal.folder)?;
         ports.expect_free()?;

@@ -39,7 +39,7 @@ pub(super) fn find_program() -> Outcome<PathBuf> {
                 Exit::Usage,
                 format!("the program `{PROGRAM}` is not installed"),
             )
-            .now(
+            .advise(
                 "install the Debian package: apt-get install ./tally_*.deb\n\
              or build it from Tally's repository: cargo install --locked --git URL node",
             )
@@ -61,7 +61,7 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
         return Ok(());
     }
     Err(
-        Failure::new(Exit::Usage, "nodes of this rehearsal still run").now(format!(
+        Failure::new(Exit::Usage, "nodes of this rehearsal still run").advise(format!(
             "stop them with `kill {}`, and run the command again",
             running.join(" ")
         )),

@@ -44,7 +44,7 @@ impl Ports {
         self.first_in_use().map_or(Ok(()), |address| {
             Err(
                 Failure::new(Exit::Usage, format!("port {} is in use", address.port()))
-                    .now("stop the other rehearsal or program, or give another --base-port"),
+                    .advise("stop the other rehearsal or program, or give another --base-port"),
             )
         })
     }

@@ -39,9 +39,9 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
     });
     match local.map(|local| local.ip()) {
         Ok(IpAddr::V4(address)) if address.is_private() => Ok(address),
-        Ok(_) | Err(_) => {
-            Err(Failure::new(Exit::Usage, "no private network was found for --lan").now(LAN_ADVICE))
-        }
+        Ok(_) | Err(_) => Err(
+            Failure::new(Exit::Usage, "no private network was found for --lan").advise(LAN_ADVICE),
+        ),
     }
 }
 
@@ -65,7 +65,7 @@ impl Proxy {
             listeners.push(listen(address).await?);
             if let Some(lan) = lan {
                 let listener = listen((lan, address.port()).into()).await;
-                listeners.push(listener.now(LAN_ADVICE)?);
+                listeners.push(listener.advise(LAN_ADVICE)?);
             }
         }
         Ok(Self {

@@ -61,7 +61,7 @@ impl Rehearsal {
                 folder.root().display()
             );
             return Err(Failure::new(Exit::Usage, what)
-                .now("give a list of precincts, or the folder of a rehearsal"));
+                .advise("give a list of precincts, or the folder of a rehearsal"));
         }
         Ok(Self {
             election: trust::open_at(&folder.path("bundle"), None)?.election,
@@ -111,7 +111,7 @@ pub(super) fn refuse_live(folder: &Folder) -> Outcome<()> {
             folder.root().display()
         );
         return Err(Failure::new(Exit::Usage, what)
-            .now("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
+            .advise("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
     }
     Ok(())
 }

@@ -6,8 +6,8 @@ use desk_client::{Card, notes_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};
-use crate::cli::headquarters::cards::{first_cards, proofs_since};
-use crate::cli::headquarters::not_done;
+use crate::cli::headquarters::cards::{first_cards, proof_time};
+use crate::cli::headquarters::desk_failure;
 use crate::cli::on_network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
 
@@ -49,16 +49,16 @@ pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     on_network(async {
         let failed = "headquarters' cards do not work";
         let desks = cluster.network()?.desks()?;
-        let time = proofs_since(&desks).await.ok_or_else(|| {
+        let time = proof_time(&desks).await.ok_or_else(|| {
             Failure::new(Exit::NoAnswer, failed)
-                .now("check that `tally` and `tally-node` have the same --version, and run the command again")
+                .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;
         let lists = notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
         for list in lists.or_fail(Exit::Failed, failed)? {
             desks
                 .ask(None, &list)
                 .await
-                .map_err(|error| not_done(failed, &error))?;
+                .map_err(|error| desk_failure(failed, &error))?;
         }
         Ok(())
     })?;

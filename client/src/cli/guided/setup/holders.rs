@@ -152,7 +152,7 @@ impl Run<'_> {
             if keys.is_empty() {
                 let what = format!("`{}` has no public key and no signature", file.display());
                 return Err(Failure::new(Exit::Usage, what)
-                    .now("hand in the file that the holder's command named"));
+                    .advise("hand in the file that the holder's command named"));
             }
             keys.iter().try_for_each(|key| self.take_public_key(key))?;
         }
@@ -183,7 +183,7 @@ impl Run<'_> {
                 Exit::Usage,
                 format!("{} has other keys already", holder.name),
             )
-            .now(format!(
+            .advise(format!(
                 "if the holder confirms the new ones, delete {} and hand the file in again",
                 self.folder.quoted(&format!("public/{}", holder.id))
             )));

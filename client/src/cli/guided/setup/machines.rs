@@ -289,7 +289,7 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             .run(output)?;
     }
     let unit = format!("tally-node@{id}");
-    start_service(&unit).now(format!(
+    start_service(&unit).advise(format!(
         "`journalctl --unit {unit}` says why; then run this command again"
     ))?;
     let address = address(&host);

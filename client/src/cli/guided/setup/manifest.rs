@@ -167,7 +167,7 @@ impl Run<'_> {
                     );
                     let ceremony = self.folder.quoted(CEREMONY);
                     return Err(Failure::new(Exit::Invalid, what)
-                        .now(format!("send the holder {ceremony} as it is now")));
+                        .advise(format!("send the holder {ceremony} as it is now")));
                 }
             }
         }

@@ -135,7 +135,7 @@ impl Setup {
                 Exit::Usage,
                 format!("the passphrase of `{owner}` is needed"),
             )
-            .now(format!(
+            .advise(format!(
                 "run the command at a terminal, or give --passphrases DIR with the file DIR/{owner}"
             )));
         }
@@ -214,7 +214,7 @@ impl Run<'_> {
             .now
             .clone()
             .filter(|_| failure.exit != Exit::Interrupted);
-        failure.now(
+        failure.advise(
             advice
                 .into_iter()
                 .chain([resume_hint])

@@ -81,7 +81,7 @@ impl AnswerOptions {
             return Ok(());
         }
         Err(
-            Failure::new(Exit::Usage, "answers are missing; nothing was written").now(format!(
+            Failure::new(Exit::Usage, "answers are missing; nothing was written").advise(format!(
                 "run the command at a terminal, or give options like these:\n{}",
                 missing.join("\n")
             )),

@@ -25,7 +25,7 @@ impl Setup {
             .then(|| folder.read_toml(ANSWERS))
             .transpose()?;
         if previous.is_none() {
-            files::Room::at(folder.root()).now("give a new folder with --out DIR")?;
+            files::EmptyFolder::at(folder.root()).advise("give a new folder with --out DIR")?;
         }
         let read = self.read_source(output, folder)?;
         if previous.is_none() {
@@ -64,7 +64,7 @@ impl Setup {
                 Exit::Usage,
                 "the election's name is part of every key and cannot change",
             )
-            .now("begin again with --out NEW-FOLDER"));
+            .advise("begin again with --out NEW-FOLDER"));
         }
         folder.create()?;
         if let Some((roster, rules)) = read {
@@ -145,7 +145,7 @@ impl Setup {
             return Ok(Some((
                 imported.roster,
                 imported.rules,
-                Offer::of(imported.night),
+                Offer::for_night(imported.night),
             )));
         }
         if self.list.changes_precincts() {
@@ -156,7 +156,7 @@ impl Setup {
                 Exit::Usage,
                 "options such as --night and --column need the list of precincts",
             )
-            .now(format!(
+            .advise(format!(
                 "give the list in place of the folder, or edit {} before it is signed",
                 folder.quoted("rules.txt")
             )));
@@ -171,7 +171,7 @@ impl Setup {
             roster_and_rules(&source)
         };
         let (roster, mut rules) =
-            read.now("give a list of precincts, or the folder of a rehearsal")?;
+            read.advise("give a list of precincts, or the folder of a rehearsal")?;
         if self.list.needs_list() {
             rules = self.list.change_sheet(&rules, &roster, output)?;
         }
@@ -224,7 +224,7 @@ fn signed_already(folder: &Folder) -> Failure {
         "the election in `{}` is signed with other answers; nothing was changed",
         folder.root().display()
     );
-    Failure::new(Exit::Usage, what).now(format!(
+    Failure::new(Exit::Usage, what).advise(format!(
         "{LATER_CHANGES}\nfor a new election with new cards, give --out NEW-FOLDER"
     ))
 }

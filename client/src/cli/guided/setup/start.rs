@@ -82,7 +82,7 @@ impl Run<'_> {
             );
             return Err(Failure::new(Exit::Unhealthy, "the cluster is not healthy")
                 .why_each(problems)
-                .now(advice));
+                .advise(advice));
         }
         let step = cluster
             .step("headquarters cards --yes")

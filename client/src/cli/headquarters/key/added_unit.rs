@@ -156,7 +156,7 @@ async fn addition_act(
             format!("`{}` is already on the roster", unit.id),
         );
         return if SLOTS.into_iter().any(has_key) {
-            Err(id_taken.why(format!("{} has a key already", existing.name)).now(format!(
+            Err(id_taken.why(format!("{} has a key already", existing.name)).advise(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
                 unit.id
             )))
@@ -165,7 +165,7 @@ async fn addition_act(
         } else {
             Err(id_taken
                 .why(format!("its line is `{}`", existing.to_line()))
-                .now("choose another id; to print that unit's cards, give the same values"))
+                .advise("choose another id; to print that unit's cards, give the same values"))
         };
     }
     Ok(Some(Leaf::Roster(RosterChange {

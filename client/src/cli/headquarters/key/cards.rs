@@ -144,7 +144,7 @@ impl KeyCards {
         if unknown.is_empty() && !units.is_empty() {
             return Ok(units);
         }
-        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown).now(
+        Err(Failure::new(Exit::Usage, "no card was printed").why_each(unknown).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, repeat its \
              `tally roster add` with --print-cards FILE",
         ))
@@ -192,7 +192,7 @@ fn check_roll_key(
         "unit {unit}, slot {slot}: the key is {}",
         key.name()
     ))
-    .now("give the bundle and the folder of the same election"))
+    .advise("give the bundle and the folder of the same election"))
 }
 
 impl FromCard {
@@ -214,7 +214,7 @@ impl FromCard {
         };
         let name = self.name.clone().ok_or_else(|| {
             Failure::new(Exit::Usage, "the owner of the key was not given")
-                .now("give --name NAME and --key-id ID as printed on the card")
+                .advise("give --name NAME and --key-id ID as printed on the card")
         })?;
         if self.key_id.is_none() {
             output

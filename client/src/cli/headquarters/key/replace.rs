@@ -126,7 +126,7 @@ impl ReplaceKey {
             (None, Some(role)) => Ok(Place::Role(role)),
             (None, None) => Err(
                 Failure::new(Exit::Usage, "the owner of the key was not given")
-                    .now("give --unit, or --role and --person"),
+                    .advise("give --unit, or --role and --person"),
             ),
         }
     }
@@ -337,7 +337,7 @@ fn revoke(
 ) -> Outcome<Leaf> {
     let old = old.ok_or_else(|| {
         let what = "this place has no key, so none can be revoked";
-        Failure::new(Exit::Usage, what).now("give the stolen public key with --replaces FILE")
+        Failure::new(Exit::Usage, what).advise("give the stolen public key with --replaces FILE")
     })?;
     Ok(Leaf::Revoke(Revoke {
         header: session.header(),
@@ -378,7 +378,7 @@ async fn current_key(
             Err(
                 Failure::new(Exit::Usage, format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))
-                    .now("give the person's name as listed there; `tally enrol` adds a person"),
+                    .advise("give the person's name as listed there; `tally enrol` adds a person"),
             )
         }
         (_, _) => {
@@ -386,7 +386,7 @@ async fn current_key(
             Err(
                 Failure::new(Exit::Usage, "this place has more than one key")
                     .why(keys.join(", "))
-                    .now("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
+                    .advise("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
             )
         }
     }
@@ -403,7 +403,7 @@ fn key_name(election: &ElectionId, place: &Place, person: Option<&str>) -> Outco
         (Place::Role(_), None) => {
             return Err(
                 Failure::new(Exit::Usage, "the owner of the key was not given")
-                    .now("give --person"),
+                    .advise("give --person"),
             );
         }
     };
@@ -420,5 +420,5 @@ fn check_name(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
         Exit::Usage,
         format!("the new key is named {}, not {name}", key.name()),
     )
-    .now("make it again with the same --unit and --slot, or --person"))
+    .advise("make it again with the same --unit and --slot, or --person"))
 }

@@ -162,11 +162,11 @@ impl Log for SimLog {
         Ok(self.shared.view.lock().unwrap().facts.get(&fact).cloned())
     }
 
-    fn torn(&self) -> bool {
+    fn is_torn(&self) -> bool {
         self.shared.disk.is_torn()
     }
 
-    async fn repaired(&self) -> io::Result<()> {
+    async fn mark_repaired(&self) -> io::Result<()> {
         self.shared.disk.lock().torn = false;
         Ok(())
     }

@@ -131,7 +131,7 @@ impl Installer<'_> {
             let what = format!("{} could not be installed", server.title());
             return Err(Failure::new(Exit::Failed, what)
                 .why_each(error.to_string().lines())
-                .now(log));
+                .advise(log));
         }
         if let Some(server) = survey.servers.get_mut(index) {
             let fault = format!("it could not be prepared; {log}:\n{error}");

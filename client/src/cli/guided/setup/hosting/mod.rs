@@ -65,7 +65,7 @@ impl Run<'_> {
         if options.recover.is_some() {
             let missing = || {
                 Failure::new(Exit::Usage, "the new nodes are installed through `ssh`")
-                    .now("add --ssh-user USER")
+                    .advise("add --ssh-user USER")
             };
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
         }
@@ -102,7 +102,7 @@ impl Run<'_> {
             .once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
         let system = system_authorities().ok_or_else(|| {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
-                .now("install the package `ca-certificates`")
+                .advise("install the package `ca-certificates`")
         })?;
         self.folder.write(
             TRUSTED_CA_FILE,
@@ -287,8 +287,9 @@ impl<'r> Installer<'r> {
                     format!("`{MACHINES}/{id}` is missing in the election's folder"),
                 )
             };
-            host_in_label(&self.run.folder, id)?
-                .ok_or_else(|| missing().now("put it back; setup reads the node's host name there"))
+            host_in_label(&self.run.folder, id)?.ok_or_else(|| {
+                missing().advise("put it back; setup reads the node's host name there")
+            })
         };
         self.hosting.nodes.iter().map(host).collect()
     }
@@ -364,7 +365,7 @@ impl<'r> Installer<'r> {
                 "the log has lost entries that this computer has seen",
             )
             .why(difference)
-            .now("follow /usr/share/tally/runbooks/TallyLogLost.md")),
+            .advise("follow /usr/share/tally/runbooks/TallyLogLost.md")),
         }
     }
 }

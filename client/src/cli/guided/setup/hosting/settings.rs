@@ -89,7 +89,9 @@ impl Hosting {
                     Exit::Usage,
                     "the nodes have their networks already; nothing was changed",
                 )
-                .now("change `desks.networks` in each node's node.toml, and restart the nodes"));
+                .advise(
+                    "change `desks.networks` in each node's node.toml, and restart the nodes",
+                ));
             }
             self.desk_networks.clone_from(&options.desk_networks);
         }
@@ -155,7 +157,7 @@ impl Package {
             None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
             None => Err(
                 Failure::new(Exit::Usage, "Tally's Debian package is missing")
-                    .now("put it into the current folder, or give --package FILE"),
+                    .advise("put it into the current folder, or give --package FILE"),
             ),
         }
     }

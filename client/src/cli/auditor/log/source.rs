@@ -58,7 +58,7 @@ pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint>
     if !bundle_folder.is_dir() {
         return Err(Failure::new(Exit::Usage, "no election to archive")
             .why("neither a fingerprint nor a bundle was given")
-            .now("give --fingerprint CODE, as it was published before the night"));
+            .advise("give --fingerprint CODE, as it was published before the night"));
     }
     let opened = trust::open_at(&bundle_folder, None)?;
     Ok(Fingerprint::of(*opened.election.genesis()))
@@ -66,7 +66,7 @@ pub(in crate::cli) fn pin(trust: &Trust, archive: &Path) -> Outcome<Fingerprint>
 
 /// How to prove that a later manifest version took effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::cli) enum InForce {
+pub(in crate::cli) enum ActivationProof {
     /// By its receipt.
     ByReceipt,
     /// By the leaves, which are replayed after they were fetched. This also works for archives of earlier releases,
@@ -78,7 +78,7 @@ pub(in crate::cli) enum InForce {
 pub(in crate::cli) async fn bundle(
     sources: &[Source],
     pin: Fingerprint,
-    in_force: InForce,
+    in_force: ActivationProof,
 ) -> Outcome<(Bundle, Election)> {
     let mut failure = Failure::new(Exit::NoAnswer, "no source sent the election bundle");
     for source in sources {
@@ -93,8 +93,8 @@ pub(in crate::cli) async fn bundle(
             Ok(election) => {
                 let (bundle, election) = source.shown(bundle, election).await;
                 let election = match in_force {
-                    InForce::ByReceipt => election,
-                    InForce::ByReplay => {
+                    ActivationProof::ByReceipt => election,
+                    ActivationProof::ByReplay => {
                         Election::open(&without_receipts(&bundle), pin).unwrap_or(election)
                     }
                 };
@@ -105,7 +105,7 @@ pub(in crate::cli) async fn bundle(
                 failure.exit = Exit::Invalid;
                 failure = failure
                     .why(format!("`{source}` serves another election: {error}"))
-                    .now("check the addresses and the fingerprint");
+                    .advise("check the addresses and the fingerprint");
             }
         }
     }
@@ -135,11 +135,11 @@ pub(super) fn failure(folder: &Folder, source: &str, error: &ArchiveError) -> Fa
         },
         ArchiveError::File(_) => Failure::new(Exit::Invalid, what)
             .because(error)
-            .now("archive into an empty folder, and keep this one if you need its checkpoint"),
+            .advise("archive into an empty folder, and keep this one if you need its checkpoint"),
         ArchiveError::Forked(fork) => {
             let failure = Failure::new(Exit::Invalid, what).because(error);
             match write_evidence_of(folder, fork) {
-                Ok(file) => failure.now(format!(
+                Ok(file) => failure.advise(format!(
                     "both are signed: show `{}` to the party, the campaigns and the press",
                     file.display()
                 )),
