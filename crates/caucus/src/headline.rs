@@ -240,8 +240,7 @@ impl Ranking {
     ) -> String {
         let names = lines.into_iter().map(|line| match self.measure {
             Measure::Answers => format!("“{}”", line.name),
-            _ if line.withdrawn => format!("{} (withdrawn)", line.name),
-            Measure::Delegates | Measure::Votes => line.name.clone(),
+            Measure::Delegates | Measure::Votes => crate::marked_name(&line.name, line.withdrawn),
         });
         listed(&names.collect::<Vec<_>>(), conjunction)
     }

@@ -105,7 +105,7 @@ pub use outlook::{
     Decision, Dispute, OpenKind, OpenQuestion, OpenSizes, Outlook, OutlookArea, Prospect, Rival,
     UnitState, can_change, delegates_can_change, outlook, prospects,
 };
-pub use phrases::{counted, counted_as, listed, with_commas, with_full_stops};
+pub use phrases::{counted, counted_as, listed, marked_name, with_commas, with_full_stops};
 pub use published::{
     PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_county,
     published_empty, published_pool, published_precinct, published_site,

@@ -16,6 +16,11 @@ pub fn with_commas(number: &impl ToString) -> String {
     text
 }
 
+/// A candidate's name, with a mark after a withdrawal: `Ash (withdrawn)`.
+pub fn marked_name(name: &str, has_withdrawn: bool) -> String {
+    format!("{name}{}", if has_withdrawn { " (withdrawn)" } else { "" })
+}
+
 /// A number with a regular noun: `1 precinct`, `2 precincts`.
 pub fn counted(number: impl Display, noun: &str) -> String {
     counted_as(number, noun, &format!("{noun}s"))

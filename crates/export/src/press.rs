@@ -164,11 +164,8 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         column: column.id,
         group: None,
     });
-    let name = |group: &Group| {
-        let has_withdrawn = publication.withdrawn.contains(&group.id);
-        let mark = if has_withdrawn { " (withdrawn)" } else { "" };
-        format!("{}{mark}", group.name)
-    };
+    let name =
+        |group: &Group| caucus::marked_name(&group.name, publication.withdrawn.contains(&group.id));
     let columns = ranking.into_iter().chain(form.columns().iter().map(named));
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {

@@ -401,8 +401,7 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
 }
 
 fn name(line: &Line) -> String {
-    let mark = if line.withdrawn { " (withdrawn)" } else { "" };
-    format!("{}{mark}", line.name)
+    caucus::marked_name(&line.name, line.withdrawn)
 }
 
 fn table(
