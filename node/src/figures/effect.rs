@@ -101,13 +101,13 @@ fn compute<T: Tables>(
     if let Some(totals) = certified_totals(&leaf) {
         effect.totals_outdated = !view.are_current(&totals)?;
     }
-    let mut details = PreviewDetails::default();
+    let (mut details, mut undone) = (PreviewDetails::default(), None);
     if let Some(recorded) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded.index), &view, &view)?;
     } else {
-        let undone_leaf = undone_leaf(&view, &leaf, node.recorded_at)?;
-        effect.undoes = undone_leaf.map_or(0, |(_, time)| time.get());
+        undone = undone_leaf(&view, &leaf, node.recorded_at)?;
+        effect.undoes = undone.map_or(0, |(_, time)| time.get());
         details = preview(tables, &leaf, &extra_scopes, &mut effect)?;
     }
     let warnings = Warnings {
@@ -119,6 +119,7 @@ fn compute<T: Tables>(
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
         details: &details,
+        undone_leaf: undone.map(|(index, _)| index),
         warnings: Vec::new(),
     };
     effect.warnings = warnings.list()?;

@@ -36,6 +36,7 @@ pub(super) struct Warnings<'w, T> {
     pub(super) before: &'w NightState,
     pub(super) after: &'w NightState,
     pub(super) details: &'w PreviewDetails,
+    pub(super) undone_leaf: Option<LeafIndex>,
     pub(super) warnings: Vec<Warning>,
 }
 
@@ -167,7 +168,7 @@ impl<T: Tables> Warnings<'_, T> {
 
     fn check_times(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        if let Some((later, _)) = super::undone_leaf(&view, self.leaf, self.node.recorded_at)? {
+        if let Some(later) = self.undone_leaf {
             self.warnings
                 .push(self.later_leaf_warning(Code::MayUndo, later)?);
         }
