@@ -1,5 +1,14 @@
 //! The warnings that nodes send with the effect of an act. Nodes decide which apply; commands and desks only translate.
 
+use std::fmt;
+
+impl fmt::Display for crate::v1::Exception {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (name, scope, reported) = (&self.name, &self.scope, self.reported);
+        write!(f, "{name} ({scope}, {reported} reported)")
+    }
+}
+
 /// What a client must do about a warning.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]

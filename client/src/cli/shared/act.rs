@@ -88,7 +88,7 @@ impl<A: Act> SignedAct<A> {
 fn ask_to_include_named(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
     let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
-    let names: Vec<String> = exceptions.map(effect::exception_text).collect();
+    let names: Vec<String> = exceptions.map(ToString::to_string).collect();
     if session.options.yes || session.options.dry_run || names.is_empty() {
         return Ok(false);
     }

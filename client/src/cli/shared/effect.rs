@@ -6,7 +6,7 @@ use std::fmt::Display;
 use caucus::Standing;
 use client_core::connection::Connections;
 use export::Official;
-use proto::v1::{self, ActEffect, Exception, GetEffectRequest, NightState, UnitEffect};
+use proto::v1::{self, ActEffect, GetEffectRequest, NightState, UnitEffect};
 use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
 
@@ -167,16 +167,6 @@ impl EffectView<'_> {
         rows.extend((more > 0).then(|| row("", format!("and {more} more precincts"))));
         rows
     }
-}
-
-/// A scope that was published or withheld by name.
-pub(crate) fn exception_text(exception: &Exception) -> String {
-    let Exception {
-        scope,
-        name,
-        reported,
-    } = exception;
-    format!("{name} ({scope}, {reported} reported)")
 }
 
 fn total_row(total: &v1::TotalEffect) -> String {

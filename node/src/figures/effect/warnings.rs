@@ -323,9 +323,7 @@ impl<T: Tables> Warnings<'_, T> {
         let is_signed = |scope: &str| self.effect.acts.iter().any(|act| act.scope == scope);
         let remaining_scopes = self.effect.exceptions.iter();
         let remaining_scopes = remaining_scopes.filter(|it| !is_signed(&it.scope));
-        remaining_scopes
-            .map(|it| format!("{} ({}, {} reported)", it.name, it.scope, it.reported))
-            .collect()
+        remaining_scopes.map(ToString::to_string).collect()
     }
 }
 
