@@ -24,6 +24,9 @@ pub use generated::{log, raft, v1};
 /// The header or metadata by which a node that lacks a leaf says that the current log of a majority lacks it too.
 pub const CONFIRMED: &str = "tally-confirmed";
 
+/// The message of the status for an unknown precinct. Released clients compare it.
+pub const NO_SUCH_UNIT: &str = "the roster has no such unit";
+
 /// The descriptors of all services, for gRPC server reflection.
 pub const FILE_DESCRIPTOR_SET: &[u8] = include_bytes!("gen/descriptors.bin");
 

@@ -31,7 +31,7 @@ impl Trace for Service {
         let mut trace = trace::read(&self.core, id, contest, access.reach().clone())
             .await?
             .ok_or_else(|| match contest {
-                None => Status::not_found("the roster has no such unit"),
+                None => Status::not_found(proto::NO_SUCH_UNIT),
                 Some(id) => Status::not_found(format!("the contest `{id}` has no such unit")),
             })?;
         trace.linearizable = !local;

@@ -158,7 +158,7 @@ fn unit_by_name<'r>(roster: &'r Roster, name: &str) -> Option<&'r UnitId> {
 
 fn trace_failure(unit: &str, error: &Error) -> Failure {
     let action = format!("fetch the trace of `{unit}`");
-    let is_unknown = |node_error: &Trouble| matches!(node_error, Trouble::Misbehaved(why) if why == "the roster has no such unit");
+    let is_unknown = |node_error: &Trouble| matches!(node_error, Trouble::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
     match error {
         Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)) => {
             Failure::new(Exit::NoAnswer, format!("cannot {action}"))
