@@ -60,7 +60,6 @@ pub(crate) fn read<T: Tables>(
              outlook, outcome, ..
          }| v1::ContestOutlook {
             outcome_decided: outcome.map(|it| it == Decision::Decided),
-            questions: count_questions(outlook, summary.rules(), &roster, &open),
             ..contest(outlook, &summary, &roster, (questions, limit), &open)
         },
     );
@@ -174,7 +173,7 @@ fn contest(
     let leader = tied.is_empty().then(|| outlook.leader.to_string());
     v1::ContestOutlook {
         headline: ranking.map(|it| it.headline_text()).unwrap_or_default(),
-        questions: BTreeMap::new(),
+        questions: count_questions(outlook, rules, roster, open),
         outcome_decided: None,
         id,
         name,
