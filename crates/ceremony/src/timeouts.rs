@@ -6,7 +6,7 @@ pub fn raft_timeouts(round_trip_ms: u64) -> String {
     let [heartbeat, min, max] = match round_trip_ms {
         ..=10 => return String::new(),
         11..=45 => [80, 250, 350],
-        _ => [160, 500, 700],
+        _ => [320, 1000, 1400],
     };
     format!(
         "\n# For round trips of {round_trip_ms} ms. Use the same on all nodes.\n[raft]\nheartbeat_ms = {heartbeat}\n\
