@@ -18,7 +18,7 @@ use telemetry::traces::Traces;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// Each report allocates and frees thousands of small objects on several threads. The system's allocator takes a
-/// tenth more processor time for that (`docs/performance.md`).
+/// tenth more processor time for that.
 #[cfg(feature = "jemalloc")]
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
