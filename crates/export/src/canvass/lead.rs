@@ -16,6 +16,9 @@ use crate::number::SDE_DECIMALS;
 use crate::open::OpenPrecincts;
 use crate::summary::Summary;
 
+/// Begins the last sentence of an outlook without a bound.
+const VOTERS_UNKNOWN: &str = " The number of voters is unknown";
+
 /// Who leads, and whether that can change.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
@@ -188,7 +191,7 @@ impl Lead {
     /// The outlook for people who have not seen the canvass. [`Lead::outlook`] calls precincts "open" although they
     /// have reported.
     pub fn in_words(&self) -> String {
-        match self.outlook.split_once(" The number of voters is unknown") {
+        match self.outlook.split_once(VOTERS_UNKNOWN) {
             Some((verdict, _)) => format!(
                 "{verdict} The election does not say how many people may vote in {}, so a change there can be of any size.",
                 caucus::counted(self.unbounded, "such precinct")
@@ -270,7 +273,7 @@ fn verdict(prospect: &Prospect, units: &AreaUnits<'_>) -> String {
         (false, _) => format!("The {causes} cannot change the outcome."),
         (true, 0) => format!("The {causes} could change the outcome."),
         (true, count) => format!(
-            "The {causes} could change the outcome. The number of voters is unknown for {} open {}, so there is no limit.",
+            "The {causes} could change the outcome.{VOTERS_UNKNOWN} for {} open {}, so there is no limit.",
             with_commas(&count),
             pluralise(count, "precinct", "precincts"),
         ),
