@@ -23,6 +23,7 @@ use receipt::{
 
 use crate::answer::Trouble;
 use crate::connection::{self, Connections};
+use crate::disk::replace;
 use crate::text_repair::as_written;
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
@@ -75,16 +76,6 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
         replace(&folder.join(name), bytes)?;
     }
     Ok(())
-}
-
-/// Writes a file so that a web server never serves a part of it.
-fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
-    if std::fs::read(file).is_ok_and(|old| old == bytes) {
-        return Ok(());
-    }
-    let temporary = file.with_added_extension("new");
-    std::fs::write(&temporary, bytes)?;
-    std::fs::rename(temporary, file)
 }
 
 /// The manifests of a bundle, ascending by version. Other notes are left out.

@@ -172,6 +172,16 @@ pub fn write_secret(path: &Path, text: &str) -> io::Result<()> {
         .write_all(text.as_bytes())
 }
 
+/// Writes a file so that a web server never serves a part of it. A file with these bytes is left alone.
+pub fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
+    if std::fs::read(file).is_ok_and(|old| old == bytes) {
+        return Ok(());
+    }
+    let temporary = file.with_added_extension("new");
+    std::fs::write(&temporary, bytes)?;
+    std::fs::rename(temporary, file)
+}
+
 /// Writes or replaces a whole file durably, and creates its folder. Only the file's owner may read it.
 pub fn replace_secret(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let parent = folder_of(path);

@@ -1,6 +1,6 @@
 //! A log in a folder: reads and writes its files. Every error names its file.
 
-use std::io::{self, Read as _, Seek as _, SeekFrom, Write as _};
+use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use merkle::{EntryBundle, Hash, Tile, TreeSize};
@@ -118,12 +118,7 @@ impl Folder {
         if let Some(parent) = path.parent() {
             std::fs::create_dir_all(parent)?;
         }
-        let mut temporary = path.clone().into_os_string();
-        temporary.push(".new");
-        let mut handle = std::fs::File::create(&temporary)?;
-        handle.write_all(bytes)?;
-        drop(handle);
-        std::fs::rename(&temporary, &path)
+        client_core::disk::replace(&path, bytes)
     }
 
     /// The checkpoint; none if there is no such file.
