@@ -197,7 +197,7 @@ impl Installer<'_> {
             code.map_err(|_| "write only the six digits".to_owned())
         };
         while let Some(code) = answer(None, &question, parse)? {
-            self.hosting.add_alert_codes([code].into_iter());
+            self.hosting.alert_codes.insert(code);
             self.save()?;
             let list = self.checklist(std::slice::from_ref(watcher), self.doctor())?;
             let mut alerts = list.checks.iter().filter(|it| it.topic == Topic::Alerts);

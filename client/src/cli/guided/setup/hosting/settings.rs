@@ -1,5 +1,6 @@
 //! How the machines are reached and watched. It is kept in `hosting.toml`, and may change after signing.
 
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
@@ -55,7 +56,8 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
 pub(in crate::cli::guided::setup) struct Hosting {
     pub(super) ssh_user: String,
     pub(super) alerts: String,
-    pub(super) alert_codes: Vec<u32>,
+    /// All codes that were typed, so that a mistyped one does not replace a good one.
+    pub(super) alert_codes: BTreeSet<u32>,
     pub(super) accepts_terms: bool,
     pub(super) desk_networks: Vec<String>,
     pub(super) monitor: Option<String>,
@@ -96,22 +98,15 @@ impl Hosting {
             self.desk_networks.clone_from(&options.desk_networks);
         }
         if let Some(alerts) = options.alerts.clone().filter(|it| *it != self.alerts) {
-            (self.alerts, self.alert_codes) = (alerts, Vec::new());
+            (self.alerts, self.alert_codes) = (alerts, BTreeSet::new());
         }
         self.ssh_user = options
             .ssh_user
             .clone()
             .unwrap_or_else(|| self.ssh_user.clone());
         self.monitor = options.monitor.clone().or_else(|| self.monitor.take());
-        self.add_alert_codes(options.alert_codes.iter().copied());
+        self.alert_codes.extend(&options.alert_codes);
         Ok(())
-    }
-
-    /// A mistyped code does not replace a good one.
-    pub(super) fn add_alert_codes(&mut self, codes: impl Iterator<Item = u32>) {
-        self.alert_codes.extend(codes);
-        self.alert_codes.sort_unstable();
-        self.alert_codes.dedup();
     }
 
     /// Keeps the watchers that remain, because they remember the log. The last nodes fill the gaps.
