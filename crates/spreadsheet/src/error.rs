@@ -4,7 +4,7 @@ use std::fmt;
 use std::io;
 
 use caucus::{GroupId, MAX_WRITTEN};
-use text::{NotText, printable};
+use text::NotText;
 
 /// A place in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -118,7 +118,7 @@ pub enum TableError {
         what: String,
     },
     /// A field is not valid.
-    #[error("{}; {}", printable(&format!("{place}: {wrong}")), .wrong.advice())]
+    #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
     Field {
         /// The place.
         place: Place,

@@ -1,6 +1,4 @@
-//! Normalises characters that programs have substituted, and escapes control characters.
-
-use std::borrow::Cow;
+//! Normalises characters that programs have substituted.
 
 use icu_normalizer::ComposingNormalizerBorrowed;
 
@@ -39,23 +37,6 @@ const fn is_unusual_space(character: char) -> bool {
     )
 }
 
-/// Escapes control characters in a stranger's text for a terminal or a log, so that they cannot move
-/// the cursor or change a colour.
-pub fn printable(text: &str) -> Cow<'_, str> {
-    if !text.contains(char::is_control) {
-        return Cow::Borrowed(text);
-    }
-    let mut escaped = String::with_capacity(text.len());
-    for character in text.chars() {
-        if character.is_control() {
-            escaped.extend(character.escape_default());
-        } else {
-            escaped.push(character);
-        }
-    }
-    Cow::Owned(escaped)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -78,11 +59,5 @@ mod tests {
         let curly = "unit\u{a0}= “F-005” ‘x’";
         assert_eq!(straighten_quotes(curly).as_deref(), Some(straight));
         assert_eq!(straighten_quotes(straight), None);
-    }
-
-    #[test]
-    fn control_characters_are_written_out() {
-        assert_eq!(printable("\u{1b}[31mOak\n"), "\\u{1b}[31mOak\\n");
-        assert_eq!(printable("Julián"), "Julián");
     }
 }

@@ -30,14 +30,14 @@ pub fn notify_stopping() {
 
 /// Reports what the node is doing, or why it has ended.
 pub fn notify_status(text: &str) {
-    notify(&[NotifyState::Status(&printable_line(text))]);
+    notify(&[NotifyState::Status(&printable::line(text))]);
 }
 
 /// Reports that the process is about to run another program. That program may belong to a release that does not feed
 /// the watchdog.
 pub fn notify_exec(text: &str) {
     notify(&[
-        NotifyState::Status(&printable_line(text)),
+        NotifyState::Status(&printable::line(text)),
         NotifyState::WatchdogUsec(0),
     ]);
 }
@@ -87,11 +87,6 @@ async fn feed_watchdog(node: &RunningNode) {
         }
         tokio::time::sleep(pause).await;
     }
-}
-
-/// A status must be one line, and so must each state of the protocol.
-fn printable_line(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn notify(states: &[NotifyState<'_>]) {
