@@ -67,8 +67,8 @@ pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
 pub fn next_voters(leader: &NodeStatus, nodes: &BTreeSet<u64>) -> Option<BTreeSet<u64>> {
     let current = voters(leader);
     let may_vote = |member: &&Member| {
-        let joins = || is_near(leader, member) && !member.excluded;
-        nodes.contains(&member.ordinal) && (member.voter || joins())
+        let can_join = || is_near(leader, member) && !member.excluded;
+        nodes.contains(&member.ordinal) && (member.voter || can_join())
     };
     let next = leader.members.iter().filter(may_vote);
     let next: BTreeSet<u64> = next.map(|member| member.ordinal).collect();

@@ -36,12 +36,12 @@ impl Alignments {
         let Some(award) = rules.award() else {
             return Self::default();
         };
-        let reads = award.reads();
-        let people = |count: u64| People::of_sum(count);
+        let inputs = award.reads();
+        let to_people = |count: u64| People::of_sum(count);
         Self {
             attendees: rules.attendees(worksheet),
-            first: sum_columns(rules, worksheet, &reads.first, people),
-            last: sum_columns(rules, worksheet, &reads.last, people),
+            first: sum_columns(rules, worksheet, &inputs.first, to_people),
+            last: sum_columns(rules, worksheet, &inputs.last, to_people),
             reported: sum_columns(rules, worksheet, rules.form().result(), Delegates::of_sum),
             ties: worksheet.ties.clone(),
         }
@@ -51,8 +51,8 @@ impl Alignments {
 impl Rules {
     /// The people who signed in, as an award reads them. 0 if the rules have no award.
     pub fn attendees(&self, worksheet: &Worksheet) -> People {
-        let reads = self.award().map(AwardRules::reads);
-        People::of_sum(reads.map_or(0, |reads| worksheet.total(&reads.attendees)))
+        let inputs = self.award().map(AwardRules::reads);
+        People::of_sum(inputs.map_or(0, |inputs| worksheet.total(&inputs.attendees)))
     }
 }
 

@@ -59,7 +59,7 @@ impl Ranking {
     /// The words for figures that differ from the certified ones. `precincts` are those that have changed.
     pub fn words_of_correction(&self, precincts: &[String]) -> Vec<Sentence> {
         const MAX_NAMED: usize = 3;
-        let (cause, named) = match precincts.len() {
+        let (cause, names) = match precincts.len() {
             0 => ("A later change".to_string(), &[][..]),
             1..=MAX_NAMED => (
                 format!("A correction in {}", listed(precincts, "and")),
@@ -72,7 +72,7 @@ impl Ranking {
         };
         let text = format!("{cause} gives another outcome, which is not certified");
         let mut sentences = vec![Sentence {
-            further: named.to_vec(),
+            further: names.to_vec(),
             ..Sentence::new("corrected", [], with_commas(&precincts.len()), text)
         }];
         let (pass, fail) = (
@@ -94,7 +94,7 @@ impl Ranking {
             let title = self.in_favour().map(|_| Sentence::plain(kind, text));
             title
                 .into_iter()
-                .chain(self.needs_text(line, false))
+                .chain(self.needed_text(line, false))
                 .collect()
         });
         let units = self.being_checked().iter();
@@ -133,7 +133,7 @@ impl Ranking {
     pub fn is_settled(&self) -> bool {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
         let has_all_delegates = self.delegates().is_some_and(|it| {
-            let mut holders = it.allocations().flat_map(|part| part.by.keys());
+            let mut holders = it.allocations().flat_map(|seats| seats.by.keys());
             it.open() == Delegates::ZERO && !holders.any(GroupId::has_several_people)
         });
         !self.method().is_partial()
@@ -157,7 +157,7 @@ impl Ranking {
             };
             return [title]
                 .into_iter()
-                .chain(self.needs_text(answer, true))
+                .chain(self.needed_text(answer, true))
                 .collect();
         }
         if self.division.is_some() {
@@ -184,7 +184,7 @@ impl Ranking {
             sentences.extend(self.margin_text());
             sentences.extend(
                 self.tested_line()
-                    .and_then(|line| self.needs_text(line, true)),
+                    .and_then(|line| self.needed_text(line, true)),
             );
         } else {
             sentences.extend(self.unfilled_text(&winners));
@@ -219,7 +219,7 @@ impl Ranking {
 
     /// `None` if nobody is ahead alone.
     fn most_votes_title(&self) -> Option<Sentence> {
-        let ahead = self.candidates().iter().filter(|it| it.seat == Seat::In);
+        let leaders = self.candidates().iter().filter(|it| it.seat == Seat::In);
         let (kind, title) = match (self.method().is_partial(), self.measure) {
             (true, Measure::Delegates) => {
                 ("most_delegates_here", "Most state delegates in this count")
@@ -227,9 +227,9 @@ impl Ranking {
             (true, _) => ("most_votes_here", "Most votes in this count"),
             (false, _) => ("most_votes", "Most votes"),
         };
-        let text = format!("{title}: {}", self.join_names(ahead.clone(), "and"));
-        let first = ahead.clone().next();
-        first.map(|_| Sentence::new(kind, ahead, String::new(), text))
+        let text = format!("{title}: {}", self.join_names(leaders.clone(), "and"));
+        let first = leaders.clone().next();
+        first.map(|_| Sentence::new(kind, leaders, String::new(), text))
     }
 
     /// The distance between the last seat and the next candidate.
@@ -264,18 +264,18 @@ impl Ranking {
     /// Why seats are left, and what the party must do about them.
     fn unfilled_text(&self, winners: &Winners) -> Vec<Sentence> {
         let seats = usize::from(self.method().seats());
-        let left = seats.saturating_sub(winners.elected.len());
+        let vacant = seats.saturating_sub(winners.elected.len());
         let mut causes = self.obstacles(winners);
         let short = self.tested_line().filter(|it| it.seat == Seat::Short);
         if short.is_some() || causes.is_empty() {
             let none = || Sentence::plain("no_other_candidate", "No other candidate has a vote");
             causes.push(
                 short
-                    .and_then(|line| self.needs_text(line, true))
+                    .and_then(|line| self.needed_text(line, true))
                     .unwrap_or_else(none),
             );
             let text = "The party must settle how to fill the open seats";
-            let text = if left == 1 {
+            let text = if vacant == 1 {
                 text.trim_end_matches('s')
             } else {
                 text
@@ -283,21 +283,21 @@ impl Ranking {
             causes.push(Sentence::new(
                 "seats_to_fill",
                 [],
-                left.to_string(),
+                vacant.to_string(),
                 text.into(),
             ));
         }
-        let verb = if left == 1 { "is" } else { "are" };
-        let count = (left < seats).then(|| Sentence {
+        let verb = if vacant == 1 { "is" } else { "are" };
+        let summary = (vacant < seats).then(|| Sentence {
             further: vec![seats.to_string()],
             ..Sentence::new(
                 "unfilled",
                 [],
-                left.to_string(),
-                format!("{left} of {seats} seats {verb} not filled"),
+                vacant.to_string(),
+                format!("{vacant} of {seats} seats {verb} not filled"),
             )
         });
-        count.into_iter().chain(causes).collect()
+        summary.into_iter().chain(causes).collect()
     }
 
     /// The tie, the withdrawals and the write-ins that leave a seat open.
@@ -321,13 +321,13 @@ impl Ranking {
             add("withdrawn_winner", &winners.withdrawn, String::new(), text);
         }
         if winners.write_ins_could_win {
-            let from = match names(&winners.challenged, "or") {
-                nobody if nobody.is_empty() => nobody,
+            let losers = match names(&winners.challenged, "or") {
+                empty if empty.is_empty() => empty,
                 names => format!(" from {}", names.trim_end_matches('.')),
             };
             let votes = with_commas(&self.write_ins());
             let text = format!(
-                "Write-ins have {}, and could take a seat{from}. The party must count them by name",
+                "Write-ins have {}, and could take a seat{losers}. The party must count them by name",
                 counted(&votes, "vote")
             );
             add("write_ins_to_count", &winners.challenged, votes, text);
@@ -336,35 +336,35 @@ impl Ranking {
     }
 
     /// A line's votes beside those that the threshold demands.
-    fn needs_text(&self, line: &Line, is_final: bool) -> Option<Sentence> {
-        let (needs, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
+    fn needed_text(&self, line: &Line, is_final: bool) -> Option<Sentence> {
+        let (rule, threshold) = (self.method().needs()?.in_words(), self.threshold()?);
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
         let (name, share) = (self.join_names([line], ""), self.share_of_base(line)?);
-        let part = format!("{votes} of {base} {}", self.base_name);
+        let ratio = format!("{votes} of {base} {}", self.base_name);
         let (kind, lead_in) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
             (Some(_), true, _) => (
                 "answer_needed",
-                format!("{part} were {name} ({share}%). It needed"),
+                format!("{ratio} were {name} ({share}%). It needed"),
             ),
             (Some(_), false, _) => (
                 "answer_needs",
-                format!("{part} are {name} ({share}%). It needs"),
+                format!("{ratio} are {name} ({share}%). It needs"),
             ),
             (None, true, _) => (
                 "winner_needed",
-                format!("{name} has {part} ({share}%). A winner needed"),
+                format!("{name} has {ratio} ({share}%). A winner needed"),
             ),
             (None, false, false) => (
                 "enough_so_far",
-                format!("Enough so far: {name} has {part} ({share}%). A winner needs"),
+                format!("Enough so far: {name} has {ratio} ({share}%). A winner needs"),
             ),
             (None, false, true) => (
                 "short_so_far",
-                format!("Not enough so far: {name} has {part} ({share}%). A winner needs"),
+                format!("Not enough so far: {name} has {ratio} ({share}%). A winner needs"),
             ),
         };
-        let text = format!("{lead_in} {needs}, which is {needed}");
+        let text = format!("{lead_in} {rule}, which is {needed}");
         Some(Sentence {
             further: vec![base, share, needed],
             ..Sentence::new(kind, [line], votes, text)

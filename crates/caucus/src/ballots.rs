@@ -43,7 +43,7 @@ impl Rules {
     /// The seats and the threshold of this count, for people: `2 seats, vote for up to 2`. Empty for the default.
     pub fn method_in_words(&self) -> Vec<String> {
         let method = self.method();
-        let (seats, marks, needs) = (method.seats(), method.marks(), method.needs());
+        let (seats, marks, threshold) = (method.seats(), method.marks(), method.needs());
         let seats_text = match (seats, marks) {
             (1, _) => None,
             (_, 1) => Some(format!("{seats} seats, vote for 1")),
@@ -53,14 +53,14 @@ impl Rules {
             Some(answer) => format!("“{}”", answer.name),
             None => "a winner".to_string(),
         };
-        let needs_text = needs.map(|needs| {
+        let threshold_text = threshold.map(|threshold| {
             format!(
                 "{subject} needs {} of {}",
-                needs.in_words(),
+                threshold.in_words(),
                 self.base_name()
             )
         });
-        seats_text.into_iter().chain(needs_text).collect()
+        seats_text.into_iter().chain(threshold_text).collect()
     }
 
     /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
@@ -86,8 +86,8 @@ impl Rules {
 
     /// Whether the base of this count's threshold is a number of the room, such as the ballots.
     pub fn has_base_of_room(&self) -> bool {
-        let needs = self.method().effective().needs();
-        needs.is_some_and(|it| it.base != Base::Votes)
+        let threshold = self.method().effective().needs();
+        threshold.is_some_and(|it| it.base != Base::Votes)
     }
 
     /// Whether a sheet would add more ballots to the base than people may vote there. No finding checks that.
@@ -102,7 +102,7 @@ impl Rules {
     }
 
     /// The base in an area's sums.
-    pub(crate) fn base_in(&self, rows: &[ResultRow]) -> BaseTerms {
+    pub(crate) fn base_terms_in(&self, rows: &[ResultRow]) -> BaseTerms {
         let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
         let room = |column| {
             let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);

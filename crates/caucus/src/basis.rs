@@ -64,15 +64,15 @@ impl Basis {
         let mut terms: Vec<_> = form.result().columns().map(numbers_of).collect();
         for group in rules.groups() {
             let awarded = rules_award.as_ref().map(|award| award.get(&group.id));
-            let written = terms.iter_mut().filter_map(|(_, numbers)| numbers.next());
-            let written = written.fold(0, u64::saturating_add);
-            let result = awarded.map_or(written, Delegates::get);
+            let figure = terms.iter_mut().filter_map(|(_, numbers)| numbers.next());
+            let figure = figure.fold(0, u64::saturating_add);
+            let result = awarded.map_or(figure, Delegates::get);
             let numbers = columns.iter_mut().map(|(column, numbers)| {
-                let written = numbers.next().unwrap_or(0);
+                let figure = numbers.next().unwrap_or(0);
                 match awarded {
                     // An award's result is one column.
                     Some(awarded) if form.result().columns().eq([*column]) => awarded.get(),
-                    Some(_) | None => written,
+                    Some(_) | None => figure,
                 }
             });
             push_rows(&mut rows, numbers);

@@ -15,25 +15,25 @@ use crate::rules::Rules;
 use crate::worksheet::Worksheet;
 
 /// With no more people than this, two precincts often have the same two columns by chance.
-const ROW_THRESHOLD: u64 = 10;
+const ROW_PEOPLE: u64 = 10;
 
-/// A single column is the same by chance more often, so it must have more people than this, in at least [`HALF_MIN_GROUPS`]
+/// A single column is the same by chance more often, so it must have more people than this, in at least [`COLUMN_MIN_GROUPS`]
 /// groups.
-const HALF_THRESHOLD: u64 = 20;
-const HALF_MIN_GROUPS: usize = 4;
+const COLUMN_PEOPLE: u64 = 20;
+const COLUMN_MIN_GROUPS: usize = 4;
 
 /// Sheets with a few short contests are often the same by chance: 6 of the 1,681 precincts of Iowa's primary of 2018 in
-/// the two offices behind the governor. None are if they have votes in this many cells, or more than [`LARGE_SHEET`].
+/// the two offices behind the governor. None are if they have votes in this many cells, or more than [`MANY_VOTES`].
 const SHEET_MIN_CELLS: usize = 6;
-const LARGE_SHEET: u64 = 100;
+const MANY_VOTES: u64 = 100;
 
 /// The initial capacity of a print in bytes, which is enough for most columns.
 const PRINT_CAPACITY: usize = 192;
 
 /// If three quarters of a county's units have reported, the others are worth a call. In a county of fewer than four
 /// units the share means nothing.
-const QUORUM_NUMER: u64 = 3;
-const QUORUM_DENOM: u64 = 4;
+const REPORTED_NUMER: u64 = 3;
+const REPORTED_DENOM: u64 = 4;
 
 /// Texts that are equal for two sheets exactly if the sheets have the same counts. There is no text if the same counts
 /// may well be chance.
@@ -57,7 +57,7 @@ impl Prints {
             .and_then(|_| rules.form().result().columns().next());
         let columns = rules.form().columns().iter().map(|column| column.id);
         let columns: Vec<ColumnId> = columns.filter(|column| Some(*column) != result).collect();
-        let mut all = String::new();
+        let mut all_text = String::new();
         let mut prints = Self::default();
         let mut first_people = None;
         for column in &columns {
@@ -66,33 +66,33 @@ impl Prints {
                 .iter()
                 .fold(0_u64, |sum, (_, size)| sum.saturating_add(*size));
             let (text, groups) = column_print(*column, cells);
-            all.push_str(&text);
-            if people > HALF_THRESHOLD && groups >= HALF_MIN_GROUPS {
+            all_text.push_str(&text);
+            if people > COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
                 prints.columns.push((*column, text));
             }
             first_people.get_or_insert(people);
         }
         let is_distinct =
-            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_THRESHOLD);
+            columns.len() > 1 && first_people.is_some_and(|people| people > ROW_PEOPLE);
         let is_distinct = if rules.has_contests() {
             is_distinctive(rules, worksheet)
         } else {
             is_distinct
         };
-        prints.all = Some(all).filter(|_| is_distinct);
+        prints.all = Some(all_text).filter(|_| is_distinct);
         prints
     }
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
 fn is_distinctive(rules: &Rules, worksheet: &Worksheet) -> bool {
-    let first = rules.parts().find_map(|part| worksheet.part(part));
-    let votes = first.map_or(0, |first| first.total(rules.form().result()));
+    let sheet = rules.parts().find_map(|part| worksheet.part(part));
+    let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result()));
     let columns = rules.form().columns().iter();
     let cells = columns.flat_map(|column| worksheet.column(column.id));
     let filled = cells.filter(|(_, number)| *number > 0).count();
     let is_several = rules.parts().count() > 1 || rules.form().columns().len() > 1;
-    is_several && votes > ROW_THRESHOLD && (filled >= SHEET_MIN_CELLS || votes > LARGE_SHEET)
+    is_several && votes > ROW_PEOPLE && (filled >= SHEET_MIN_CELLS || votes > MANY_VOTES)
 }
 
 /// A column's name and every group with people, in order, and how many groups these are.
@@ -115,9 +115,9 @@ fn column_print(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
 /// The limits, three quarters of at least four units, are our choice: the published analyses give none. The finding
 /// asks for evidence, and does not put the unit under review.
 pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
-    units >= QUORUM_DENOM
+    units >= REPORTED_DENOM
         && reported < units
-        && reported.saturating_mul(QUORUM_DENOM) >= units.saturating_mul(QUORUM_NUMER)
+        && reported.saturating_mul(REPORTED_DENOM) >= units.saturating_mul(REPORTED_NUMER)
 }
 
 /// A cell for which two people state different figures.
@@ -148,7 +148,7 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 
 impl Finding {
     /// Other precincts have the same counts in every column.
-    pub fn duplicate_row(rules: &Rules, partners: &[UnitId]) -> Self {
+    pub fn duplicate_row(rules: &Rules, twins: &[UnitId]) -> Self {
         let result = rules
             .award()
             .and_then(|_| rules.form().result().columns().next());
@@ -162,20 +162,20 @@ impl Finding {
         let figures = alloc::format!(
             "same {}{suffix} as {}",
             names.join(" and "),
-            join_ids(partners)
+            join_ids(twins)
         );
         let cells = columns.into_iter().map(Cell::total);
         Self::new(FindingCode::DuplicateRow, cells.collect(), figures)
     }
 
     /// Other precincts have the same counts in one column.
-    pub fn duplicate_half(rules: &Rules, column: ColumnId, partners: &[UnitId]) -> Self {
+    pub fn duplicate_half(rules: &Rules, column: ColumnId, twins: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
         let suffix = match rules.award() {
             Some(_) => " alignment",
             None => "",
         };
-        let figures = alloc::format!("same {column}{suffix} as {}", join_ids(partners));
+        let figures = alloc::format!("same {column}{suffix} as {}", join_ids(twins));
         Self::new(FindingCode::DuplicateHalf, cells, figures)
     }
 
@@ -203,10 +203,10 @@ impl Finding {
                 column => alloc::format!("{column} {number}"),
             })
             .collect();
-        let counted = cells.into_iter().filter(|(_, number)| *number > 0);
-        let counted: Vec<Cell> = counted.map(|(cell, _)| cell).collect();
+        let nonzero = cells.into_iter().filter(|(_, number)| *number > 0);
+        let nonzero: Vec<Cell> = nonzero.map(|(cell, _)| cell).collect();
         let code = FindingCode::WithdrawnGroup;
-        (!counted.is_empty()).then(|| Self::new(code, counted, figures.join(", ")))
+        (!nonzero.is_empty()).then(|| Self::new(code, nonzero, figures.join(", ")))
     }
 
     /// The sheet has no row for a group that was added to the rules.
@@ -260,9 +260,9 @@ impl Finding {
         Self::new(FindingCode::LateReport, Vec::new(), figures)
     }
 
-    /// A second report, recorded as leaf `again`, has the head's figures.
-    pub fn reported_twice(again: u64) -> Self {
-        let figures = alloc::format!("leaf {again} has the same figures");
+    /// A second report, recorded as leaf `repeat_leaf`, has the head's figures.
+    pub fn reported_twice(repeat_leaf: u64) -> Self {
+        let figures = alloc::format!("leaf {repeat_leaf} has the same figures");
         Self::new(FindingCode::ReportedTwice, Vec::new(), figures)
     }
 }

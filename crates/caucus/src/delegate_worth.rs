@@ -43,9 +43,9 @@ impl DelegateWorth {
     pub(crate) fn nearest_if_close(self, published: RoundedSde) -> Option<Delegates> {
         let count = self.nearest(published)?;
         let delegate = self.numer.checked_mul(10_000)?;
-        let worth = u128::from(count.get()).checked_mul(delegate)?;
+        let actual = u128::from(count.get()).checked_mul(delegate)?;
         let target = u128::from(published.ten_thousandths()).checked_mul(self.denom)?;
-        let deviation = target.abs_diff(worth).checked_mul(100)?;
+        let deviation = target.abs_diff(actual).checked_mul(100)?;
         (deviation <= delegate).then_some(count)
     }
 }

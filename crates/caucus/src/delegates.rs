@@ -101,12 +101,12 @@ impl Award {
     /// Whether this award is the reported one, or some way of settling its tie leads to it.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         match self {
-            Self::Settled { by, .. } => {
-                let awarded = |group: &GroupId| by.get(group).copied().unwrap_or_default();
-                let all = by
+            Self::Settled { by: awards, .. } => {
+                let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
+                let ok = awards
                     .iter()
                     .all(|(group, count)| reported.get(group) == *count);
-                all && reported
+                ok && reported
                     .iter()
                     .all(|(group, count)| awarded(group) == count)
             }
@@ -171,9 +171,9 @@ impl TieToBreak {
                 && count_after_tie(so_far(group), self.kind) == Some(reported.get(group))
         };
         let mut groups = self.so_far.keys().chain(reported.groups());
-        let won = self.groups.iter().filter(|group| is_drawn(group)).count();
+        let winners = self.groups.iter().filter(|group| is_drawn(group)).count();
         groups.all(|group| reported.get(group) == so_far(group) || is_drawn(group))
-            && u64::try_from(won) == Ok(self.prizes)
+            && u64::try_from(winners) == Ok(self.prizes)
     }
 }
 
@@ -230,11 +230,11 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
     if attendees == People::ZERO {
         return Award::Nothing;
     }
-    let elect = delegates_to_elect(rules, unit, attendees);
-    let threshold = threshold(rules, elect, attendees);
+    let to_elect = delegates_to_elect(rules, unit, attendees);
+    let threshold = threshold(rules, to_elect, attendees);
     if threshold == Threshold::WholeRoom {
         return Award::OneDelegate {
-            largest: largest(counts),
+            largest: largest_groups(counts),
         };
     }
     let viable: Vec<(&GroupId, People)> = counts
@@ -251,18 +251,18 @@ fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, mut log: StepL
         attendees,
     });
     let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
-    if groups > elect.get() && !rules.award().is_some_and(AwardRules::gives_each_one) {
+    if groups > to_elect.get() && !rules.award().is_some_and(AwardRules::gives_each_one) {
         log.add(|| Step::TooManyGroups {
             viable: groups,
-            elect,
+            elect: to_elect,
         });
-        return merge_smallest(viable, groups.saturating_sub(elect.get()), log);
+        return merge_smallest(viable, groups.saturating_sub(to_elect.get()), log);
     }
-    Shares::round(&viable, elect, attendees, rules.half(), log).correct_total()
+    Shares::round(&viable, to_elect, attendees, rules.half(), log).correct_total()
 }
 
 /// The groups with the largest final count, if it is above zero.
-fn largest(counts: &Alignments) -> Vec<GroupId> {
+fn largest_groups(counts: &Alignments) -> Vec<GroupId> {
     let max = counts.last.iter().map(|(_, size)| size).max();
     counts
         .last
@@ -276,27 +276,27 @@ fn largest(counts: &Alignments) -> Vec<GroupId> {
 /// are then as many groups as delegates and each is entitled to one.
 fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLog) -> Award {
     let one = Delegates::new(1).unwrap_or_default();
-    let mut left = surplus;
+    let mut to_merge = surplus;
     let mut remaining = viable;
     loop {
         let smallest = remaining.iter().map(|(_, size)| *size).min();
         let is_smallest = |(_, size): &&(&GroupId, People)| Some(*size) == smallest;
         let tied = remaining.iter().filter(is_smallest).count();
         let count = u64::try_from(tied).unwrap_or(u64::MAX);
-        if left == 0 || count > left || tied == 0 {
+        if to_merge == 0 || count > to_merge || tied == 0 {
             let groups = remaining.iter().filter(is_smallest);
             let groups = groups.map(|(group, _)| (*group).clone()).collect();
             let so_far = remaining
                 .iter()
                 .map(|(group, _)| ((*group).clone(), one))
                 .collect();
-            return if left == 0 {
+            return if to_merge == 0 {
                 Award::Settled {
                     by: so_far,
                     steps: log.into_steps(),
                 }
             } else {
-                TieToBreak::open_award(TieKind::Merge, groups, left, so_far, log)
+                TieToBreak::open_award(TieKind::Merge, groups, to_merge, so_far, log)
             };
         }
         for (group, size) in remaining.iter().filter(is_smallest) {
@@ -306,6 +306,6 @@ fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, mut log: StepLo
             });
         }
         remaining.retain(|(_, size)| Some(*size) != smallest);
-        left = left.saturating_sub(count);
+        to_merge = to_merge.saturating_sub(count);
     }
 }

@@ -105,14 +105,14 @@ impl Edit {
         earlier: &'a [AppliedEdit],
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
-        let (group, wanted) = (self.subject.group()?, fold(&self.text));
+        let (group, folded) = (self.subject.group()?, fold(&self.text));
         let current = peers(rules, group);
         let former = earlier
             .iter()
             .filter_map(|applied| applied.edit.subject.group().zip(applied.before.as_ref()));
         let former = former.filter(|(id, _)| current.iter().any(|(peer, _)| peer == id));
         let mut names = current.iter().copied().chain(former);
-        names.find_map(|(id, name)| (id != group && fold(name) == wanted).then_some(id))
+        names.find_map(|(id, name)| (id != group && fold(name) == folded).then_some(id))
     }
 }
 
@@ -126,11 +126,11 @@ fn peers<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> 
             None => return Vec::new(),
         },
     };
-    let named = rules.groups().iter().filter_map(|whole| {
-        let group = scope.group(&scope.part_group(&whole.id)?)?;
-        Some((&whole.id, &group.name))
+    let rows = rules.groups().iter().filter_map(|entry| {
+        let group = scope.group(&scope.part_group(&entry.id)?)?;
+        Some((&entry.id, &group.name))
     });
-    named.collect()
+    rows.collect()
 }
 
 /// A name without spaces, punctuation, joiners and the case of ASCII letters. All nodes must agree on it, so it uses no

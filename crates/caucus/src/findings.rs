@@ -29,10 +29,10 @@ use crate::worksheet::Worksheet;
 pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     if rules.has_contests() {
         let sheet = rules.of_unit(unit);
-        let each = sheet
+        let found = sheet
             .parts()
             .flat_map(|part| part_findings(unit, part, worksheet));
-        return each
+        return found
             .chain(districts::split_findings(unit, sheet, worksheet))
             .collect();
     }
@@ -65,9 +65,9 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let threshold = threshold(rules, planned, counts.attendees);
     let each_gets_one = rules.award().is_some_and(AwardRules::gives_each_one);
     let rows = rows(rules, counts);
-    let elect = match threshold {
-        Threshold::AtLeast { people, .. } if each_gets_one => {
-            planned.max(Delegates::of_sum(count_viable(&rows, people, |row| {
+    let seats = match threshold {
+        Threshold::AtLeast { people: needed, .. } if each_gets_one => {
+            planned.max(Delegates::of_sum(count_viable(&rows, needed, |row| {
                 row.last
             })))
         }
@@ -77,7 +77,7 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
         unit,
         counts,
         rows,
-        elect,
+        seats,
         each_gets_one,
         threshold,
         first: counts.first.total(),
@@ -88,12 +88,12 @@ fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Findin
     let mut findings = Vec::new();
     sheet.check_missing(&mut findings);
     sheet.check_totals(&mut findings);
-    if let Threshold::AtLeast { people, .. } = sheet.threshold {
-        sheet.check_swaps(people, &mut findings);
-        sheet.check_alignment(people, &mut findings);
+    if let Threshold::AtLeast { people: needed, .. } = sheet.threshold {
+        sheet.check_swaps(needed, &mut findings);
+        sheet.check_alignment(needed, &mut findings);
         if sheet.awarded > Delegates::ZERO {
             sheet.check_sums(&mut findings);
-            sheet.check_split(people, &mut findings);
+            sheet.check_split(needed, &mut findings);
         }
     } else {
         sheet.check_single(&mut findings);
@@ -109,7 +109,7 @@ struct SheetFacts<'a> {
     counts: &'a Alignments,
     rows: Vec<Row<'a>>,
     /// The planned number, or more if each viable group gets one.
-    elect: Delegates,
+    seats: Delegates,
     each_gets_one: bool,
     threshold: Threshold,
     first: People,
@@ -128,8 +128,8 @@ struct Row<'a> {
     awarded: Delegates,
 }
 
-fn count_viable(rows: &[Row<'_>], people: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
-    let count = rows.iter().filter(|row| size(row) >= people).count();
+fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
+    let count = rows.iter().filter(|row| size(row) >= needed).count();
     u64::try_from(count).unwrap_or(u64::MAX)
 }
 
@@ -169,14 +169,14 @@ fn cells(columns: &[ColumnId], group: &GroupId) -> Vec<Cell> {
         .collect()
 }
 
-fn on_column(code: FindingCode, column: ColumnId, figures: String) -> Finding {
+fn column_finding(code: FindingCode, column: ColumnId, figures: String) -> Finding {
     Finding::new(code, alloc::vec![Cell::total(column)], figures)
 }
 
 impl SheetFacts<'_> {
     /// Groups viable at the first or at the final alignment.
-    fn count_viable(&self, people: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
-        count_viable(&self.rows, people, size)
+    fn count_viable(&self, needed: People, size: impl Fn(&Row<'_>) -> People) -> u64 {
+        count_viable(&self.rows, needed, size)
     }
 
     fn check_missing(&self, findings: &mut Vec<Finding>) {
@@ -190,7 +190,7 @@ impl SheetFacts<'_> {
                 self.last,
                 self.awarded
             );
-            findings.push(on_column(code, column, figures));
+            findings.push(column_finding(code, column, figures));
         };
         match (first, last, awarded) {
             (false, false, false) if self.counts.attendees > People::ZERO => {
@@ -210,7 +210,7 @@ impl SheetFacts<'_> {
         let (first, last) = (self.first, self.last);
         let mut compare = |code, column, total: People| {
             let figures = alloc::format!("{column} {total}, attendees {attendees}");
-            findings.push(on_column(code, column, figures));
+            findings.push(column_finding(code, column, figures));
         };
         if first > attendees {
             compare(FindingCode::FirstAboveAttendance, ColumnId::FIRST, first);
@@ -227,7 +227,7 @@ impl SheetFacts<'_> {
         }
         let report = |code| {
             let figures = alloc::format!("first {first}, final {last}");
-            on_column(code, ColumnId::FINAL, figures)
+            column_finding(code, ColumnId::FINAL, figures)
         };
         if last > first {
             findings.push(report(FindingCode::FinalAboveFirst));
@@ -244,65 +244,65 @@ impl SheetFacts<'_> {
 
     /// One group's people are in another group's row: a viable group vanishes, and a group that had nobody has at least
     /// as many people.
-    fn check_swaps(&self, people: People, findings: &mut Vec<Finding>) {
-        let vanished = |row: &&Row<'_>| row.first >= people && row.last == People::ZERO;
-        for from in self.rows.iter().filter(vanished) {
-            let appeared = |row: &&Row<'_>| row.first == People::ZERO && row.last >= from.first;
-            let Some(into) = self.rows.iter().find(appeared) else {
+    fn check_swaps(&self, needed: People, findings: &mut Vec<Finding>) {
+        let vanished = |row: &&Row<'_>| row.first >= needed && row.last == People::ZERO;
+        for source in self.rows.iter().filter(vanished) {
+            let appeared = |row: &&Row<'_>| row.first == People::ZERO && row.last >= source.first;
+            let Some(target) = self.rows.iter().find(appeared) else {
                 continue;
             };
-            let mut involved = cells(&[ColumnId::FIRST, ColumnId::FINAL], from.group);
-            involved.extend(cells(&[ColumnId::FIRST, ColumnId::FINAL], into.group));
+            let mut marked = cells(&[ColumnId::FIRST, ColumnId::FINAL], source.group);
+            marked.extend(cells(&[ColumnId::FIRST, ColumnId::FINAL], target.group));
             let figures = alloc::format!(
                 "{} {} to 0, {} 0 to {}",
-                from.group,
-                from.first,
-                into.group,
-                into.last
+                source.group,
+                source.first,
+                target.group,
+                target.last
             );
-            findings.push(Finding::new(FindingCode::ColumnSwap, involved, figures));
+            findings.push(Finding::new(FindingCode::ColumnSwap, marked, figures));
         }
     }
 
-    fn check_alignment(&self, people: People, findings: &mut Vec<Finding>) {
+    fn check_alignment(&self, needed: People, findings: &mut Vec<Finding>) {
         if self.last == People::ZERO {
             return;
         }
         // With more viable groups than delegates the smallest must realign, and may shrink (R4).
-        let locked =
-            self.each_gets_one || self.count_viable(people, |row| row.first) <= self.elect.get();
+        let is_locked =
+            self.each_gets_one || self.count_viable(needed, |row| row.first) <= self.seats.get();
         for row in &self.rows {
             let Row {
                 group, first, last, ..
             } = row;
             let mut report = |code| {
-                let involved = cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
-                let figures = alloc::format!("first {first}, final {last}, needed {people}");
-                findings.push(Finding::new(code, involved, figures));
+                let marked = cells(&[ColumnId::FIRST, ColumnId::FINAL], group);
+                let figures = alloc::format!("first {first}, final {last}, needed {needed}");
+                findings.push(Finding::new(code, marked, figures));
             };
-            if locked && *first >= people && last < first {
+            if is_locked && *first >= needed && last < first {
                 report(FindingCode::ViableLostVotes);
                 if *last == People::ZERO {
                     report(FindingCode::ViableToZero);
                 }
             }
             // If the whole first column is missing, no group grew from zero.
-            if self.first > People::ZERO && *first == People::ZERO && *last >= people {
+            if self.first > People::ZERO && *first == People::ZERO && *last >= needed {
                 report(FindingCode::ZeroToViable);
             }
-            if *last > People::ZERO && *last < people {
+            if *last > People::ZERO && *last < needed {
                 report(FindingCode::NonviableRemainder);
             }
         }
-        let viable = self.count_viable(people, |row| row.last);
-        let code = if viable > self.elect.get() {
+        let viable = self.count_viable(needed, |row| row.last);
+        let code = if viable > self.seats.get() {
             FindingCode::MoreGroupsThanDelegates
         } else if viable == 0 {
             FindingCode::NoViableGroup
         } else {
             return;
         };
-        let figures = alloc::format!("{viable} viable, {} delegates, needed {people}", self.elect);
-        findings.push(on_column(code, ColumnId::FINAL, figures));
+        let figures = alloc::format!("{viable} viable, {} delegates, needed {needed}", self.seats);
+        findings.push(column_finding(code, ColumnId::FINAL, figures));
     }
 }

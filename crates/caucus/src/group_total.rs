@@ -89,11 +89,11 @@ impl Sign {
     pub(crate) fn apply_scaled(
         self,
         total: &mut Scaled,
-        worth: &Scaled,
+        amount: &Scaled,
     ) -> Result<(), TotalsError> {
         match self {
-            Self::Add => *total = total.plus(worth),
-            Self::Remove => *total = total.minus(worth).ok_or(TotalsError::NotCounted)?,
+            Self::Add => *total = total.plus(amount),
+            Self::Remove => *total = total.minus(amount).ok_or(TotalsError::NotCounted)?,
         }
         Ok(())
     }

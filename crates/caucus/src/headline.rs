@@ -69,15 +69,15 @@ impl Ranking {
             return threshold_text(answer);
         }
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
-        let ahead = take_prefix(seated, |it| it.total >= write_ins).len();
-        let behind = seated.get(ahead..).unwrap_or_default();
-        let write_ins = (!behind.is_empty()).then(|| {
-            let names = self.join_names(behind, "or");
+        let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
+        let trailing = seated.get(ahead_count..).unwrap_or_default();
+        let write_ins = (!trailing.is_empty()).then(|| {
+            let names = self.join_names(trailing, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
             let text =
                 format!("Write-ins have more votes than {names}. They are not counted by name");
-            Sentence::new("write_ins_ahead", behind, String::new(), text)
+            Sentence::new("write_ins_ahead", trailing, String::new(), text)
         });
         let mut sentences = match self.method().seats() {
             1 => vec![self.lead_text()],
@@ -99,13 +99,13 @@ impl Ranking {
     /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
-        let (needs, needed) = (self.method().needs()?, self.threshold()?);
+        let (rule, needed) = (self.method().needs()?, self.threshold()?);
         let votes = line.total.floor();
         let is_tested = self
             .in_favour()
             .map_or_else(|| line.group.can_lead(), |it| it == line);
         let share = if is_tested {
-            needs.percent(votes, needed.base)
+            rule.percent(votes, needed.base)
         } else {
             percent(votes, needed.base, 1)
         };
@@ -125,34 +125,34 @@ impl Ranking {
             }];
         }
         let next = all.get(seats).map(|it| &it.total);
-        let ahead = take_prefix(seated, |it| Some(&it.total) > next);
-        let remaining = seated.get(ahead.len()..).unwrap_or_default();
+        let leaders = take_prefix(seated, |it| Some(&it.total) > next);
+        let remaining = seated.get(leaders.len()..).unwrap_or_default();
         let tied = take_prefix(remaining, |it| it.seat == Seat::Tied);
         let mut sentences = Vec::new();
-        if !ahead.is_empty() {
+        if !leaders.is_empty() {
             let text = format!(
                 "Leading for {seats} seats: {}",
-                self.join_names(ahead, "and")
+                self.join_names(leaders, "and")
             );
             sentences.push(Sentence::new(
                 "leading_for_seats",
-                ahead,
+                leaders,
                 seats.to_string(),
                 text,
             ));
         }
         let pair = all.get(seats.saturating_sub(1)..=seats).unwrap_or_default();
         if !tied.is_empty() {
-            let left = seats.saturating_sub(ahead.len());
-            let open = counted(left, "seat");
+            let vacant = seats.saturating_sub(leaders.len());
+            let open = counted(vacant, "seat");
             let text = format!("{} are tied for {open}", self.join_names(tied, "and"));
             sentences.push(Sentence::new(
                 "tied_for_seats",
                 tied,
-                left.to_string(),
+                vacant.to_string(),
                 text,
             ));
-        } else if let ([last, next], true) = (pair, ahead.len() == seats) {
+        } else if let ([last, next], true) = (pair, leaders.len() == seats) {
             let margin = with_commas(&last.total.floor().saturating_sub(next.total.floor()));
             let votes = if margin == "1" { "vote" } else { "votes" };
             let [last, next] = [last, next].map(|it| self.join_names(from_ref(it), ""));
@@ -165,7 +165,7 @@ impl Ranking {
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.in_favour().map_or("win", |_| "pass");
-        let (needs, needed) = (self.method().needs()?.in_words(), self.threshold()?);
+        let (rule, needed) = (self.method().needs()?.in_words(), self.threshold()?);
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
             (true, "pass") => ("passes", "Enough"),
@@ -177,7 +177,7 @@ impl Ranking {
         let [votes, base, needed] = [votes, needed.base, needed.votes].map(|it| with_commas(&it));
         let (name, noun) = (self.join_names(from_ref(line), ""), &self.base_name);
         let text = format!(
-            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {needs} is {needed}"
+            "{verdict} to {verb}: {name} has {votes} of {base} {noun} ({share}%); {rule} is {needed}"
         );
         Some(Sentence {
             further: vec![base, share, needed],
@@ -202,7 +202,7 @@ impl Ranking {
     /// The sentence about first place, which is not empty.
     pub(crate) fn lead_text(&self) -> Sentence {
         let (first, margin) = self.first();
-        let ahead = self.join_names(first, "and");
+        let leader = self.join_names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();
         if pair.is_empty() || first.len() > 1 {
             let (kind, predicate) = match self.measure {
@@ -210,23 +210,23 @@ impl Ranking {
                 Measure::Answers => ("answers_tied", "are tied"),
                 Measure::Delegates | Measure::Votes => ("tied", "are tied"),
             };
-            return Sentence::new(kind, first, String::new(), format!("{ahead} {predicate}"));
+            return Sentence::new(kind, first, String::new(), format!("{leader} {predicate}"));
         }
-        let whole = with_commas(&margin.decimal(0));
-        let votes = if whole == "1" { "vote" } else { "votes" };
-        let behind = self.join_names(pair.get(1..).unwrap_or_default(), "and");
+        let gap = with_commas(&margin.decimal(0));
+        let votes = if gap == "1" { "vote" } else { "votes" };
+        let rival = self.join_names(pair.get(1..).unwrap_or_default(), "and");
         match self.measure {
             Measure::Answers => {
-                let text = format!("{ahead} leads by {whole} {votes}");
-                Sentence::new("answer_leads", first, whole, text)
+                let text = format!("{leader} leads by {gap} {votes}");
+                Sentence::new("answer_leads", first, gap, text)
             }
             Measure::Votes => {
-                let text = format!("{ahead} leads {behind} by {whole} {votes}");
-                Sentence::new("leads_by_votes", pair, whole, text)
+                let text = format!("{leader} leads {rival} by {gap} {votes}");
+                Sentence::new("leads_by_votes", pair, gap, text)
             }
             Measure::Delegates => {
                 let number = format_margin(&margin);
-                let text = format!("{ahead} leads {behind} by {number} state delegates");
+                let text = format!("{leader} leads {rival} by {number} state delegates");
                 Sentence::new("leads_by_delegates", pair, number, text)
             }
         }

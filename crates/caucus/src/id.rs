@@ -60,7 +60,7 @@ impl Token {
     }
 
     /// This token, a dot and the other one. `None` if that is too long.
-    fn dotted(mut self, other: &Self) -> Option<Self> {
+    fn join_with_dot(mut self, other: &Self) -> Option<Self> {
         let length = self.length.checked_add(1)?.checked_add(other.length)?;
         let added = self
             .bytes
@@ -187,7 +187,7 @@ impl ContestId {
 
     /// The row of a report for a group of this contest. `None` if it would be longer than a token.
     pub fn group(self, group: &GroupId) -> Option<GroupId> {
-        self.0.dotted(&group.0).map(GroupId)
+        self.0.join_with_dot(&group.0).map(GroupId)
     }
 
     /// The contest of a report's row, and the group in it. The result has a meaning only in an election with contests.

@@ -135,10 +135,10 @@ const NAME_MAX: usize = 120;
 /// must agree on whether a file is valid. A program that writes a name must first bring it into the composed form
 /// (NFC).
 pub fn parse_name(text: &str) -> Option<String> {
-    let visible = text.chars().all(is_visible);
+    let is_printable = text.chars().all(is_visible);
     let valid = (1..=NAME_MAX).contains(&text.chars().count());
-    let spaced = text.starts_with(' ') || text.ends_with(' ');
-    (visible && valid && !spaced).then(|| text.to_string())
+    let is_padded = text.starts_with(' ') || text.ends_with(' ');
+    (is_printable && valid && !is_padded).then(|| text.to_string())
 }
 
 /// Whether a name may contain a character. These are not allowed: control characters, characters that change the

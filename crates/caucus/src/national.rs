@@ -187,17 +187,17 @@ impl Division {
 impl Delegation {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
-        let (needs, all) = (self.takes_all?, votes.values().cloned().sum());
+        let (rule, total) = (self.takes_all?, votes.values().cloned().sum());
         votes
             .iter()
-            .find_map(|(group, count)| needs.is_reached(count, &all).then_some(group))
+            .find_map(|(group, count)| rule.is_reached(count, &total).then_some(group))
     }
 
     /// The groups that share a part, the most votes first.
     pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Sde)> {
-        let all = votes.values().cloned().sum();
+        let total = votes.values().cloned().sum();
         let has_enough = |count: &Sde| {
-            *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &all))
+            *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
         let mut qualified: Vec<_> = votes
             .iter()
@@ -209,9 +209,9 @@ impl Delegation {
 
     pub(crate) fn allocate(&self, votes: &Votes, seats: Delegates) -> Allocation {
         let qualified = self.qualified(votes);
-        let all: Sde = qualified.iter().map(|(_, tally)| (*tally).clone()).sum();
+        let total: Sde = qualified.iter().map(|(_, tally)| (*tally).clone()).sum();
         let shares = qualified.iter().map(|(group, tally)| {
-            let (whole, remainder) = tally.share_of(&all, seats);
+            let (whole, remainder) = tally.share_of(&total, seats);
             (*group, whole, remainder)
         });
         let mut shares: Vec<(&GroupId, Delegates, Sde)> = shares.collect();
@@ -235,27 +235,27 @@ impl Delegation {
 
 /// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
 fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
-    let (mut left, mut open) = (seats.get(), OpenSeats::None);
-    for equal in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
-        let count = u64::try_from(equal.len()).unwrap_or(u64::MAX);
-        let mut undivided = left;
+    let (mut spare, mut open) = (seats.get(), OpenSeats::None);
+    for peers in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
+        let count = u64::try_from(peers.len()).unwrap_or(u64::MAX);
+        let mut undivided = spare;
         let mut claimed = 0;
-        for (_, whole, remainder) in equal.iter_mut() {
+        for (_, whole, remainder) in peers.iter_mut() {
             let owed = whole
                 .get()
                 .saturating_add((*remainder > Sde::zero()).into());
             claimed = owed.saturating_mul(count);
-            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(left)));
+            *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(spare)));
             undivided = undivided.saturating_sub(whole.get());
         }
-        if claimed > left && undivided > 0 {
-            let groups = equal.iter().map(|(group, ..)| (*group).clone()).collect();
+        if claimed > spare && undivided > 0 {
+            let groups = peers.iter().map(|(group, ..)| (*group).clone()).collect();
             open = OpenSeats::Tied {
                 groups,
                 seats: Delegates::of_sum(undivided),
             };
         }
-        left = left.saturating_sub(claimed);
+        spare = spare.saturating_sub(claimed);
     }
     open
 }
@@ -283,8 +283,8 @@ impl Roster {
         if in_rules.is_empty() {
             return Ok(());
         }
-        let actual = self.districts_of(rules, part);
-        let different: Vec<String> = actual
+        let in_roster = self.districts_of(rules, part);
+        let different: Vec<String> = in_roster
             .symmetric_difference(&in_rules)
             .map(ToString::to_string)
             .collect();
@@ -301,38 +301,35 @@ impl Roster {
 /// Gives the seats that whole shares leave over to the groups with the largest remainders, until equal remainders
 /// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
 /// seat.
-fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], left: Delegates) -> OpenSeats {
+fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], spare: Delegates) -> OpenSeats {
     let Some(one) = Delegates::new(1) else {
         return OpenSeats::None;
     };
-    let mut left = left;
+    let mut spare = spare;
     let mut ceiling: Option<Sde> = None;
-    while left > Delegates::ZERO {
-        let is_lower = |excess: &Sde| ceiling.as_ref().is_none_or(|ceiling| excess < ceiling);
+    while spare > Delegates::ZERO {
+        let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
         let largest = shares
             .iter()
-            .map(|(_, _, excess)| excess)
-            .filter(|excess| is_lower(excess))
+            .map(|(_, _, rest)| rest)
+            .filter(|rest| is_lower(rest))
             .max();
         let Some(largest) = largest.cloned() else {
             break;
         };
-        let first = shares.iter().filter(|(_, _, excess)| *excess == largest);
-        let groups: Vec<GroupId> = first.map(|(group, ..)| (*group).clone()).collect();
+        let tied = shares.iter().filter(|(_, _, rest)| *rest == largest);
+        let groups: Vec<GroupId> = tied.map(|(group, ..)| (*group).clone()).collect();
         let count = u64::try_from(groups.len()).unwrap_or(u64::MAX);
-        let Some(excess) = left.get().checked_sub(count) else {
+        let Some(rest) = spare.get().checked_sub(count) else {
             return OpenSeats::Tied {
                 groups,
-                seats: left,
+                seats: spare,
             };
         };
-        for (_, seats, _) in shares
-            .iter_mut()
-            .filter(|(_, _, excess)| *excess == largest)
-        {
+        for (_, seats, _) in shares.iter_mut().filter(|(_, _, rest)| *rest == largest) {
             *seats = seats.checked_add(one).unwrap_or(*seats);
         }
-        left = Delegates::of_sum(excess);
+        spare = Delegates::of_sum(rest);
         ceiling = Some(largest);
     }
     OpenSeats::None

@@ -65,8 +65,8 @@ impl Ranking {
         lines: &[&Line],
         is_final: bool,
     ) -> Option<Sentence> {
-        let (first, rule) = (*lines.first()?, &division.rule);
-        let (start, [shared, all]) = if is_final {
+        let (leader, rule) = (*lines.first()?, &division.rule);
+        let (start, [shared_kind, sweep_kind]) = if is_final {
             ("Delegates", ["national", "takes_all"])
         } else {
             (
@@ -78,24 +78,24 @@ impl Ranking {
             let votes: Sde = division.statewide.values().cloned().sum();
             let share = rule
                 .takes_all?
-                .percent(first.total.floor(), votes.floor())?;
+                .percent(leader.total.floor(), votes.floor())?;
             let text = format!(
                 "{} takes all {}, with {share}% of the votes",
-                self.join_names([first], ""),
+                self.join_names([leader], ""),
                 rule.total()
             );
-            (all, vec![share], text)
+            (sweep_kind, vec![share], text)
         } else {
             let numbers: Vec<String> = lines
                 .iter()
                 .map(|it| delegates.of(&it.group).to_string())
                 .collect();
-            let each = lines
+            let entries = lines
                 .iter()
                 .zip(&numbers)
                 .map(|(line, number)| format!("{} {number}", self.join_names([*line], "")));
-            let text = each.collect::<Vec<_>>().join(", ");
-            (shared, numbers, text)
+            let text = entries.collect::<Vec<_>>().join(", ");
+            (shared_kind, numbers, text)
         };
         Some(Sentence {
             further,
@@ -124,7 +124,7 @@ impl Ranking {
                             .iter()
                             .filter(|it| groups.contains(&it.group))
                             .collect();
-                        let (names, them) = (
+                        let (names, suffix) = (
                             self.join_names(tied.iter().copied(), "and"),
                             if seats == 1 { "for it" } else { "for them" },
                         );
@@ -132,7 +132,7 @@ impl Ranking {
                             "national_tied",
                             tied,
                             None,
-                            format!("{names} are tied {them}"),
+                            format!("{names} are tied {suffix}"),
                         )
                     }
                     Cause::Threshold(id) => (
@@ -193,8 +193,8 @@ fn open_by_cause<'d>(
 
 impl Sentence {
     /// Says that open precincts can change the delegates, and perhaps who leads.
-    pub fn delegates_can_change(and_lead: bool) -> Self {
-        if and_lead {
+    pub fn delegates_can_change(includes_lead: bool) -> Self {
+        if includes_lead {
             Self::plain(
                 "lead_and_national_can_change",
                 "The lead and the delegates can still change",

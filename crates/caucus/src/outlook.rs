@@ -157,11 +157,11 @@ pub struct Outlook {
 impl Outlook {
     /// The groups that share the largest total; empty if one group leads.
     pub fn tied(&self) -> Vec<&GroupId> {
-        let level = self
+        let tied_rivals = self
             .rivals
             .iter()
             .filter(|rival| rival.margin == Sde::zero());
-        let mut tied: Vec<&GroupId> = level.map(|rival| &rival.group).collect();
+        let mut tied: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
         if !tied.is_empty() {
             tied.insert(0, &self.leader);
         }
@@ -303,10 +303,10 @@ impl<'a> OutlookInput<'a> {
             OutlookArea::District(id) => self.results.districts.get(id),
         };
         let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[])?;
-        let (first, others) = ranking.candidates().split_first()?;
-        let (leader, unbounded) = (first.place, self.unbounded(&area));
-        let rivals = others.iter().map(|line| {
-            let margin = first.total.minus(&line.total).unwrap_or_default();
+        let (top, trailing) = ranking.candidates().split_first()?;
+        let (leader, unbounded) = (top.place, self.count_unbounded(&area));
+        let rivals = trailing.iter().map(|line| {
+            let margin = top.total.minus(&line.total).unwrap_or_default();
             let open = self.open_sizes(&area, leader, line.place);
             let decision = if unbounded == 0 && margin > open.total() {
                 Decision::Decided
@@ -331,7 +331,7 @@ impl<'a> OutlookInput<'a> {
         let questions = nearest.map(|(index, _)| self.questions(&area, leader, *index));
         let open = |(_, rival): &(usize, Rival)| rival.decision == Decision::NotDecidableYet;
         Some(Outlook {
-            leader: first.group.clone(),
+            leader: top.group.clone(),
             decision: if rivals.iter().any(open) {
                 Decision::NotDecidableYet
             } else {
@@ -345,7 +345,7 @@ impl<'a> OutlookInput<'a> {
     }
 
     /// How many precincts have an open question without a bound.
-    fn unbounded(&self, area: &OutlookArea) -> u64 {
+    fn count_unbounded(&self, area: &OutlookArea) -> u64 {
         let counties = self.counties.values();
         let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);
@@ -416,13 +416,13 @@ impl<'a> OutlookInput<'a> {
             }
         }
         for pool in self.pools_of(area) {
-            let whole = pool.whole_pool_kind().map(|_| pool.swing(leader, rival));
+            let pool_swing = pool.whole_pool_kind().map(|_| pool.swing(leader, rival));
             for unit in &pool.units {
-                match &whole {
+                match &pool_swing {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the
                     // pool.
                     Some(_) if unit.kind == OpenKind::Chance => {}
-                    Some(whole) => add_question(unit, whole.clone(), Some(&pool.pool.id)),
+                    Some(pool_swing) => add_question(unit, pool_swing.clone(), Some(&pool.pool.id)),
                     None => add_question(unit, self.site_swing(pool, unit, leader, rival), None),
                 }
             }

@@ -22,7 +22,7 @@ use crate::rules::{Pool, Rules};
 
 /// The largest attendance that is tried as an explanation of a site's worth. The largest site of 2020 had fewer than
 /// three hundred people.
-const LARGEST_SITE: u64 = 1000;
+const MAX_ATTENDEES: u64 = 1000;
 
 /// One group's figures in a published row.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -89,8 +89,8 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
     let mut cells = Vec::new();
     let mut figures = Vec::new();
     for (group, figure) in row {
-        let unrewarded = figure.sde == RoundedSde::default();
-        let count = if unrewarded {
+        let is_zero = figure.sde == RoundedSde::default();
+        let count = if is_zero {
             Some(Delegates::ZERO)
         } else {
             worth.and_then(|worth| worth.nearest_if_close(figure.sde))
@@ -138,9 +138,9 @@ pub fn published_site(
             };
         }
     }
-    let mut nearest: Vec<People> = (1..=LARGEST_SITE).filter_map(People::new).collect();
+    let mut nearest: Vec<People> = (1..=MAX_ATTENDEES).filter_map(People::new).collect();
     nearest.sort_by_key(|attendees| attendees.get().abs_diff(counted.get()));
-    let mut other = None;
+    let mut fallback = None;
     for attendees in nearest {
         let Some(given) = explain(attendees, pool_attendees) else {
             continue;
@@ -154,9 +154,9 @@ pub fn published_site(
         if is_right_sum {
             return site;
         }
-        other.get_or_insert(site);
+        fallback.get_or_insert(site);
     }
-    other.unwrap_or(PublishedSite::NotMultiple)
+    fallback.unwrap_or(PublishedSite::NotMultiple)
 }
 
 /// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `pool_size` (R9). `None`
@@ -168,10 +168,10 @@ fn infer_delegates(
     pool_size: People,
     row: &PublishedRow,
 ) -> Option<Reported> {
-    let elect = rules.satellite_delegates(attendees).get();
+    let to_elect = rules.satellite_delegates(attendees).get();
     let worth = DelegateWorth::new(
         [pool.worth.get(), attendees.get()],
-        [pool_size.get(), elect],
+        [pool_size.get(), to_elect],
     );
     let mut delegates = BTreeMap::new();
     for (group, figure) in row {
@@ -265,7 +265,7 @@ pub fn published_pool<'a>(
         sum.add(figure);
     }
     let worth = RoundedSde::of_fraction(u128::from(pool.worth.get()), 1)?;
-    if sum.rounded == 0 || sum.matches_rounded(worth) {
+    if sum.rounded_cells == 0 || sum.matches_rounded(worth) {
         return None;
     }
     let figures = alloc::format!(
@@ -284,7 +284,7 @@ pub fn published_pool<'a>(
 struct RowSum {
     figure: PublishedFigure,
     /// How many cells of worth were rounded before they were added.
-    rounded: u64,
+    rounded_cells: u64,
 }
 
 impl RowSum {
@@ -294,7 +294,7 @@ impl RowSum {
         sum.last = People::sum([sum.last, figure.last].into_iter());
         let sde = figure.sde.ten_thousandths;
         sum.sde.ten_thousandths = sum.sde.ten_thousandths.saturating_add(sde);
-        self.rounded = self.rounded.saturating_add(u64::from(sde > 0));
+        self.rounded_cells = self.rounded_cells.saturating_add(u64::from(sde > 0));
     }
 
     /// Whether rounding can explain the difference: half a ten-thousandth for every cell, and for the
@@ -305,7 +305,7 @@ impl RowSum {
             .sde
             .ten_thousandths
             .abs_diff(published.ten_thousandths);
-        deviation.saturating_mul(2) <= self.rounded.saturating_add(1)
+        deviation.saturating_mul(2) <= self.rounded_cells.saturating_add(1)
     }
 }
 

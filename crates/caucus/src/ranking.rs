@@ -130,7 +130,7 @@ impl Ranking {
             let answer = answer.map(|it| &it.id);
             let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
             ranking.in_favour = answer.map(|line| line.place);
-            (ranking.method, ranking.base) = (method, part.base_in(rows));
+            (ranking.method, ranking.base) = (method, part.base_terms_in(rows));
             ranking.base_name = part.base_name();
             ranking.assign_seats();
         }
@@ -148,12 +148,12 @@ impl Ranking {
         let mut ranking =
             Self::of(part, &results.statewide, withdrawn)?.doubting_sheets(part, doubted.clone());
         if let Some(division) = part.delegation().and_then(|_| Division::new(part, results)) {
-            let mut reduced = division.clone();
+            let mut trimmed = division.clone();
             for (unit, votes, _) in doubted.clone() {
-                reduced.remove(roster.district_of(part, unit), votes);
+                trimmed.remove(roster.district_of(part, unit), votes);
             }
-            if reduced != division
-                && reduced.delegates().seats_by_part() != division.delegates().seats_by_part()
+            if trimmed != division
+                && trimmed.delegates().seats_by_part() != division.delegates().seats_by_part()
             {
                 ranking.delegates_being_checked = doubted.count();
             }
@@ -234,8 +234,8 @@ impl Ranking {
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, u64)>,
     ) -> Self {
         let sheets = sheets.into_iter();
-        self.compare_without(
-            sheets.map(|(unit, worth, gross)| (unit, worth, BaseTerms { gross, deducted: 0 })),
+        self.doubt_if_decisive(
+            sheets.map(|(unit, sdes, gross)| (unit, sdes, BaseTerms { gross, deducted: 0 })),
         )
     }
 
@@ -248,26 +248,26 @@ impl Ranking {
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
     ) -> Self {
         let sheets = sheets.into_iter();
-        self.compare_without(
-            sheets.map(|(unit, worth, sheet)| (unit, worth, part.base_terms_of(sheet))),
+        self.doubt_if_decisive(
+            sheets.map(|(unit, sdes, sheet)| (unit, sdes, part.base_terms_of(sheet))),
         )
     }
 
-    fn compare_without<'s>(
+    fn doubt_if_decisive<'s>(
         mut self,
         sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
     ) -> Self {
-        let (mut reduced, mut units) = (self.clone(), Vec::new());
-        for (unit, worth, base) in sheets {
+        let (mut trimmed, mut units) = (self.clone(), Vec::new());
+        for (unit, sdes, base) in sheets {
             units.push(unit.clone());
-            reduced.base = reduced.base.without(base);
-            for line in &mut reduced.lines {
-                if let Some(part) = worth.get(&line.group) {
-                    line.total = line.total.minus(part).unwrap_or_default();
+            trimmed.base = trimmed.base.without(base);
+            for line in &mut trimmed.lines {
+                if let Some(sde) = sdes.get(&line.group) {
+                    line.total = line.total.minus(sde).unwrap_or_default();
                 }
             }
         }
-        reduced.assign_seats();
+        trimmed.assign_seats();
         let seats = |it: &Self| {
             it.seated()
                 .iter()
@@ -276,9 +276,9 @@ impl Ranking {
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
-        let (with, without) = (self.winners(), reduced.winners());
+        let (with, without) = (self.winners(), trimmed.winners());
         let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
-        if is_contested && seats(&reduced) != seats(&self) || have_write_ins && with != without {
+        if is_contested && seats(&trimmed) != seats(&self) || have_write_ins && with != without {
             self.being_checked = units;
         }
         self
@@ -404,17 +404,17 @@ impl Ranking {
         let has_votes = total(0) > Sde::zero();
         let needed = Sde::of_number(self.threshold().map_or(0, |it| it.votes));
         for line in &mut self.lines {
-            let tested = if line.total >= needed {
+            let seat = if line.total >= needed {
                 Seat::In
             } else {
                 Seat::Short
             };
             line.seat = match self.in_favour {
                 _ if !line.group.can_lead() => Seat::Never,
-                Some(place) if place == line.place && has_votes => tested,
-                None if line.total > next => tested,
+                Some(place) if place == line.place && has_votes => seat,
+                None if line.total > next => seat,
                 None if line.total < last || last == Sde::zero() => Seat::Out,
-                None if tested == Seat::In => Seat::Tied,
+                None if seat == Seat::In => Seat::Tied,
                 None => Seat::Short,
                 Some(_) => Seat::Out,
             };

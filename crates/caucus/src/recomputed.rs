@@ -37,7 +37,7 @@ pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomput
         undecided,
     };
     match settle_ties(award_before_ties(rules, unit, counts), counts) {
-        Award::Settled { by, .. } => fully_decided(by),
+        Award::Settled { by: awards, .. } => fully_decided(awards),
         Award::TieToBreak(tie) if tie.permits(&counts.reported) => as_reported(&counts.reported),
         Award::TieToBreak(tie) => certain_part(tie),
         Award::OneDelegate { .. } if counts.reported.total().get() == 1 => {
@@ -50,9 +50,9 @@ pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomput
     }
 }
 
-fn fully_decided(by: BTreeMap<GroupId, Delegates>) -> Recomputed {
+fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> Recomputed {
     Recomputed {
-        by: RecomputedAward::new(by),
+        by: RecomputedAward::new(awards),
         undecided: Delegates::ZERO,
     }
 }
@@ -75,14 +75,14 @@ fn certain_part(tie: TieToBreak) -> Recomputed {
         kind,
         groups,
         prizes,
-        so_far: mut by,
+        so_far: mut awards,
         ..
     } = tie;
     let undecided = match kind {
         TieKind::Award => prizes,
         TieKind::Reduce | TieKind::Merge => {
             for group in &groups {
-                if let Some(count) = by.get_mut(group) {
+                if let Some(count) = awards.get_mut(group) {
                     *count = Delegates::of_sum(count.get().saturating_sub(1));
                 }
             }
@@ -90,9 +90,9 @@ fn certain_part(tie: TieToBreak) -> Recomputed {
             tied.saturating_sub(prizes)
         }
     };
-    by.retain(|_, count| *count > Delegates::ZERO);
+    awards.retain(|_, count| *count > Delegates::ZERO);
     Recomputed {
-        by: RecomputedAward::new(by),
+        by: RecomputedAward::new(awards),
         undecided: Delegates::of_sum(undecided),
     }
 }

@@ -34,8 +34,8 @@ impl ResultRow {
     /// A sum of columns of the groups.
     pub fn of(&self, rules: &Rules, sum: &Sum) -> u64 {
         let columns = rules.form().columns().iter().zip(&self.numbers);
-        let named = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
-        named.fold(0, |total, (_, number)| total.saturating_add(*number))
+        let terms = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
+        terms.fold(0, |total, (_, number)| total.saturating_add(*number))
     }
 }
 
@@ -89,7 +89,7 @@ impl Results {
     /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area
     /// has the rows of those contests that count one of its units.
     pub fn of_parts<'p>(basis: Basis, parts: impl IntoIterator<Item = (&'p Rules, Self)>) -> Self {
-        let mut whole = Self {
+        let mut merged = Self {
             basis,
             statewide: Vec::new(),
             districts: BTreeMap::new(),
@@ -103,22 +103,22 @@ impl Results {
                     Some(ResultRow { group, ..row })
                 }));
             };
-            add(&mut whole.statewide, results.statewide);
+            add(&mut merged.statewide, results.statewide);
             for (id, rows) in results.districts {
-                add(whole.districts.entry(id).or_default(), rows);
+                add(merged.districts.entry(id).or_default(), rows);
             }
             for (id, rows) in results.counties {
-                add(whole.counties.entry(id).or_default(), rows);
+                add(merged.counties.entry(id).or_default(), rows);
             }
         }
-        let areas = whole
+        let areas = merged
             .districts
             .values_mut()
-            .chain(whole.counties.values_mut());
-        for rows in areas.chain([&mut whole.statewide]) {
+            .chain(merged.counties.values_mut());
+        for rows in areas.chain([&mut merged.statewide]) {
             rows.sort_by(|one, other| one.group.cmp(&other.group));
         }
-        whole
+        merged
     }
 }
 
@@ -151,12 +151,12 @@ impl Totals {
                 add_rows(sums, rows)?;
             }
         }
-        let known: BTreeMap<&CountyId, &County> = counties
+        let by_id: BTreeMap<&CountyId, &County> = counties
             .into_iter()
             .map(|county| (&county.id, county))
             .collect();
         let counties = self.counties.iter().map(|(id, total)| {
-            let rows = total.rows(known.get(id).copied(), rules);
+            let rows = total.rows(by_id.get(id).copied(), rules);
             (id.clone(), rows)
         });
         Ok(Results {
@@ -182,9 +182,9 @@ impl PrecinctsTotal {
     /// The rows of these precincts.
     pub fn rows(&self, rules: &Rules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
-        let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
+        let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         rows(rules, &sums, |index, _| {
-            let worth = self.groups.get(index.saturating_mul(rows_each));
+            let worth = self.groups.get(index.saturating_mul(stride));
             worth.map_or_else(Sde::zero, |(_, worth)| scale.sde(worth))
         })
     }
@@ -194,11 +194,11 @@ impl PoolTotal {
     /// The pool's rows (R9); worth nothing if the pool is not known or nobody came.
     pub fn rows(&self, pool: Option<&Pool>, rules: &Rules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
-        let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
+        let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         rows(rules, &self.groups, |index, _| {
-            let weights = self.weights.iter().map(|(elect, weight)| {
-                let weight = weight.groups.get(index.saturating_mul(rows_each));
-                Sde::pool(worth, weight.copied().unwrap_or(0), self.attendees, *elect)
+            let weights = self.weights.iter().map(|(seats, weight)| {
+                let weight = weight.groups.get(index.saturating_mul(stride));
+                Sde::pool(worth, weight.copied().unwrap_or(0), self.attendees, *seats)
             });
             weights.sum()
         })
@@ -210,13 +210,13 @@ impl PoolTotal {
 fn rows(
     rules: &Rules,
     sums: &[GroupTotal],
-    worth: impl Fn(usize, Delegates) -> Sde,
+    sde_of: impl Fn(usize, Delegates) -> Sde,
 ) -> Vec<ResultRow> {
     let groups = rules.groups().iter().enumerate().map(|(index, group)| {
         let numbers = rules.numbers_of_group(sums, index);
         ResultRow {
             group: Some(group.id.clone()),
-            sde: worth(index, rules.result_of(&numbers)),
+            sde: sde_of(index, rules.result_of(&numbers)),
             numbers,
         }
     });
@@ -260,8 +260,8 @@ pub fn unit_sdes(
             let worth = rules.pool(id).map_or(Delegates::ZERO, |pool| pool.worth);
             let pool = totals.pools.get(id);
             let attendance = pool.map_or(People::ZERO, |pool| pool.attendees);
-            let elect = delegates_to_elect(rules, unit, attendees);
-            Sde::satellite(worth, attendees, attendance, result, elect)
+            let seats = delegates_to_elect(rules, unit, attendees);
+            Sde::satellite(worth, attendees, attendance, result, seats)
         }
     };
     let groups = rules.groups().iter().map(|group| {

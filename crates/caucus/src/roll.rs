@@ -19,7 +19,7 @@ use crate::id::UnitId;
 use crate::lines::{LineError, Lines, field};
 
 const KEY_MAX: usize = 256;
-const HASH_CHARACTERS: usize = 44;
+const HASH_LEN: usize = 44;
 
 crate::words! {
     /// Who has a unit's key. The chair's key and the spare count as one signer, the secretary's key as another.
@@ -144,7 +144,7 @@ impl RollEntry {
             }
             None => RollKind::Voucher {
                 hash: field(words.next(), "a hash of 44 characters", |text| {
-                    word(text, HASH_CHARACTERS).filter(|hash| hash.len() == HASH_CHARACTERS)
+                    word(text, HASH_LEN).filter(|hash| hash.len() == HASH_LEN)
                 })?,
             },
         };
@@ -160,9 +160,9 @@ impl RollEntry {
     }
 }
 
-fn word(text: &str, longest: usize) -> Option<String> {
+fn word(text: &str, max_len: usize) -> Option<String> {
     let visible = text.bytes().all(|byte| matches!(byte, b'!'..=b'~'));
-    (visible && (1..=longest).contains(&text.len())).then(|| text.to_string())
+    (visible && (1..=max_len).contains(&text.len())).then(|| text.to_string())
 }
 
 /// The canonical text: [`Roll::parse`] of it gives the same roll.

@@ -5,7 +5,7 @@ use core::fmt;
 use crate::count::parse_number;
 
 /// Ten-thousandths in a whole.
-const WHOLE: u128 = 10_000;
+const SCALE: u128 = 10_000;
 
 /// An amount of state delegate equivalents as published: rounded to four decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -16,16 +16,16 @@ pub struct RoundedSde {
 impl RoundedSde {
     /// Reads a published decimal: digits, at most four of them after the point, no sign.
     pub fn parse(text: &str) -> Option<Self> {
-        let (whole, part) = text.split_once('.').unwrap_or((text, "0"));
-        let digits =
-            (1..=4).contains(&part.len()) && part.bytes().all(|byte| byte.is_ascii_digit());
-        if !digits {
+        let (whole, decimals) = text.split_once('.').unwrap_or((text, "0"));
+        let is_valid =
+            (1..=4).contains(&decimals.len()) && decimals.bytes().all(|byte| byte.is_ascii_digit());
+        if !is_valid {
             return None;
         }
-        let part: u64 = alloc::format!("{part:0<4}").parse().ok()?;
+        let decimals: u64 = alloc::format!("{decimals:0<4}").parse().ok()?;
         let ten_thousandths = parse_number(whole)?
             .checked_mul(10_000)?
-            .checked_add(part)?;
+            .checked_add(decimals)?;
         Some(Self { ten_thousandths })
     }
 
@@ -34,9 +34,9 @@ impl RoundedSde {
         self.ten_thousandths
     }
 
-    /// `above / below` rounded to four decimals, with halves rounded up. `None` if the numbers are too large.
+    /// `numer / denom` rounded to four decimals, with halves rounded up. `None` if the numbers are too large.
     pub(crate) fn of_fraction(numer: u128, denom: u128) -> Option<Self> {
-        let doubled = numer.checked_mul(WHOLE)?.checked_mul(2)?;
+        let doubled = numer.checked_mul(SCALE)?.checked_mul(2)?;
         let rounded = doubled
             .checked_add(denom)?
             .checked_div(denom.checked_mul(2)?)?;
@@ -48,7 +48,7 @@ impl RoundedSde {
 impl fmt::Display for RoundedSde {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let whole = self.ten_thousandths.checked_div(10_000).unwrap_or_default();
-        let part = self.ten_thousandths.checked_rem(10_000).unwrap_or_default();
-        f.pad(&alloc::format!("{whole}.{part:04}"))
+        let decimals = self.ten_thousandths.checked_rem(10_000).unwrap_or_default();
+        f.pad(&alloc::format!("{whole}.{decimals:04}"))
     }
 }

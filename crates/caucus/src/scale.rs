@@ -86,11 +86,11 @@ impl Scale {
 impl Ratio {
     /// The worth of this many delegates.
     pub fn times(&self, delegates: Delegates) -> Scaled {
-        let times = Natural::Small(delegates.get().into());
+        let count = Natural::Small(delegates.get().into());
         // There is no upper limit, so the product always exists.
         let worth = self
             .0
-            .checked_op(&times, u128::checked_mul, BigUint::checked_mul);
+            .checked_op(&count, u128::checked_mul, BigUint::checked_mul);
         Scaled(worth.unwrap_or_default())
     }
 }

@@ -59,11 +59,11 @@ impl Sde {
         site_delegates: Delegates,
     ) -> Self {
         let weight = BigRational::from_integer(BigInt::from(weight));
-        let each = Self::fraction(
+        let scale = Self::fraction(
             [worth.get(), 1],
             [pool_attendees.get(), site_delegates.get()],
         );
-        Self(product(&each.0, &weight))
+        Self(product(&scale.0, &weight))
     }
 
     /// A value that is known not to be negative.
@@ -143,10 +143,10 @@ impl Sde {
         }
         let places = usize::from(places);
         let digits = alloc::format!("{digits:0>width$}", width = places.saturating_add(1));
-        let (whole, part) = digits
+        let (whole, fraction) = digits
             .split_at_checked(digits.len().saturating_sub(places))
             .unwrap_or((&digits, ""));
-        alloc::format!("{whole}.{part}")
+        alloc::format!("{whole}.{fraction}")
     }
 }
 

@@ -109,29 +109,29 @@ pub struct Part {
     pub below: People,
 }
 
-/// `above / below` as text: the fraction, and its whole part with the rest.
+/// `numer / denom` as text: the fraction, and its whole part with the rest.
 struct MixedFraction {
-    above: u128,
-    below: u128,
+    numer: u128,
+    denom: u128,
 }
 
 impl MixedFraction {
     fn whole(&self) -> u128 {
-        self.above.checked_div(self.below).unwrap_or_default()
+        self.numer.checked_div(self.denom).unwrap_or_default()
     }
 
     fn remainder(&self) -> u128 {
-        self.above.checked_rem(self.below).unwrap_or_default()
+        self.numer.checked_rem(self.denom).unwrap_or_default()
     }
 }
 
 impl fmt::Display for MixedFraction {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.above, self.below)?;
+        write!(f, "{}/{}", self.numer, self.denom)?;
         match (self.whole(), self.remainder()) {
             (whole, 0) => write!(f, ", which is {whole}"),
             (0, _) => f.write_str(", which is less than 1"),
-            (whole, remainder) => write!(f, ", which is {whole} and {remainder}/{}", self.below),
+            (whole, remainder) => write!(f, ", which is {whole} and {remainder}/{}", self.denom),
         }
     }
 }
@@ -243,8 +243,8 @@ fn write_tied(
     groups: &[GroupId],
     prizes: u64,
 ) -> fmt::Result {
-    let all = join_groups(groups);
-    write!(f, "{all} are exactly equal here: chance decides which ")?;
+    let names = join_groups(groups);
+    write!(f, "{names} are exactly equal here: chance decides which ")?;
     match (kind, prizes) {
         (TieKind::Award, 1) => f.write_str("one of them is given one more"),
         (TieKind::Award, n) => write!(f, "{n} of them are given one more"),
@@ -265,19 +265,19 @@ fn write_needed(
         return f.write_str("no groups are formed");
     };
     let exact = MixedFraction {
-        above: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
-        below: u128::from(share.denominator()),
+        numer: u128::from(attendees.get()).saturating_mul(u128::from(share.numerator())),
+        denom: u128::from(share.denominator()),
     };
     write!(
         f,
         "a group needs {share} of {}: {exact}",
         persons(attendees)
     )?;
-    let whole = exact.whole() == u128::from(people.get());
+    let fits = exact.whole() == u128::from(people.get());
     match rounding {
         Rounding::Up if exact.remainder() > 0 => write!(f, ", rounded up to {people}"),
-        Rounding::Down if exact.remainder() > 0 && whole => write!(f, ", rounded down to {people}"),
-        Rounding::Up | Rounding::Down if whole => Ok(()),
+        Rounding::Down if exact.remainder() > 0 && fits => write!(f, ", rounded down to {people}"),
+        Rounding::Up | Rounding::Down if fits => Ok(()),
         Rounding::Up | Rounding::Down => write!(f, ", but at least {people}"),
     }
 }
@@ -286,17 +286,17 @@ fn write_needed(
 fn write_rounded(
     f: &mut fmt::Formatter<'_>,
     group: &GroupId,
-    [size, elect, below]: [u64; 3],
+    [size, elect, denom]: [u64; 3],
     half: Half,
     to: Delegates,
 ) -> fmt::Result {
     let share = MixedFraction {
-        above: u128::from(size).saturating_mul(u128::from(elect)),
-        below: u128::from(below),
+        numer: u128::from(size).saturating_mul(u128::from(elect)),
+        denom: u128::from(denom),
     };
     write!(
         f,
-        "{group} has {}: {size} x {elect} / {below} = {share}",
+        "{group} has {}: {size} x {elect} / {denom} = {share}",
         persons(People::of_sum(size))
     )?;
     if share.remainder() == 0 && share.whole() == u128::from(to.get()) {
@@ -305,14 +305,14 @@ fn write_rounded(
     if share.whole() > u128::from(to.get()) {
         return write!(f, "; more than all there are, so it counts as {to}");
     }
-    let against_half = share.remainder().saturating_mul(2).cmp(&share.below);
-    let (why, up) = match (against_half, half) {
+    let vs_half = share.remainder().saturating_mul(2).cmp(&share.denom);
+    let (why, is_up) = match (vs_half, half) {
         (core::cmp::Ordering::Greater, _) => ("more than a half is rounded up", true),
         (core::cmp::Ordering::Less, _) => ("less than a half is rounded down", false),
         (core::cmp::Ordering::Equal, Half::Up) => ("exactly a half is rounded up", true),
         (core::cmp::Ordering::Equal, Half::Down) => ("exactly a half is rounded down", false),
     };
-    if share.whole() == 0 && !up {
+    if share.whole() == 0 && !is_up {
         write!(f, "; {why}, but a viable group gets at least {to}")
     } else {
         write!(f, "; {why}, to {to}")

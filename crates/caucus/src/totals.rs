@@ -141,12 +141,12 @@ impl PrecinctsTotal {
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
 fn results_of(rules: &Rules, rows: &[GroupTotal]) -> Vec<Delegates> {
-    let rows_each = rules.form().columns().len().div_ceil(ROW_WIDTH);
+    let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
         results.push(rules.result_of(&rules.numbers_of_group(rows, index)));
         results.resize(
-            rows_each.saturating_mul(index.saturating_add(1)),
+            stride.saturating_mul(index.saturating_add(1)),
             Delegates::ZERO,
         );
     }
@@ -166,8 +166,8 @@ impl PoolTotal {
         self.units = sign.apply(self.units, 1)?;
         self.attendees = sign.apply_people(self.attendees, sheet.attendees())?;
         self.groups.resize(groups, GroupTotal::default());
-        let elect = rules.satellite_delegates(sheet.attendees());
-        let weight = self.weights.entry(elect).or_default();
+        let to_elect = rules.satellite_delegates(sheet.attendees());
+        let weight = self.weights.entry(to_elect).or_default();
         weight.units = sign.apply(weight.units, 1)?;
         weight.groups.resize(groups, 0);
         let totals = self.groups.iter_mut().zip(&mut weight.groups);
@@ -178,7 +178,7 @@ impl PoolTotal {
             *weight = sign.apply_weight(*weight, product.ok_or(TotalsError::TooLarge)?)?;
         }
         if weight.units == 0 {
-            self.weights.remove(&elect);
+            self.weights.remove(&to_elect);
         }
         Ok(())
     }

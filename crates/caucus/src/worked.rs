@@ -21,19 +21,19 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     }
     let counts = &Alignments::of(rules, worksheet);
     let attendees = counts.attendees;
-    let elect = delegates_to_elect(rules, unit, attendees);
-    let mut lines = alloc::vec![opening_line(unit, attendees, elect)];
+    let to_elect = delegates_to_elect(rules, unit, attendees);
+    let mut lines = alloc::vec![opening_line(unit, attendees, to_elect)];
     match award(rules, unit, worksheet) {
-        Award::Settled { by, steps } => {
-            push_steps(&mut lines, &steps, rules, elect, counts);
-            let awards: Vec<String> = by
+        Award::Settled { by: seats, steps } => {
+            push_steps(&mut lines, &steps, rules, to_elect, counts);
+            let awards: Vec<String> = seats
                 .iter()
                 .map(|(group, count)| alloc::format!("{group} {count}"))
                 .collect();
             lines.push(alloc::format!("the award: {}", awards.join(", ")));
         }
         Award::TieToBreak(tie) => {
-            push_steps(&mut lines, &tie.steps, rules, elect, counts);
+            push_steps(&mut lines, &tie.steps, rules, to_elect, counts);
             lines.push(alloc::format!(
                 "still to be played by {} for {}: write down who won",
                 join_groups(&tie.groups),
@@ -59,7 +59,7 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
                 rounding: rules.rounding(),
                 attendees,
             };
-            push_steps(&mut lines, &[step], rules, elect, counts);
+            push_steps(&mut lines, &[step], rules, to_elect, counts);
             lines.push(String::from(
                 "no group is viable: groups must join until one is",
             ));
@@ -69,9 +69,9 @@ pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> 
     lines
 }
 
-fn opening_line(unit: &Unit, attendees: People, elect: Delegates) -> String {
+fn opening_line(unit: &Unit, attendees: People, to_elect: Delegates) -> String {
     let sentence = |subject: &str| {
-        let delegates = counted(elect.get(), "delegate");
+        let delegates = counted(to_elect.get(), "delegate");
         alloc::format!("{} signed in, and {subject}{delegates}", persons(attendees))
     };
     match &unit.kind {
@@ -86,10 +86,10 @@ fn push_steps(
     lines: &mut Vec<String>,
     steps: &[Step],
     rules: &Rules,
-    elect: Delegates,
+    to_elect: Delegates,
     counts: &Alignments,
 ) {
-    let needed = threshold(rules, elect, counts.attendees);
+    let needed = threshold(rules, to_elect, counts.attendees);
     let too_many = steps
         .iter()
         .any(|step| matches!(step, Step::TooManyGroups { .. }));

@@ -234,7 +234,7 @@ impl Worksheet {
 impl RawWorksheet {
     /// Checks the sheet for this unit under these rules. The error lists all problems at once.
     pub fn check(&self, unit: &Unit, rules: &Rules) -> Result<Worksheet, Vec<Problem>> {
-        let (whole, rules) = (rules, rules.of_unit(unit));
+        let (election, rules) = (rules, rules.of_unit(unit));
         let mut problems = Vec::new();
         if self.unit != unit.id.as_str() {
             let what = alloc::format!(
@@ -246,16 +246,16 @@ impl RawWorksheet {
         }
         let mut cells = Vec::new();
         for column in rules.form().room() {
-            let typed = self.room.get(column.id.as_str());
+            let entered = self.room.get(column.id.as_str());
             let cell = Cell::total(column.id);
-            let number = number(&cell, typed, &mut problems);
+            let number = read_number(&cell, entered, &mut problems);
             cells.push((cell, number));
         }
         check_unknown(&self.room, rules.form().room(), "", &mut problems);
         for row in self.groups.keys() {
             let id = GroupId::parse(row).ok();
             let is_in = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
-            if !is_in(whole) {
+            if !is_in(election) {
                 problems.push(problem(row, "there is no such group"));
             } else if !is_in(rules) {
                 problems.push(problem(row, "this precinct does not have that contest"));
@@ -270,7 +270,7 @@ impl RawWorksheet {
             let row = self.groups.get(id.as_str()).unwrap_or(&empty);
             for column in columns {
                 let cell = Cell::of(column.id, id);
-                let number = number(&cell, row.get(column.id.as_str()), &mut problems);
+                let number = read_number(&cell, row.get(column.id.as_str()), &mut problems);
                 cells.push((cell, number));
             }
             check_unknown(row, columns, id.as_str(), &mut problems);
@@ -349,8 +349,8 @@ fn check_unknown(row: &RawRow, columns: &[Column], group: &str, problems: &mut V
 }
 
 /// Reads a typed cell as a count. If it is not a valid count, adds a problem and returns 0.
-fn number(cell: &Cell, typed: Option<&i64>, problems: &mut Vec<Problem>) -> u64 {
-    let what = match typed {
+fn read_number(cell: &Cell, entered: Option<&i64>, problems: &mut Vec<Problem>) -> u64 {
+    let what = match entered {
         None => "is missing; write 0 where there is nobody".to_string(),
         Some(number) if *number < 0 => alloc::format!("`{number}` is below zero"),
         Some(number) => match u64::try_from(*number) {

@@ -31,7 +31,7 @@ pub use self::serving::{platform_config, platform_config_with};
 /// longer.
 const NODE_DAYS: i64 = 825;
 /// The authority is valid for this many days, so that it outlasts the certificates that it signs.
-const AUTHORITY_DAYS: i64 = 3_650;
+const CA_DAYS: i64 = 3_650;
 
 /// A certificate and its key, both as PEM text.
 #[derive(Clone, derive_more::Debug)]
@@ -80,7 +80,7 @@ impl Authority {
         let mut params = params(
             &format!("Tally development authority for {election}"),
             now,
-            AUTHORITY_DAYS,
+            CA_DAYS,
         );
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
@@ -169,19 +169,19 @@ fn params(common_name: &str, now: UnixSeconds, days: i64) -> CertificateParams {
         .distinguished_name
         .push(DnType::CommonName, common_name);
     // Valid from yesterday, for machines whose clock is a little behind.
-    let (year, month, day) = date(now, -1);
+    let (year, month, day) = date_after(now, -1);
     params.not_before = rcgen::date_time_ymd(year, month, day);
-    let (year, month, day) = date(now, days - 1);
+    let (year, month, day) = date_after(now, days - 1);
     params.not_after = rcgen::date_time_ymd(year, month, day);
     params
 }
 
 /// Year, month and day of the date that is this many days after `now`, in UTC.
-fn date(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
+fn date_after(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
     let today = timestamp(now).to_zoned(TimeZone::UTC).date();
     let date = today.saturating_add(days.days());
-    let part = |value: i8| u8::try_from(value).unwrap_or(1);
-    (i32::from(date.year()), part(date.month()), part(date.day()))
+    let byte = |value: i8| u8::try_from(value).unwrap_or(1);
+    (i32::from(date.year()), byte(date.month()), byte(date.day()))
 }
 
 /// The last second for which all certificates of a PEM file are valid.

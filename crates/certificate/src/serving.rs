@@ -67,14 +67,9 @@ impl Chain {
     }
 
     /// Checks whether clients that trust the certificates in this PEM file accept the chain for a name.
-    pub fn accepted_by(
-        &self,
-        authorities: &[u8],
-        name: &str,
-        now: UnixSeconds,
-    ) -> Result<(), Unfit> {
+    pub fn accepted_by(&self, ca_pem: &[u8], name: &str, now: UnixSeconds) -> Result<(), Unfit> {
         let mut roots = RootCertStore::empty();
-        roots.add_parsable_certificates(Self::parse(authorities)?.0);
+        roots.add_parsable_certificates(Self::parse(ca_pem)?.0);
         let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider());
         let verifier = verifier.build().map_err(|_| Unfit::NotPem)?;
         self.verify(&*verifier, name, now)
@@ -90,11 +85,11 @@ impl Chain {
     /// Checks whether the project's programs or browsers accept the chain for a name.
     pub fn accepted_by_tools_or_browsers(
         &self,
-        authorities: &[u8],
+        ca_pem: &[u8],
         name: &str,
         now: UnixSeconds,
     ) -> Result<(), Unfit> {
-        match self.accepted_by(authorities, name, now) {
+        match self.accepted_by(ca_pem, name, now) {
             Err(Unfit::UnknownAuthority) => self.accepted_by_browsers(name, now),
             other => other,
         }
@@ -152,9 +147,9 @@ pub fn platform_config() -> Result<ClientConfig, rustls::Error> {
 }
 
 /// The same with further authorities, in PEM.
-pub fn platform_config_with(authorities: &[u8]) -> Result<ClientConfig, rustls::Error> {
-    let authorities = CertificateDer::pem_slice_iter(authorities).flatten();
-    let verifier = Verifier::new_with_extra_roots(authorities, provider())?;
+pub fn platform_config_with(ca_pem: &[u8]) -> Result<ClientConfig, rustls::Error> {
+    let ca_pem = CertificateDer::pem_slice_iter(ca_pem).flatten();
+    let verifier = Verifier::new_with_extra_roots(ca_pem, provider())?;
     let builder = ClientConfig::builder_with_provider(provider());
     let builder = builder.with_safe_default_protocol_versions()?.dangerous();
     let builder = builder.with_custom_certificate_verifier(Arc::new(verifier));

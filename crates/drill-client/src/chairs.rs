@@ -178,10 +178,10 @@ impl Chairs<'_> {
                 Box::new(delivered.receipt),
             )),
             Delivery::Refused { refusal, .. } => Ok(Answer::Refused(refusal.message)),
-            Delivery::NotYet(known) => {
-                let troubles: Vec<String> =
-                    known.troubles.values().map(ToString::to_string).collect();
-                Err(Error::NoAnswer(troubles.join("; ")))
+            Delivery::NotYet(status) => {
+                let errors: Vec<String> =
+                    status.troubles.values().map(ToString::to_string).collect();
+                Err(Error::NoAnswer(errors.join("; ")))
             }
         }
     }

@@ -175,25 +175,25 @@ impl Handouts<'_> {
     }
 
     fn callers_page(&self, player: &Player, entry: &UnitPlan) -> Vec<Block> {
-        let at = format_clock(Duration::from_millis(entry.at_ms));
-        let story = match entry.channel {
+        let time = format_clock(Duration::from_millis(entry.at_ms));
+        let scenario = match entry.channel {
             Channel::Call => {
-                format!("At {at} from the start, the drill asks headquarters to call you.")
+                format!("At {time} from the start, the drill asks headquarters to call you.")
             }
             Channel::Nothing => {
                 "You have forgotten to report. Headquarters should notice, and call you.".to_owned()
             }
             Channel::Photograph => format!(
-                "At {at} from the start, the drill sends your photograph. One figure has a blot, so headquarters should call you."
+                "At {time} from the start, the drill sends your photograph. One figure has a blot, so headquarters should call you."
             ),
             Channel::Page { .. } => format!(
-                "At {at} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
+                "At {time} from the start, the drill sends a wrong report for you. Headquarters may call you about it."
             ),
         };
         let codes = self.codes.get(&entry.unit.id).into_iter().flatten();
         let mut blocks = vec![
             Block::Title(unit_label(self.roster, &entry.unit)),
-            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {story}", player.name, player.phone, entry.unit.id)),
+            Block::Paragraph(format!("For {}, {}. You are the chair of this precinct ({}). {scenario}", player.name, player.phone, entry.unit.id)),
             Block::Paragraph(
                 "Wait for the call, and ask which precinct it is about. Agree to the word that the operator says. Read the first \
                  unused telephone code and the figures. If a second operator calls, read her the same."
@@ -206,13 +206,13 @@ impl Handouts<'_> {
                 pdf::in_threes(&code.to_string())
             ))
         }));
-        blocks.extend(figures(self.rules.of_unit(&entry.unit), &entry.paper));
+        blocks.extend(figure_blocks(self.rules.of_unit(&entry.unit), &entry.paper));
         blocks
     }
 }
 
 /// A unit's figures in the order of the paper.
-fn figures(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
+fn figure_blocks(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
     let line = |column: &caucus::Column, row: Option<&GroupId>| {
         Block::Paragraph(format!("{}: {}", column.name, paper.number(column.id, row)))
     };
@@ -221,14 +221,14 @@ fn figures(rules: &Rules, paper: &Worksheet) -> Vec<Block> {
     for part in rules.parts() {
         let contest = part.contest();
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
-        blocks.push(candidates(part, paper));
+        blocks.push(candidate_table(part, paper));
         let row = contest.map(|contest| contest.id.row());
         blocks.extend(part.own_numbers().iter().map(|it| line(it, row.as_ref())));
     }
     blocks
 }
 
-fn candidates(part: &Rules, paper: &Worksheet) -> Block {
+fn candidate_table(part: &Rules, paper: &Worksheet) -> Block {
     let form = part.form();
     let columns = form
         .columns()

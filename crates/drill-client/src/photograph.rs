@@ -17,7 +17,7 @@ use receipt::leaf::{Evidence, MediaType};
 pub(crate) const JPEG: &str = "image/jpeg";
 
 /// The pixels of a sheet at 100 dpi.
-const PAGE: (i16, i16) = (850, 1100);
+const PAGE_PX: (i16, i16) = (850, 1100);
 
 /// The sides of a photograph in pixels. A sheet fits if it is tilted up to 15°.
 const SHORT_SIDE: f32 = 1120.0;
@@ -81,9 +81,9 @@ pub fn photograph(
         pages: None,
     };
     let printed = pdf::sheets(Paper::Letter, election, &[sheet]).map_err(io::Error::other)?;
-    let header = format!("P6\n{} {}\n255\n", PAGE.0, PAGE.1);
+    let header = format!("P6\n{} {}\n255\n", PAGE_PX.0, PAGE_PX.1);
     let pages = (1..=printed.pages).map(|number| {
-        let page = poppler(
+        let page = run_poppler(
             "pdftoppm",
             &["-f", &number.to_string(), "-r", "100", "-"],
             &printed.pdf,
@@ -92,7 +92,7 @@ pub fn photograph(
         let pixels = pixels
             .ok_or_else(|| io::Error::other("`pdftoppm` has drawn a page of another size"))?;
         // Unlike `pdftoppm`, this program smooths a picture that it turns.
-        poppler(
+        run_poppler(
             "pdftocairo",
             &["-jpeg", "-r", "72", "-", "-"],
             &table_scene(pixels, degrees),
@@ -102,7 +102,7 @@ pub fn photograph(
 }
 
 /// Draws one page of a PDF.
-fn poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> io::Result<Vec<u8>> {
+fn run_poppler(program: &str, arguments: &[&str], pdf: &[u8]) -> io::Result<Vec<u8>> {
     let file = tempfile::NamedTempFile::new()?;
     std::fs::write(&file, pdf)?;
     let output = Command::new(program)
@@ -128,7 +128,7 @@ fn table_scene(pixels: &[u8], degrees: i16) -> Vec<u8> {
     } else {
         (SHORT_SIDE, LONG_SIDE)
     };
-    let (page_w, page_h, name) = (f32::from(PAGE.0), f32::from(PAGE.1), Name(b"Sheet"));
+    let (page_w, page_h, name) = (f32::from(PAGE_PX.0), f32::from(PAGE_PX.1), Name(b"Sheet"));
     let mut scene = Content::new();
     scene
         .set_fill_rgb(0.41, 0.32, 0.24)
@@ -150,8 +150,8 @@ fn table_scene(pixels: &[u8], degrees: i16) -> Vec<u8> {
         .pair(name, sheet);
     pdf.stream(content, &scene.finish());
     pdf.image_xobject(sheet, pixels)
-        .width(PAGE.0.into())
-        .height(PAGE.1.into())
+        .width(PAGE_PX.0.into())
+        .height(PAGE_PX.1.into())
         .bits_per_component(8)
         .decode(LAMP_RANGES)
         .interpolate(true)

@@ -24,9 +24,9 @@ pub fn mark_played<'u>(
     chairs: &Path,
     units: impl Iterator<Item = &'u UnitId>,
 ) -> Result<(), FolderError> {
-    let mut all = read(chairs);
-    all.extend(units.cloned());
-    let lines: Vec<&str> = all.iter().map(UnitId::as_str).collect();
+    let mut played = read(chairs);
+    played.extend(units.cloned());
+    let lines: Vec<&str> = played.iter().map(UnitId::as_str).collect();
     let path = chairs.join(PLAYED);
     replace_secret(&path, (lines.join("\n") + "\n").as_bytes()).map_err(unwritable(&path))
 }

@@ -26,7 +26,7 @@ use crate::photograph::{Album, photograph};
 pub const PLAN: &str = "plan.json";
 /// The file with the players' numbers, for `tally headquarters chairs`.
 pub const CHAIRS_LIST: &str = "chairs.csv";
-const JOURNAL: &str = "journal.jsonl";
+const JOURNAL_FILE: &str = "journal.jsonl";
 
 /// Headquarters lists a chair as late this long after the end of her caucus.
 const LATE_AFTER: Duration = Duration::from_mins(45);
@@ -166,19 +166,19 @@ impl Drill {
 
     /// What has happened so far. It is empty before the first run.
     pub fn journal(&self) -> Result<Journal, FolderError> {
-        let lines = self.whole_lines()?;
+        let lines = self.complete_lines()?;
         let entries: Result<_, _> = serde_json::Deserializer::from_slice(&lines)
             .into_iter()
             .collect();
         entries
             .map(Journal)
-            .map_err(unreadable(&self.folder.join(JOURNAL)))
+            .map_err(unreadable(&self.folder.join(JOURNAL_FILE)))
     }
 
     /// Continues the journal and the drill's clock.
     pub fn continue_journal(&self, clock: SystemClock) -> Result<JournalWriter, FolderError> {
-        self.write(JOURNAL, &self.whole_lines()?)?;
-        let path = self.folder.join(JOURNAL);
+        self.write(JOURNAL_FILE, &self.complete_lines()?)?;
+        let path = self.folder.join(JOURNAL_FILE);
         let file = File::options().append(true).open(&path);
         Ok(JournalWriter {
             file: file.map_err(unwritable(&path))?,
@@ -189,8 +189,8 @@ impl Drill {
     }
 
     /// The journal without a last line that a crash has cut off. That line's step is played again.
-    fn whole_lines(&self) -> Result<Vec<u8>, FolderError> {
-        let path = self.folder.join(JOURNAL);
+    fn complete_lines(&self) -> Result<Vec<u8>, FolderError> {
+        let path = self.folder.join(JOURNAL_FILE);
         if !path.exists() {
             return Ok(Vec::new());
         }
@@ -205,12 +205,12 @@ impl Drill {
     /// The end of the caucuses in UTC for `tally headquarters chairs`. If the drill runs from now on, silent chairs
     /// become late when the last report has come.
     pub fn caucuses_end(&self) -> Result<String, FolderError> {
-        let left = self
+        let remaining = self
             .saved
             .plan
             .last_arrival()
             .saturating_sub(self.journal()?.elapsed());
-        let end = (SystemClock::start().unix().get() + left.as_secs())
+        let end = (SystemClock::start().unix().get() + remaining.as_secs())
             .saturating_sub(LATE_AFTER.as_secs());
         Ok(timestamp(UnixSeconds::new(end))
             .strftime("%Y-%m-%dT%H:%M:%S")

@@ -16,10 +16,10 @@ use crate::handouts::{document, text_table};
 use crate::saved::Drill;
 use crate::words::{self, first_few, format_clock, unit_label};
 
-const SCORE: &str = "score.pdf";
+const SCORE_FILE: &str = "score.pdf";
 
 /// More misses never fit on the page.
-const PRINTED_MISSES: usize = 15;
+const MAX_MISSES: usize = 15;
 
 const HEADER: [&str; 5] = [
     "What happened",
@@ -51,7 +51,7 @@ impl ScorePage<'_> {
         table: impl FnOnce([&'static str; 5], Vec<Vec<String>>) -> String,
     ) -> String {
         let misses = self.score.misses.iter().map(|miss| {
-            let [unit_label, kind, state] = self.miss(miss);
+            let [unit_label, kind, state] = self.miss_cells(miss);
             format!(
                 "{unit_label}: {kind}. {state}\n    tally trace {}\n",
                 miss.unit
@@ -65,34 +65,32 @@ impl ScorePage<'_> {
             ));
         }
         lines.extend([self.title(), self.scope_text()]);
-        for (heading, sentences) in [self.system(), self.headquarters()] {
+        for (heading, sentences) in [self.system_text(), self.headquarters_text()] {
             lines.push(format!("\n{heading}\n  {}", sentences.join("\n  ")));
         }
         if !self.score.kinds.is_empty() {
             lines.push(format!("\n{}\n {LEGEND}", table(HEADER, self.rows())));
         }
-        lines.push(format!("\nTo print: {}", self.drill.quoted(SCORE)));
+        lines.push(format!("\nTo print: {}", self.drill.quoted(SCORE_FILE)));
         lines.join("\n")
     }
 
     /// Writes one page into the drill's folder, with as many misses as fit.
     pub fn print(&self) -> Result<(), FolderError> {
-        let mut drafts = (1..=PRINTED_MISSES)
-            .rev()
-            .map(|misses| self.build_page(misses));
+        let mut drafts = (1..=MAX_MISSES).rev().map(|misses| self.build_page(misses));
         let page = drafts
             .find(|draft| draft.pages(self.drill.saved.paper) == 1)
             .unwrap_or_else(|| self.build_page(0));
-        self.drill.print(SCORE, &page)
+        self.drill.print(SCORE_FILE, &page)
     }
 
-    fn build_page(&self, limit: usize) -> Statement {
+    fn build_page(&self, max_misses: usize) -> Statement {
         let intro = "A program played the chairs and planted mistakes. Volunteers at headquarters had to find and correct them.";
         let mut blocks = vec![
             Block::Title(self.title()),
             Block::Paragraph(format!("{} {intro}", self.scope_text())),
         ];
-        for (heading, sentences) in [self.system(), self.headquarters()] {
+        for (heading, sentences) in [self.system_text(), self.headquarters_text()] {
             blocks.extend([
                 Block::Heading(heading),
                 Block::Paragraph(sentences.join(" ")),
@@ -115,13 +113,13 @@ impl ScorePage<'_> {
             .score
             .misses
             .iter()
-            .take(limit)
-            .map(|miss| self.miss(miss));
+            .take(max_misses)
+            .map(|miss| self.miss_cells(miss));
         blocks.push(text_table(
             [("Wrong or missing", 3), ("What happened", 3), ("State", 6)],
             misses,
         ));
-        if self.score.misses.len() > limit {
+        if self.score.misses.len() > max_misses {
             blocks.push(Block::Paragraph(format!(
                 "The drill's leader has the list of all {}.",
                 self.score.misses.len()
@@ -173,28 +171,28 @@ impl ScorePage<'_> {
         sentences.join(" ")
     }
 
-    fn system(&self) -> (String, Vec<String>) {
+    fn system_text(&self) -> (String, Vec<String>) {
         let Score {
             receipts, outages, ..
         } = self.score;
-        let all = receipts.verified + receipts.problems.len();
+        let total = receipts.verified + receipts.problems.len();
         let mut sentences = vec![format!(
-            "Receipts of reports and second entries: {} of {all} are valid and in the log.",
+            "Receipts of reports and second entries: {} of {total} are valid and in the log.",
             receipts.verified
         )];
         if let Some((p99, longest)) = self.score.receipt_p99_ms.zip(self.score.receipt_longest_ms) {
             sentences.push(format!(
                 "99 % came within {}, and the slowest took {}.",
-                seconds(p99),
-                seconds(longest)
+                seconds_text(p99),
+                seconds_text(longest)
             ));
         }
         sentences.extend(self.faults());
-        sentences.push(self.totals());
+        sentences.push(self.totals_text());
         if !outages.is_empty() {
             sentences.push(format!(
                 "Outage: {}.",
-                first_few(&outages.iter().map(outage).collect::<Vec<_>>())
+                first_few(&outages.iter().map(outage_text).collect::<Vec<_>>())
             ));
         }
         if !outages.iter().any(|outage| outage.was_leader) {
@@ -202,13 +200,13 @@ impl ScorePage<'_> {
                 .push("Not checked: the loss of the leading node, which kept running.".to_owned());
         }
         let has_totals = self.score.totals.as_ref().is_some_and(|it| it.reports > 0);
-        let limit = if has_totals {
+        let caveat = if has_totals {
             ""
         } else {
             " (totals not checked)"
         };
         (
-            format!("The system: {}{limit}", verdict(self.score.system)),
+            format!("The system: {}{caveat}", verdict(self.score.system)),
             sentences,
         )
     }
@@ -250,7 +248,7 @@ impl ScorePage<'_> {
         sentences
     }
 
-    fn totals(&self) -> String {
+    fn totals_text(&self) -> String {
         match &self.score.totals {
             Some(totals) if !totals.differences.is_empty() => format!(
                 "FAULT: published totals are wrong: {}.",
@@ -267,7 +265,7 @@ impl ScorePage<'_> {
         }
     }
 
-    fn headquarters(&self) -> (String, Vec<String>) {
+    fn headquarters_text(&self) -> (String, Vec<String>) {
         let Score { units, misses, .. } = self.score;
         let missing = misses
             .iter()
@@ -279,7 +277,7 @@ impl ScorePage<'_> {
                 units - misses.len(),
                 misses.len() - missing
             ),
-            self.leaders(),
+            self.leaders_text(),
         ];
         sentences.extend(self.score.delegates.iter().map(|it| {
             let (name, current, on_paper) = (&it.name, &it.current_delegates, &it.true_delegates);
@@ -312,7 +310,7 @@ impl ScorePage<'_> {
     }
 
     /// With contests, it names only those whose leader is wrong.
-    fn leaders(&self) -> String {
+    fn leaders_text(&self) -> String {
         let Score {
             true_leaders,
             current_leaders,
@@ -366,7 +364,7 @@ impl ScorePage<'_> {
     }
 
     /// Where it is, what happened there, and its state.
-    fn miss(&self, miss: &Miss) -> [String; 3] {
+    fn miss_cells(&self, miss: &Miss) -> [String; 3] {
         let Records { rules, roster, .. } = self.records;
         let unit = miss.unit.parse().ok().and_then(|id| roster.unit(&id));
         let state = match miss.state {
@@ -378,11 +376,11 @@ impl ScorePage<'_> {
         let example = miss
             .cells
             .split_first()
-            .map(|((cell, actual, paper), others)| {
-                let more = if others.is_empty() {
+            .map(|((cell, actual, paper), rest)| {
+                let more = if rest.is_empty() {
                     String::new()
                 } else {
-                    format!("; {}", counted(others.len(), "more wrong figure"))
+                    format!("; {}", counted(rest.len(), "more wrong figure"))
                 };
                 format!(
                     " ({}: {actual} instead of {paper}{more})",
@@ -428,7 +426,7 @@ fn lead_text(names: &[String]) -> String {
     }
 }
 
-fn outage(outage: &Outage) -> String {
+fn outage_text(outage: &Outage) -> String {
     let time = |ms| format_clock(Duration::from_millis(ms));
     format!(
         "the {}node {} did not respond from {} to {}, and {} came meanwhile",
@@ -441,7 +439,7 @@ fn outage(outage: &Outage) -> String {
 }
 
 /// Rounded up to a tenth.
-fn seconds(ms: u64) -> String {
+fn seconds_text(ms: u64) -> String {
     let tenths = ms.div_ceil(100);
     format!("{}.{} s", tenths / 10, tenths % 10)
 }

@@ -64,13 +64,13 @@ impl RunUnits {
         journal: &Journal,
         planned: Vec<(UnitId, UnitKeys)>,
     ) -> Result<Self, Fault> {
-        let (mut units, taken, earlier) =
+        let (mut units, played, skipped) =
             (Self::default(), played::read(chairs), journal.left_out());
         for (id, keys) in planned {
             let is_played = if journal.0.is_empty() {
-                view.head(&id)?.is_none() && are_in_force(view, &keys)? && !taken.contains(&id)
+                view.head(&id)?.is_none() && are_in_force(view, &keys)? && !played.contains(&id)
             } else {
-                !earlier.contains(id.as_str())
+                !skipped.contains(id.as_str())
             };
             if is_played {
                 units.keys.insert(id, keys);

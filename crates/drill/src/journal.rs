@@ -118,11 +118,11 @@ impl Journal {
                     leader,
                     unreachable,
                 } => {
-                    let mut new: BTreeSet<&String> = unreachable.iter().collect();
+                    let mut newly_down: BTreeSet<&String> = unreachable.iter().collect();
                     for outage in open {
-                        outage.to_ms = (!new.remove(&outage.node)).then_some(entry.at_ms);
+                        outage.to_ms = (!newly_down.remove(&outage.node)).then_some(entry.at_ms);
                     }
-                    outages.extend(new.into_iter().map(|node| Outage {
+                    outages.extend(newly_down.into_iter().map(|node| Outage {
                         node: node.clone(),
                         was_leader: last_leader == Some(node),
                         from_ms: entry.at_ms,

@@ -38,10 +38,10 @@ impl Amounts {
         photographs: Option<usize>,
     ) -> Self {
         let explicit = [mistakes, calls, photographs].into_iter().flatten();
-        let mut left = explicit.fold(units, usize::saturating_sub);
+        let mut unassigned = explicit.fold(units, usize::saturating_sub);
         let mut take = |wanted: usize| {
-            let taken = wanted.min(left);
-            left -= taken;
+            let taken = wanted.min(unassigned);
+            unassigned -= taken;
             taken
         };
         let usual = Self::usual(units);
@@ -116,8 +116,8 @@ impl Planner<'_> {
             units: draft.units,
         };
         schedule(&mut draft.random, &mut plan);
-        let called = plan.units.iter_mut().filter(|unit| needs_player(unit));
-        for (unit, player) in called.zip(self.players.iter().cycle()) {
+        let to_call = plan.units.iter_mut().filter(|unit| needs_player(unit));
+        for (unit, player) in to_call.zip(self.players.iter().cycle()) {
             unit.player = Some(player.clone());
         }
         Ok(plan)
@@ -166,7 +166,7 @@ struct DraftPlan<'a> {
     /// In random order, each with its index in `sheets`.
     free: Vec<(usize, &'a (Unit, Worksheet))>,
     /// Kinds that fit none of the free units.
-    impossible: Vec<Mistake>,
+    unfit_kinds: Vec<Mistake>,
     units: Vec<UnitPlan>,
 }
 
@@ -182,7 +182,7 @@ impl<'a> DraftPlan<'a> {
             races,
             random,
             free,
-            impossible: Vec::new(),
+            unfit_kinds: Vec::new(),
             units: Vec::new(),
         }
     }
@@ -195,7 +195,7 @@ impl<'a> DraftPlan<'a> {
             .skip(index)
             .take(Mistake::ALL.len())
         {
-            if self.impossible.contains(&mistake) {
+            if self.unfit_kinds.contains(&mistake) {
                 continue;
             }
             let fitting = (0..self.free.len())
@@ -205,7 +205,7 @@ impl<'a> DraftPlan<'a> {
                 let (_, sheet) = self.free.remove(slot);
                 return self.add(sheet, channel, Some(mistake));
             }
-            self.impossible.push(mistake);
+            self.unfit_kinds.push(mistake);
         }
     }
 
@@ -213,7 +213,7 @@ impl<'a> DraftPlan<'a> {
     fn channel(&mut self, mistake: Mistake, slot: usize) -> Option<Channel> {
         let (index, (unit, paper)) = *self.free.get(slot)?;
         let can_photograph = self.planner.can_photograph;
-        let typed = match mistake {
+        let figures = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),
             Mistake::Illegible => {
                 return (can_photograph && !paper.is_zero()).then_some(Channel::Photograph);
@@ -227,7 +227,7 @@ impl<'a> DraftPlan<'a> {
             Mistake::Correction => self
                 .races_from(index)
                 .map(|race| race.swapped(paper))
-                .find(|typed| typed != paper)?,
+                .find(|figures| figures != paper)?,
             Mistake::WrongPrecinct => {
                 let mut next = self.sheets.iter().skip(index + 1);
                 next.find(|(other, _)| other.sheet() == unit.sheet())?
@@ -236,8 +236,8 @@ impl<'a> DraftPlan<'a> {
             }
         };
         let second_entry = mistake.needs_review() && (!can_photograph || self.random.chance(500));
-        (typed != *paper).then_some(Channel::Page {
-            typed,
+        (figures != *paper).then_some(Channel::Page {
+            typed: figures,
             second_entry,
         })
     }

@@ -52,11 +52,11 @@ impl Plan {
     pub fn steps(&self) -> Vec<Step<'_>> {
         let mut steps = Vec::new();
         for entry in &self.units {
-            let (unit, first) = (&entry.unit.id, Duration::from_millis(entry.at_ms));
+            let (unit, start) = (&entry.unit.id, Duration::from_millis(entry.at_ms));
             steps.extend(
                 self.actions(entry)
                     .into_iter()
-                    .map(|(delay, action)| (first + delay, unit, action)),
+                    .map(|(delay, action)| (start + delay, unit, action)),
             );
         }
         steps.sort_by_key(|(at, ..)| *at);
@@ -77,10 +77,10 @@ impl Plan {
         let mut actions = Vec::new();
         match &entry.channel {
             Channel::Page {
-                typed,
+                typed: figures,
                 second_entry,
             } => {
-                actions.push((Duration::ZERO, Action::Report(typed)));
+                actions.push((Duration::ZERO, Action::Report(figures)));
                 actions.extend(
                     second_entry.then(|| (self.length() / 30, Action::SecondEntry(&entry.paper))),
                 );

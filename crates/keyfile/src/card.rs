@@ -1,32 +1,32 @@
-//! A key as people type it from its card: groups of Crockford's base 32, each with four symbols and a check
-//! symbol. So a misread group is found and named by its number.
+//! A key as people type it from its card: chunks of Crockford's base 32, each with four symbols and a check
+//! symbol. So a misread chunk is found and named by its number. Messages call a chunk a group.
 //!
 //! ```text
-//! card     = 7group                     ; 35 symbols to type
-//! older    = 13group                    ; cards printed for keys of earlier releases
-//! group    = 4CROCK CROCK               ; the last one is the check symbol
+//! card     = 7chunk                     ; 35 symbols to type
+//! older    = 13chunk                    ; cards printed for keys of earlier releases
+//! chunk    = 4CROCK CROCK               ; the last one is the check symbol
 //!
 //! card:   2 symbols   the first two of the election's fingerprint
 //!        26 symbols   16 secret bytes, and two bits of zero
 //! older: 52 symbols   the seed's 32 bytes, and four bits of zero
 //!
-//! seed of a key with a card of 7 groups = 16 secret bytes, "tally card key/1"
+//! seed of a key with a card of 7 chunks = 16 secret bytes, "tally card key/1"
 //! ```
 //!
 //! Ed25519 hashes its seed, so 128 secret bits are as good as 256: an attacker has to derive a key for each
 //! guess. The rest of the seed is constant, so the card can be printed from the key file alone. The card
 //! contains the beginning of the election's fingerprint, so that a card of a rehearsal is recognised offline.
 //!
-//! With the number n of the group and its symbols s1 to s4 as elements of GF(32) (x^5 + x^2 + 1, generator
-//! g), the check symbol is g s1 + g^2 s2 + g^3 s3 + g^4 s4 + n. Groups count from 17 on cards of 7 groups and
-//! from 1 on older ones, so the first group shows which card it is. One wrong symbol, two exchanged
-//! neighbours, or a group in the wrong place are always found. Other mistakes in a group pass once in 32
+//! With the number n of the chunk and its symbols s1 to s4 as elements of GF(32) (x^5 + x^2 + 1, generator
+//! g), the check symbol is g s1 + g^2 s2 + g^3 s3 + g^4 s4 + n. Chunks count from 17 on cards of 7 chunks and
+//! from 1 on older ones, so the first chunk shows which card it is. One wrong symbol, two exchanged
+//! neighbours, or a chunk in the wrong place are always found. Other mistakes in a chunk pass once in 32
 //! times, and then the typed key is unknown to the election.
 
 use note::crockford;
 
-/// The number of symbols in a group, including its check symbol.
-const GROUP_LEN: usize = 5;
+/// The number of symbols in a chunk, including its check symbol.
+const CHUNK_LEN: usize = 5;
 
 /// The constant bytes after the secret bytes of a seed.
 const SEED_SUFFIX: &[u8; 16] = b"tally card key/1";
@@ -34,9 +34,9 @@ const SEED_SUFFIX: &[u8; 16] = b"tally card key/1";
 /// How a key is written on its card.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CardForm {
-    /// 7 groups.
+    /// 7 chunks.
     Short,
-    /// 13 groups, for keys of earlier releases.
+    /// 13 chunks, for keys of earlier releases.
     Long,
 }
 
@@ -55,37 +55,37 @@ pub struct TypedCard {
 pub enum BadCard {
     /// Too few or too many symbols.
     #[error(
-        "this card has {groups} groups of {GROUP_LEN} letters and digits; {found} letters and digits were typed"
+        "this card has {chunks} groups of {CHUNK_LEN} letters and digits; {found} letters and digits were typed"
     )]
     Length {
         /// How many were typed.
         found: usize,
-        /// How many groups the card has.
-        groups: usize,
+        /// How many chunks the card has.
+        chunks: usize,
     },
     /// A character that no card contains.
-    #[error("`{character}` in group {group} does not occur on a card")]
+    #[error("`{character}` in group {chunk} does not occur on a card")]
     Symbol {
-        /// The group, from 1.
-        group: usize,
+        /// The chunk, from 1.
+        chunk: usize,
         /// The character.
         character: char,
     },
-    /// A group whose check symbol does not match.
-    #[error("group {} was misread: its last letter does not fit; type it again", join_groups(.groups))]
+    /// A chunk whose check symbol does not match.
+    #[error("group {} was misread: its last letter does not fit; type it again", join_chunks(.chunks))]
     Misread {
-        /// The groups, from 1.
-        groups: Vec<usize>,
+        /// The chunks, from 1.
+        chunks: Vec<usize>,
     },
 }
 
-fn join_groups(groups: &[usize]) -> String {
-    let groups: Vec<String> = groups.iter().map(ToString::to_string).collect();
-    groups.join(" and group ")
+fn join_chunks(chunks: &[usize]) -> String {
+    let chunks: Vec<String> = chunks.iter().map(ToString::to_string).collect();
+    chunks.join(" and group ")
 }
 
 impl CardForm {
-    /// The number of groups on such a card.
+    /// The number of chunks on such a card.
     pub const fn groups(self) -> usize {
         match self {
             Self::Short => 7,
@@ -93,40 +93,40 @@ impl CardForm {
         }
     }
 
-    /// The form of the card that begins with this group.
-    pub fn from_first_group(group: &str) -> Result<Self, BadCard> {
-        let is_long = Self::Long.check_group(1, group).is_ok();
+    /// The form of the card that begins with this chunk.
+    pub fn from_first_group(chunk: &str) -> Result<Self, BadCard> {
+        let is_long = Self::Long.check_group(1, chunk).is_ok();
         let form = if is_long { Self::Long } else { Self::Short };
-        form.check_group(1, group).map(|()| form)
+        form.check_group(1, chunk).map(|()| form)
     }
 
-    /// Checks one group on its own, so that a program can ask for it again at once.
+    /// Checks one chunk on its own, so that a program can ask for it again at once.
     pub fn check_group(self, number: usize, text: &str) -> Result<(), BadCard> {
         let symbols = symbols_in(text).map_err(|character| BadCard::Symbol {
-            group: number,
+            chunk: number,
             character,
         })?;
-        if symbols.len() == GROUP_LEN && self.is_valid_group(number, &symbols) {
+        if symbols.len() == CHUNK_LEN && self.is_valid_chunk(number, &symbols) {
             Ok(())
         } else {
             Err(BadCard::Misread {
-                groups: vec![number],
+                chunks: vec![number],
             })
         }
     }
 
-    /// Whether the check symbol of a group matches.
-    fn is_valid_group(self, number: usize, group: &[u8]) -> bool {
-        let split = group.split_last();
+    /// Whether the check symbol of a chunk matches.
+    fn is_valid_chunk(self, number: usize, chunk: &[u8]) -> bool {
+        let split = chunk.split_last();
         split.is_some_and(|(last, data)| *last == self.check_symbol(number, data))
     }
 
     fn check_symbol(self, number: usize, data: &[u8]) -> u8 {
-        let first: u8 = match self {
+        let offset: u8 = match self {
             Self::Short => 16,
             Self::Long => 0,
         };
-        let number = u8::try_from(number).unwrap_or(0).wrapping_add(first) & 31;
+        let number = u8::try_from(number).unwrap_or(0).wrapping_add(offset) & 31;
         let mut factor = 1;
         data.iter().fold(number, |sum, symbol| {
             factor = gf_mul(factor, 2);
@@ -134,24 +134,24 @@ impl CardForm {
         })
     }
 
-    /// The numbers of the groups whose check symbol does not match.
-    fn misread_groups(self, symbols: &[u8]) -> Vec<usize> {
-        let groups = (1..).zip(symbols.chunks_exact(GROUP_LEN));
-        let misread = groups.filter(|(number, group)| !self.is_valid_group(*number, group));
+    /// The numbers of the chunks whose check symbol does not match.
+    fn misread_chunks(self, symbols: &[u8]) -> Vec<usize> {
+        let chunks = (1..).zip(symbols.chunks_exact(CHUNK_LEN));
+        let misread = chunks.filter(|(number, chunk)| !self.is_valid_chunk(*number, chunk));
         misread.map(|(number, _)| number).collect()
     }
 }
 
 impl TypedCard {
     /// Whether the card can be one of the election whose first manifest has this hash. Always `true` for
-    /// cards of 13 groups, because they do not contain the fingerprint.
+    /// cards of 13 chunks, because they do not contain the fingerprint.
     pub fn matches_election(&self, genesis: &[u8; 32]) -> bool {
         self.election
             .is_none_or(|election| election == fingerprint_prefix(genesis))
     }
 }
 
-/// The seed of a key whose card has 7 groups.
+/// The seed of a key whose card has 7 chunks.
 pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
     let mut seed = [0; 32];
     for (byte, slot) in secret.iter().chain(SEED_SUFFIX).zip(&mut seed) {
@@ -160,7 +160,7 @@ pub fn card_seed(secret: [u8; 16]) -> [u8; 32] {
     seed
 }
 
-/// The groups of a key's card, in order. They are secret. `genesis` is the hash of the election's first
+/// The chunks of a key's card, in order. They are secret. `genesis` is the hash of the election's first
 /// manifest.
 pub fn card_groups(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
     let (form, data) = match seed.strip_suffix(SEED_SUFFIX) {
@@ -173,49 +173,49 @@ pub fn card_groups(seed: &[u8; 32], genesis: &[u8; 32]) -> Vec<String> {
         }
         None => (CardForm::Long, to_symbols(seed)),
     };
-    let group = |(number, data): (usize, &[u8])| {
+    let chunk = |(number, data): (usize, &[u8])| {
         let last = form.check_symbol(number, data);
         let symbols = data.iter().chain([&last]);
         symbols.map(|symbol| crockford::symbol(*symbol)).collect()
     };
     (1..)
-        .zip(data.chunks_exact(GROUP_LEN - 1))
-        .map(group)
+        .zip(data.chunks_exact(CHUNK_LEN - 1))
+        .map(chunk)
         .collect()
 }
 
-/// Reads the groups as people type them: lower case is accepted, `O` is read as 0, `I` and `L` as 1, and
+/// Reads the chunks as people type them: lower case is accepted, `O` is read as 0, `I` and `L` as 1, and
 /// hyphens and white space are ignored.
 pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     let symbols = symbols_in(text).map_err(|character| {
         let before = text.split(character).next().unwrap_or_default();
         let index = symbols_in(before).map_or(0, |symbols| symbols.len());
         BadCard::Symbol {
-            group: (index / GROUP_LEN).saturating_add(1),
+            chunk: (index / CHUNK_LEN).saturating_add(1),
             character,
         }
     })?;
-    let [short, long] = [CardForm::Short, CardForm::Long].map(|form| form.misread_groups(&symbols));
-    let (form, mut groups) = if long.len() < short.len() {
+    let [short, long] = [CardForm::Short, CardForm::Long].map(|form| form.misread_chunks(&symbols));
+    let (form, mut chunks) = if long.len() < short.len() {
         (CardForm::Long, long)
     } else {
         (CardForm::Short, short)
     };
-    let is_whole = symbols.len() == GROUP_LEN * form.groups();
-    if !groups.is_empty() {
-        // If a letter is missing, all groups after it are wrong too. Only the first one is reported.
-        groups.truncate(if is_whole { groups.len() } else { 1 });
-        return Err(BadCard::Misread { groups });
+    let is_complete = symbols.len() == CHUNK_LEN * form.groups();
+    if !chunks.is_empty() {
+        // If a letter is missing, all chunks after it are wrong too. Only the first one is reported.
+        chunks.truncate(if is_complete { chunks.len() } else { 1 });
+        return Err(BadCard::Misread { chunks });
     }
-    if !is_whole {
+    if !is_complete {
         return Err(BadCard::Length {
             found: symbols.len(),
-            groups: form.groups(),
+            chunks: form.groups(),
         });
     }
-    let groups = symbols.chunks_exact(GROUP_LEN);
-    let data: Vec<u8> = groups
-        .flat_map(|group| group.iter().take(GROUP_LEN - 1))
+    let chunks = symbols.chunks_exact(CHUNK_LEN);
+    let data: Vec<u8> = chunks
+        .flat_map(|chunk| chunk.iter().take(CHUNK_LEN - 1))
         .copied()
         .collect();
     let card = match (form, data.as_slice()) {
@@ -232,7 +232,7 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
     };
     // Bits are left after the last byte only if the check symbols missed a mistake.
     card.ok_or_else(|| BadCard::Misread {
-        groups: vec![form.groups()],
+        chunks: vec![form.groups()],
     })
 }
 
@@ -331,16 +331,16 @@ mod tests {
     fn typed_card_gives_its_seed_in_any_spelling() {
         for first in [0, 1, 77, 255] {
             for (seed, symbols) in seeds(first).into_iter().zip([35, 65]) {
-                let groups = card(&seed);
-                let form = CardForm::from_first_group(&groups[0]).unwrap();
-                assert_eq!(groups.concat().len(), symbols);
-                assert_eq!(groups.len(), form.groups());
-                let is_valid_group = |first: usize| {
-                    let mut groups = (first..).zip(&groups);
-                    groups.all(|(number, group)| form.check_group(number, group).is_ok())
+                let chunks = card(&seed);
+                let form = CardForm::from_first_group(&chunks[0]).unwrap();
+                assert_eq!(chunks.concat().len(), symbols);
+                assert_eq!(chunks.len(), form.groups());
+                let is_valid_chunk = |first: usize| {
+                    let mut chunks = (first..).zip(&chunks);
+                    chunks.all(|(number, chunk)| form.check_group(number, chunk).is_ok())
                 };
-                assert!(is_valid_group(1) && !is_valid_group(2));
-                let text = groups.join(" ");
+                assert!(is_valid_chunk(1) && !is_valid_chunk(2));
+                let text = chunks.join(" ");
                 assert_eq!(seed_of(&text), Ok(seed));
                 let careless = text.to_lowercase().replace('0', "o").replace('1', "l");
                 assert_eq!(seed_of(&careless.replace(' ', "-")), Ok(seed));
@@ -368,7 +368,7 @@ mod tests {
         assert!(!new.matches_election(&[0x9F; 32]) && older.matches_election(&[0x9F; 32]));
     }
 
-    /// Changes every symbol of every group into every other symbol.
+    /// Changes every symbol of every chunk into every other symbol.
     #[test]
     fn one_wrong_symbol_is_found_and_its_group_named() {
         for text in seeds(9).map(|seed| card(&seed).concat()) {
@@ -380,9 +380,9 @@ mod tests {
                         continue;
                     }
                     wrong[index] = other;
-                    let groups = vec![index / GROUP_LEN + 1];
+                    let chunks = vec![index / CHUNK_LEN + 1];
                     let wrong = String::from_utf8(wrong).unwrap();
-                    assert_eq!(parse_card(&wrong), Err(BadCard::Misread { groups }));
+                    assert_eq!(parse_card(&wrong), Err(BadCard::Misread { chunks }));
                 }
             }
         }
@@ -398,10 +398,10 @@ mod tests {
                 let wrong = String::from_utf8(wrong).unwrap();
                 assert_eq!(wrong == text, parse_card(&wrong).is_ok(), "{index}");
             }
-            let mut groups = card(&seed);
-            groups.swap(2, 5);
-            let error = parse_card(&groups.join(" ")).unwrap_err();
-            assert_eq!(error, BadCard::Misread { groups: vec![3, 6] });
+            let mut chunks = card(&seed);
+            chunks.swap(2, 5);
+            let error = parse_card(&chunks.join(" ")).unwrap_err();
+            assert_eq!(error, BadCard::Misread { chunks: vec![3, 6] });
             assert!(
                 error
                     .to_string()
@@ -412,21 +412,21 @@ mod tests {
 
     #[test]
     fn of_an_unfinished_card_it_is_said_what_is_wrong_so_far() {
-        let groups = card(&seeds(9)[0]);
-        let length = |found| BadCard::Length { found, groups: 7 };
+        let chunks = card(&seeds(9)[0]);
+        let length = |found| BadCard::Length { found, chunks: 7 };
         assert_eq!(parse_card("ABCD"), Err(length(4)));
-        assert_eq!(parse_card(&groups[..3].concat()), Err(length(15)));
-        // One letter is missing in the second group.
-        let mut short = groups.concat();
+        assert_eq!(parse_card(&chunks[..3].concat()), Err(length(15)));
+        // One letter is missing in the second chunk.
+        let mut short = chunks.concat();
         short.remove(7);
         assert_eq!(
             parse_card(&short),
-            Err(BadCard::Misread { groups: vec![2] })
+            Err(BadCard::Misread { chunks: vec![2] })
         );
         let symbol = BadCard::Symbol {
-            group: 2,
+            chunk: 2,
             character: 'U',
         };
-        assert_eq!(parse_card(&format!("{} 1U", groups[0])), Err(symbol));
+        assert_eq!(parse_card(&format!("{} 1U", chunks[0])), Err(symbol));
     }
 }

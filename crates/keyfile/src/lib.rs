@@ -32,7 +32,7 @@ pub use sealed::{Salting, is_sealed_pem, open_pem, seal_pem};
 pub use secret_file::{ExposedSecret, SecretFile};
 
 /// The beginning of a plain secret key.
-const PLAIN: &str = "PRIVATE+KEY+";
+const PLAIN_PREFIX: &str = "PRIVATE+KEY+";
 
 /// A secret key of either kind.
 #[derive(Debug)]
@@ -126,7 +126,7 @@ pub enum Error {
 impl KeyFile {
     /// Reads the text of a key file of either form.
     pub fn parse(text: &str) -> Result<Self, Error> {
-        if text.starts_with(PLAIN) {
+        if text.starts_with(PLAIN_PREFIX) {
             let key = SecretKey::from_plain(text.trim_end()).map_err(Error::Plain)?;
             let verifier = key.verifier().clone();
             return Ok(Self {

@@ -14,14 +14,14 @@ use crate::{Error, Passphrase, SecretKey};
 const ED25519: ObjectIdentifier = ObjectIdentifier::new_unwrap("1.3.101.112");
 
 /// The label of the encrypted form in RFC 7468.
-const LABEL: &str = "ENCRYPTED PRIVATE KEY";
+const PEM_LABEL: &str = "ENCRYPTED PRIVATE KEY";
 
 /// An OCTET STRING of 32 bytes inside the OCTET STRING of the key (RFC 8410, section 7).
 const SEED_PREFIX: [u8; 2] = [0x04, 0x20];
 
 /// The cost of a guess: 2^15 blocks of 1 KiB. OpenSSL and other readers of PKCS#8 accept this cost with their
 /// default limits.
-const LOG_N: u8 = 15;
+const SCRYPT_LOG_N: u8 = 15;
 
 /// The random bytes for one sealed key. Never use them twice.
 #[derive(Debug, Clone, Copy)]
@@ -64,7 +64,7 @@ pub fn seal_pem(pem: &str, passphrase: &Passphrase, salting: &Salting) -> Result
 
 /// Whether a text is what [`seal_pem`] returns.
 pub fn is_sealed_pem(text: &str) -> bool {
-    text.starts_with(&format!("-----BEGIN {LABEL}-----"))
+    text.starts_with(&format!("-----BEGIN {PEM_LABEL}-----"))
 }
 
 /// Reverses [`seal_pem`]. An error calls the key `name`.
@@ -84,7 +84,7 @@ fn encrypt(
     salting: &Salting,
 ) -> Result<String, Error> {
     let cost = scrypt::Params::new(
-        LOG_N,
+        SCRYPT_LOG_N,
         scrypt::Params::RECOMMENDED_R,
         scrypt::Params::RECOMMENDED_P,
     )
@@ -94,13 +94,13 @@ fn encrypt(
     let document = info
         .encrypt_with_params(parameters, passphrase.as_bytes())
         .map_err(|_| Error::Damaged("it cannot be encrypted"))?;
-    to_pem(&document, LABEL)
+    to_pem(&document, PEM_LABEL)
 }
 
 fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocument, Error> {
     let (label, document) =
         SecretDocument::from_pem(pem).map_err(|_| Error::Damaged("it is not PEM"))?;
-    if label != LABEL {
+    if label != PEM_LABEL {
         return Err(Error::Damaged("it is not labelled ENCRYPTED PRIVATE KEY"));
     }
     let info = EncryptedPrivateKeyInfoRef::from_der(document.as_bytes())
@@ -108,7 +108,7 @@ fn decrypt(name: &str, pem: &str, passphrase: &Passphrase) -> Result<SecretDocum
     // The cipher's padding detects nearly every wrong passphrase. The structure inside detects the rest.
     info.decrypt(passphrase.as_bytes())
         .ok()
-        .filter(|opened| PrivateKeyInfoRef::from_der(opened.as_bytes()).is_ok())
+        .filter(|plaintext| PrivateKeyInfoRef::from_der(plaintext.as_bytes()).is_ok())
         .ok_or_else(|| Error::WrongPassphrase {
             name: name.to_owned(),
         })
@@ -120,13 +120,13 @@ pub(crate) fn open(
     passphrase: &Passphrase,
 ) -> Result<SecretKey, Error> {
     let name = verifier.name().to_string();
-    let opened = decrypt(&name, pem, passphrase)?;
-    let inner = PrivateKeyInfoRef::from_der(opened.as_bytes())
+    let plaintext = decrypt(&name, pem, passphrase)?;
+    let info = PrivateKeyInfoRef::from_der(plaintext.as_bytes())
         .map_err(|_| Error::Damaged("it is not PKCS#8"))?;
-    if inner.algorithm.oid != ED25519 {
+    if info.algorithm.oid != ED25519 {
         return Err(Error::Damaged("it is not an Ed25519 key"));
     }
-    let seed = inner
+    let seed = info
         .private_key
         .as_bytes()
         .strip_prefix(&SEED_PREFIX)
@@ -233,7 +233,7 @@ mod tests {
             bytes[place] ^= 1;
             let changed = SecretDocument::try_from(bytes.as_slice());
             let Ok(changed) = changed else { continue };
-            let pem = changed.to_pem(LABEL, LineEnding::LF).unwrap();
+            let pem = changed.to_pem(PEM_LABEL, LineEnding::LF).unwrap();
             let file = KeyFile::parse(&format!("{first}\n{}", pem.as_str())).unwrap();
             assert!(
                 file.open(Some(&passphrase("correct horse"))).is_err(),

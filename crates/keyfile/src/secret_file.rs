@@ -43,9 +43,9 @@ impl SecretFile {
         let metadata = file.metadata()?;
         let exposed = ExposedSecret::detect(path, &file, &metadata);
         // Space for the whole file is reserved first, because a growing buffer would leave copies in memory.
-        let expected = metadata.len().min(MAX_BYTES).saturating_add(1);
+        let capacity = metadata.len().min(MAX_BYTES).saturating_add(1);
         let mut bytes = Zeroizing::new(Vec::new());
-        bytes.reserve_exact(usize::try_from(expected).unwrap_or_default());
+        bytes.reserve_exact(usize::try_from(capacity).unwrap_or_default());
         file.take(MAX_BYTES.saturating_add(1))
             .read_to_end(&mut bytes)?;
         if u64::try_from(bytes.len()).is_ok_and(|length| length <= MAX_BYTES) {
@@ -108,9 +108,9 @@ fn remedy(path: &str, owner: u32, user: u32) -> String {
 
 /// A path as one word of a POSIX shell that is never taken for an option.
 fn shell_word(path: &str) -> String {
-    let plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
+    let is_safe = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
     let prefix = if path.starts_with('-') { "./" } else { "" };
-    if !path.is_empty() && path.bytes().all(plain) {
+    if !path.is_empty() && path.bytes().all(is_safe) {
         format!("{prefix}{path}")
     } else {
         format!("{prefix}'{}'", path.replace('\'', r"'\''"))

@@ -87,13 +87,13 @@ impl Frontier {
         let (hashes, rest) = hashes.as_chunks::<{ Hash::LEN }>();
         let mut hashes = hashes.iter();
         let mut peaks = Vec::new();
-        let mut left = size;
-        while left > 0 {
-            peaks.push(match left & 1 {
+        let mut size_bits = size;
+        while size_bits > 0 {
+            peaks.push(match size_bits & 1 {
                 0 => None,
                 _ => Some(Hash::from_bytes(*hashes.next().ok_or(FrontierError)?)),
             });
-            left >>= 1;
+            size_bits >>= 1;
         }
         if hashes.next().is_some() || !rest.is_empty() {
             return Err(FrontierError);

@@ -124,9 +124,9 @@ fn push_siblings<N: Nodes>(
 }
 
 /// The root over those complete subtrees of `size` leaves that are below a level. `None` if there are none.
-fn right_edge<N: Nodes>(nodes: &N, size: u64, below: u8) -> Result<Option<Hash>, N::Error> {
+fn right_edge<N: Nodes>(nodes: &N, size: u64, end_level: u8) -> Result<Option<Hash>, N::Error> {
     let mut peaks = Vec::new();
-    for level in (0..below).filter(|level| size >> level & 1 == 1) {
+    for level in (0..end_level).filter(|level| size >> level & 1 == 1) {
         // The bit is set, so the last complete node of this level is the root of such a subtree.
         peaks.push(nodes.node(level, (size >> level) - 1)?);
     }

@@ -22,7 +22,7 @@ use crate::{Hash, TreeSize};
 pub const TILE_WIDTH: u16 = 256;
 
 /// Tree levels that one tile spans.
-const HEIGHT: u32 = 8;
+const TILE_HEIGHT: u32 = 8;
 
 /// The highest level of tiles. Levels 0 to 6 cover every size that a signed text may state.
 const MAX_LEVEL: u8 = 6;
@@ -88,7 +88,7 @@ impl Tile {
 
     /// The tree nodes in this tile, by tree level and index, from left to right.
     pub fn nodes(&self) -> impl Iterator<Item = (u8, u64)> + use<> {
-        let height = u32::from(self.level).saturating_mul(HEIGHT);
+        let height = u32::from(self.level).saturating_mul(TILE_HEIGHT);
         let level = u8::try_from(height).unwrap_or(u8::MAX);
         range(self.index, self.width).map(move |index| (level, index))
     }
@@ -165,15 +165,15 @@ impl EntryBundle {
 
 /// The number of complete nodes of a tree on the level at which tiles of `level` begin.
 fn hashes_at(level: u8, size: TreeSize) -> u64 {
-    let height = u32::from(level).saturating_mul(HEIGHT);
+    let height = u32::from(level).saturating_mul(TILE_HEIGHT);
     size.get().checked_shr(height).unwrap_or(0)
 }
 
 /// Splits `count` items into pieces of 256. The last piece has the rest.
 fn pieces(count: u64) -> impl Iterator<Item = (u64, u16)> {
-    let full = count >> HEIGHT;
-    let left = u16::try_from(count & u64::from(TILE_WIDTH).saturating_sub(1)).unwrap_or(0);
-    let last = (left > 0).then_some((full, left));
+    let full = count >> TILE_HEIGHT;
+    let rest = u16::try_from(count & u64::from(TILE_WIDTH).saturating_sub(1)).unwrap_or(0);
+    let last = (rest > 0).then_some((full, rest));
     (0..full).map(|index| (index, TILE_WIDTH)).chain(last)
 }
 

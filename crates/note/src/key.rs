@@ -73,11 +73,11 @@ impl VerifierKey {
         let bytes = b64::decode(bytes).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
-        let is = key.id;
-        if is == stated {
+        let actual = key.id;
+        if actual == stated {
             Ok(key)
         } else {
-            Err(KeyError::WrongId { is, stated })
+            Err(KeyError::WrongId { is: actual, stated })
         }
     }
 
@@ -261,9 +261,9 @@ pub enum KeyError {
 
 /// The base64 part of a key: type byte, then 32 bytes.
 pub(crate) fn key_text(algorithm: Algorithm, bytes: &[u8; 32]) -> String {
-    let mut typed = Vec::from([algorithm.byte()]);
-    typed.extend_from_slice(bytes);
-    b64::encode(typed)
+    let mut tagged = Vec::from([algorithm.byte()]);
+    tagged.extend_from_slice(bytes);
+    b64::encode(tagged)
 }
 
 /// The reverse of [`key_text`], after decoding base64.

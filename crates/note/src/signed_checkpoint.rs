@@ -100,9 +100,9 @@ impl SignedCheckpoint {
     /// key is ignored, because the first one already counts. So is a line above the limit of 32.
     #[must_use]
     pub fn with_line(mut self, line: SignatureLine) -> Self {
-        let known = self.lines.iter().any(|other| other.same_key(&line));
-        let all = self.lines.len().saturating_add(self.uncounted.len());
-        if !known && all < MAX_SIGNATURES {
+        let is_repeat = self.lines.iter().any(|other| other.same_key(&line));
+        let count = self.lines.len().saturating_add(self.uncounted.len());
+        if !is_repeat && count < MAX_SIGNATURES {
             self.lines.push(line);
             let checkpoint = &self.checkpoint;
             self.lines

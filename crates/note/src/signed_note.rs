@@ -143,8 +143,8 @@ impl<'n> NoteParts<'n> {
             .strip_suffix('\n')
             .ok_or_else(|| malformed(last, "the note ends with a complete signature line"))?;
         if lines_in(self.signatures) > MAX_SIGNATURES {
-            let beyond = first.saturating_add(MAX_SIGNATURES);
-            return Err(malformed(beyond, "the note has too many signatures"));
+            let excess_line = first.saturating_add(MAX_SIGNATURES);
+            return Err(malformed(excess_line, "the note has too many signatures"));
         }
         Ok((first..).zip(block.split('\n')))
     }

@@ -155,11 +155,11 @@ impl Secret {
             return Err(SecretKeyError::OtherKind);
         }
         let secret = Self::new(name, kind, seed);
-        let is = secret.verifier.id();
-        if is == stated {
+        let actual = secret.verifier.id();
+        if actual == stated {
             Ok(secret)
         } else {
-            Err(SecretKeyError::WrongId { is, stated })
+            Err(SecretKeyError::WrongId { is: actual, stated })
         }
     }
 

@@ -40,11 +40,11 @@ impl Priority {
 /// in `JOURNAL_STREAM`. Child processes inherit the variable even if their streams are different ones.
 pub fn is_journal(stream: &impl AsFd) -> bool {
     let expected = std::env::var("JOURNAL_STREAM").ok();
-    expected.is_some() && expected == identity(stream)
+    expected.is_some() && expected == stream_id(stream)
 }
 
 /// Device and inode, in the format of `JOURNAL_STREAM`.
-fn identity(stream: &impl AsFd) -> Option<String> {
+fn stream_id(stream: &impl AsFd) -> Option<String> {
     let stream = stream.as_fd().try_clone_to_owned().ok()?;
     let metadata = File::from(stream).metadata().ok()?;
     Some(format!("{}:{}", metadata.dev(), metadata.ino()))
@@ -64,8 +64,8 @@ mod tests {
     #[test]
     fn a_stream_is_known_by_device_and_inode() {
         let (one, other) = std::os::unix::net::UnixStream::pair().unwrap();
-        assert_eq!(identity(&one), identity(&one));
-        assert_ne!(identity(&one), identity(&other));
+        assert_eq!(stream_id(&one), stream_id(&one));
+        assert_ne!(stream_id(&one), stream_id(&other));
         assert!(!is_journal(&one));
     }
 }

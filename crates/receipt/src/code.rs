@@ -81,7 +81,7 @@ impl ShortCode {
 
 /// The minimum number of symbols for a search of vouchers. Each missing symbol multiplies the vouchers to try
 /// by 32.
-const MIN_TYPED: u32 = 13;
+const MIN_SYMBOLS: u32 = 13;
 
 /// The number of symbols of a voucher.
 const VOUCHER_SYMBOLS: u32 = 18;
@@ -110,16 +110,16 @@ impl VoucherCode {
     ///
     /// Fewer than 13 symbols are refused, because 13 already leave 32,768 vouchers.
     pub fn beginning_with(text: &str) -> Result<Vec<Self>, BadCode> {
-        let (mut typed, mut symbols) = (0_u128, 0_u32);
-        for character in text.chars().filter(|character| !is_space(*character)) {
+        let (mut prefix, mut symbols) = (0_u128, 0_u32);
+        for character in text.chars().filter(|character| !is_separator(*character)) {
             let value = crockford::value(character).ok_or(BadCode::Symbol(character))?;
             symbols = symbols.saturating_add(1);
             if symbols > VOUCHER_SYMBOLS {
                 return Err(BadCode::Length);
             }
-            typed = (typed << 5) | u128::from(value);
+            prefix = (prefix << 5) | u128::from(value);
         }
-        if symbols < MIN_TYPED {
+        if symbols < MIN_SYMBOLS {
             return Err(BadCode::Length);
         }
         if symbols == VOUCHER_SYMBOLS {
@@ -128,12 +128,12 @@ impl VoucherCode {
         // The first 16 symbols are the ten bytes; the 17th is the first half of the check bits.
         let bits = symbols.saturating_mul(5);
         let (missing, surplus) = (80_u32.saturating_sub(bits), bits.saturating_sub(80));
-        let first = (typed >> surplus) << missing;
+        let lowest = (prefix >> surplus) << missing;
         let codes = (0..1_u128 << missing).map(|rest| {
-            let [_, _, _, _, _, _, bytes @ ..] = (first | rest).to_be_bytes();
+            let [_, _, _, _, _, _, bytes @ ..] = (lowest | rest).to_be_bytes();
             Self(bytes)
         });
-        let is_match = |code: &Self| u128::from(check_bits(&code.0) >> 5) == typed & 31;
+        let is_match = |code: &Self| u128::from(check_bits(&code.0) >> 5) == prefix & 31;
         Ok(codes
             .filter(|code| surplus == 0 || is_match(code))
             .collect())
@@ -181,22 +181,22 @@ pub(crate) fn encode(bytes: &[u8]) -> String {
         pending &= 31;
     }
     symbols.extend([low_bits(check >> 5), low_bits(check)]);
-    let mut out = String::new();
+    let mut text = String::new();
     for (position, symbol) in symbols.into_iter().enumerate() {
         if position > 0 && position % 4 == 0 {
-            out.push('-');
+            text.push('-');
         }
-        out.push(crockford::symbol(symbol));
+        text.push(crockford::symbol(symbol));
     }
-    out
+    text
 }
 
 /// The number of symbols in a text that people typed.
 pub(crate) fn symbols_in(text: &str) -> usize {
-    text.chars().filter(|symbol| !is_space(*symbol)).count()
+    text.chars().filter(|symbol| !is_separator(*symbol)).count()
 }
 
-const fn is_space(character: char) -> bool {
+const fn is_separator(character: char) -> bool {
     matches!(character, '-' | ' ')
 }
 
@@ -206,7 +206,7 @@ pub(crate) fn decode<const BYTES: usize>(text: &str) -> Result<[u8; BYTES], BadC
     let mut slots = bytes.iter_mut();
     let (mut pending, mut bits, mut symbols) = (0_u16, 0_u32, 0_usize);
     let length = (BYTES.saturating_mul(8) / 5).saturating_add(2);
-    for character in text.chars().filter(|character| !is_space(*character)) {
+    for character in text.chars().filter(|character| !is_separator(*character)) {
         let value = crockford::value(character).ok_or(BadCode::Symbol(character))?;
         symbols = symbols.saturating_add(1);
         if symbols > length {

@@ -313,8 +313,8 @@ impl CompactReceipt {
                 Some((key, rebuilt))
             })
             .collect::<Option<Vec<_>>>()?;
-        let mut all = lines.iter();
-        let verified = all.any(|(key, line)| key.signs_checkpoint(&checkpoint, line));
+        let mut pairs = lines.iter();
+        let verified = pairs.any(|(key, line)| key.signs_checkpoint(&checkpoint, line));
         let mut lines = lines.into_iter().map(|(_, line)| line);
         let first = SignedCheckpoint::new(checkpoint, lines.next()?);
         Some((lines.fold(first, SignedCheckpoint::with_line), verified))

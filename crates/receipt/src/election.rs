@@ -96,7 +96,7 @@ impl Election {
     /// Version 1.
     #[expect(
         clippy::expect_used,
-        reason = "of_chain refuses versions that do not begin with it"
+        reason = "from_chain refuses versions that do not begin with it"
     )]
     pub fn first(&self) -> &Version {
         self.versions
@@ -111,12 +111,12 @@ impl Election {
 
     /// The newest version that is in force and that no recovery dropped.
     pub fn latest(&self) -> &Version {
-        let dropped = |hash: &Hash| {
+        let is_lost = |hash: &Hash| {
             self.versions
                 .iter()
                 .any(|version| version.manifest.lost.contains(hash))
         };
-        let in_force = |version: &&Version| version.leaf.is_some() && !dropped(&version.hash);
+        let in_force = |version: &&Version| version.leaf.is_some() && !is_lost(&version.hash);
         self.versions
             .iter()
             .rfind(in_force)

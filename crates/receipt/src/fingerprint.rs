@@ -10,7 +10,7 @@ use crate::code::{self, BadCode, ShortCode};
 /// Bytes of the published code. The author of the first manifest could search for two manifests with the same
 /// code and show each to different people. With 160 bits that takes 2^80 tries. With the 80 bits of a
 /// [`ShortCode`] it takes only 2^40, which is hours.
-const BYTES: usize = 20;
+const CODE_BYTES: usize = 20;
 
 /// The pinned hash of the text of manifest version 1: the whole hash, or the code that party, campaigns and
 /// press publish.
@@ -20,7 +20,7 @@ pub struct Fingerprint(PinnedHash);
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PinnedHash {
     Whole(Hash),
-    Code([u8; BYTES]),
+    Code([u8; CODE_BYTES]),
     /// The short code that earlier releases published.
     Short(ShortCode),
 }
@@ -69,8 +69,8 @@ impl Fingerprint {
     }
 }
 
-fn hash_prefix(hash: &Hash) -> [u8; BYTES] {
-    let mut bytes = [0; BYTES];
+fn hash_prefix(hash: &Hash) -> [u8; CODE_BYTES] {
+    let mut bytes = [0; CODE_BYTES];
     for (byte, source) in bytes.iter_mut().zip(hash.as_bytes()) {
         *byte = *source;
     }

@@ -17,9 +17,9 @@ use crate::lines::{Lines, Malformed};
 
 const HEADING: &str = "precinct-tally/freeze/v1";
 /// Allows every build.
-const ANY: &str = "*";
+const ANY_BUILD: &str = "*";
 /// Maximum length of a build's name in bytes.
-const MAX_NAME: usize = 64;
+const MAX_NAME_LEN: usize = 64;
 
 /// The name of a build, as `tally-node --version` prints it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
@@ -48,7 +48,7 @@ impl BuildName {
     /// Reads a name.
     pub fn parse(text: &str) -> Option<Self> {
         let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-+~".contains(&byte);
-        let is_valid = (1..=MAX_NAME).contains(&text.len()) && text.bytes().all(is_allowed);
+        let is_valid = (1..=MAX_NAME_LEN).contains(&text.len()) && text.bytes().all(is_allowed);
         is_valid.then(|| Self(text.to_string()))
     }
 
@@ -77,7 +77,7 @@ impl AllowedBuilds {
     }
 
     fn parse(text: &str) -> Option<Self> {
-        if text == ANY {
+        if text == ANY_BUILD {
             return Some(Self::Any);
         }
         let names = text.split(',').map(BuildName::parse);
@@ -88,7 +88,7 @@ impl AllowedBuilds {
 impl fmt::Display for AllowedBuilds {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Any => f.write_str(ANY),
+            Self::Any => f.write_str(ANY_BUILD),
             Self::Only(_) => f.write_str(&self.names().collect::<Vec<_>>().join(",")),
         }
     }

@@ -184,14 +184,14 @@ impl<'t> Lines<'t> {
         limit: usize,
         mut read: impl FnMut(&'t str) -> Option<(K, T)>,
     ) -> Result<Vec<T>, Malformed> {
-        let first = self.number;
+        let first_line = self.number;
         let pairs = self.repeated(keyword, shape, limit, &mut read)?;
         let unsorted = pairs
             .iter()
             .zip(pairs.iter().skip(1))
             .position(|((before, _), (after, _))| before >= after);
         if let Some(position) = unsorted {
-            let line = line_at(first, position.saturating_add(1));
+            let line = line_at(first_line, position.saturating_add(1));
             let what = alloc::format!("the `{keyword}` lines must ascend, each one once");
             return Err(Malformed::new(line, what));
         }
@@ -213,8 +213,8 @@ impl<'t> Lines<'t> {
 /// Exactly `N` fields between single spaces.
 pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
     let mut rest = Some(line);
-    let mut out = [""; N];
-    for slot in &mut out {
+    let mut fields = [""; N];
+    for slot in &mut fields {
         let text = rest?;
         // For fields of a few bytes this is faster than `split_once`.
         let space = text.as_bytes().iter().position(|byte| *byte == b' ');
@@ -224,7 +224,7 @@ pub(crate) fn fields<const N: usize>(line: &str) -> Option<[&str; N]> {
             return None;
         }
     }
-    rest.is_none().then_some(out)
+    rest.is_none().then_some(fields)
 }
 
 /// The text before and after the byte at `at`.
@@ -273,7 +273,7 @@ pub(crate) fn leaf_or_dash(leaf: Option<&LeafHash>) -> String {
     hash_or_dash(leaf.map(LeafHash::as_hash))
 }
 
-/// The number of the line that is `offset` lines after `first`.
-pub(crate) fn line_at(first: u32, offset: usize) -> u32 {
-    first.saturating_add(u32::try_from(offset).unwrap_or(u32::MAX))
+/// The number of the line that is `offset` lines after `first_line`.
+pub(crate) fn line_at(first_line: u32, offset: usize) -> u32 {
+    first_line.saturating_add(u32::try_from(offset).unwrap_or(u32::MAX))
 }

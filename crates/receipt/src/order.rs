@@ -38,7 +38,7 @@ use crate::lines::{self, Lines, Malformed};
 const HEADING: &str = "precinct-tally/order/v1";
 
 /// Maximum length of an address in bytes: a DNS name and a port.
-const MAX_ADDRESS: usize = 260;
+const MAX_ADDRESS_LEN: usize = 260;
 
 /// One order.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -148,7 +148,7 @@ impl OrderVerb {
         if let Some(add) = lines.optional("add", "<ordinal> <incarnation> <peers> <api>", add)? {
             return Ok(add);
         }
-        if let Some(voters) = lines.optional("voters", "<ordinal>,<ordinal>", voters)? {
+        if let Some(voters) = lines.optional("voters", "<ordinal>,<ordinal>", parse_voters)? {
             return Ok(Self::Voters(voters));
         }
         if let Some(node) = lines.optional("leave", shape, ordinal)? {
@@ -171,7 +171,7 @@ fn ordinal(text: &str) -> Option<u64> {
     lines::positive(text).filter(|ordinal| *ordinal <= MAX_ORDINAL)
 }
 
-fn voters(text: &str) -> Option<BTreeSet<u64>> {
+fn parse_voters(text: &str) -> Option<BTreeSet<u64>> {
     text.split(',').map(ordinal).collect()
 }
 
@@ -181,10 +181,10 @@ fn add(text: &str) -> Option<OrderVerb> {
         && incarnation
             .bytes()
             .all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'));
-    let addresses = [peers, api]
+    let addresses_fit = [peers, api]
         .iter()
-        .all(|address| (1..=MAX_ADDRESS).contains(&address.len()));
-    (incarnation_fits && addresses).then_some(())?;
+        .all(|address| (1..=MAX_ADDRESS_LEN).contains(&address.len()));
+    (incarnation_fits && addresses_fit).then_some(())?;
     Some(OrderVerb::Add {
         ordinal: ordinal(number)?,
         incarnation: incarnation.into(),

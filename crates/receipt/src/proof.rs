@@ -112,11 +112,11 @@ impl UnverifiedReceipt {
             }
             hashes.push(hash);
         }
-        let first = u32::try_from(hashes.len())
+        let first_line = u32::try_from(hashes.len())
             .unwrap_or(u32::MAX)
             .saturating_add(5);
         let checkpoint = SignedCheckpoint::parse(checkpoint.as_bytes())
-            .map_err(|error| malformed(first, format!("the checkpoint: {error}")))?;
+            .map_err(|error| malformed(first_line, format!("the checkpoint: {error}")))?;
         let index = LeafIndex::new(index);
         Ok(Self {
             entry,

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use encoding_rs::{Encoding, UTF_16BE, UTF_16LE, WINDOWS_1252};
 
 /// The first bytes of a workbook: a ZIP archive, or the format of Excel before 2007.
-const WORKBOOKS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
+const WORKBOOK_MAGICS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 
 /// Why bytes are not text.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -52,7 +52,7 @@ impl NotText {
 /// UTF-8 is accepted, and UTF-16 as PowerShell and Notepad write it. Files do not name any other encoding,
 /// so it is not guessed but refused.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
-    if WORKBOOKS.iter().any(|start| bytes.starts_with(start)) {
+    if WORKBOOK_MAGICS.iter().any(|start| bytes.starts_with(start)) {
         return Err(NotText::Workbook);
     }
     let (encoding, bytes) = match Encoding::for_bom(bytes) {

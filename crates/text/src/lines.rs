@@ -10,7 +10,7 @@ pub struct Lines {
     /// The number of each line in the file, from 1.
     numbers: Vec<u32>,
     /// How many lines the file has.
-    last: u32,
+    line_count: u32,
 }
 
 /// Removes what an editor adds or a person does not see: empty lines, and spaces and tabs at the ends
@@ -22,15 +22,15 @@ pub fn lines(text: &str) -> Lines {
     let mut result = Lines {
         text: String::with_capacity(text.len()),
         numbers: Vec::new(),
-        last: 0,
+        line_count: 0,
     };
     for line in text.split_terminator('\n') {
-        result.last = result.last.saturating_add(1);
+        result.line_count = result.line_count.saturating_add(1);
         let line = name(line);
         if !line.is_empty() {
             result.text.push_str(&line);
             result.text.push('\n');
-            result.numbers.push(result.last);
+            result.numbers.push(result.line_count);
         }
     }
     result
@@ -41,10 +41,10 @@ impl Lines {
     /// at the end gets the number that it would have.
     pub fn in_file(&self, line: u32) -> u32 {
         let position = usize::try_from(line.saturating_sub(1)).ok();
-        let known = position.and_then(|position| self.numbers.get(position));
-        known
+        let number = position.and_then(|position| self.numbers.get(position));
+        number
             .copied()
-            .unwrap_or_else(|| self.last.saturating_add(1))
+            .unwrap_or_else(|| self.line_count.saturating_add(1))
     }
 }
 

@@ -50,14 +50,14 @@ pub fn whole_digits(text: &str, mark: DecimalMark) -> Option<String> {
     let separator = whole
         .chars()
         .find(|character| !character.is_ascii_digit())?;
-    let separates = separator == mark.group_separator()
+    let is_separator = separator == mark.group_separator()
         || matches!(
             separator,
             ' ' | '\u{a0}' | '\u{2009}' | '\u{202f}' | '\'' | '’'
         );
     let mut groups = whole.split(separator);
     let first = groups.next()?;
-    let is_valid = separates
+    let is_valid = is_separator
         && is_digits(first)
         && first.len() <= 3
         && !first.starts_with('0')

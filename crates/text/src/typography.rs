@@ -20,13 +20,13 @@ pub fn name(text: &str) -> String {
 /// formats in which other quotes and spaces have no meaning, and preferably after the original text
 /// was refused.
 pub fn straighten_quotes(text: &str) -> Option<String> {
-    let straight = |character: char| match character {
+    let straighten = |character: char| match character {
         '“' | '”' | '„' | '‟' | '″' => '"',
         '‘' | '’' | '‚' | '‛' | '′' => '\'',
         other if is_unusual_space(other) => ' ',
         other => other,
     };
-    let changed: String = text.chars().map(straight).collect();
+    let changed: String = text.chars().map(straighten).collect();
     (changed != text).then_some(changed)
 }
 

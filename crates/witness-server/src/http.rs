@@ -88,7 +88,7 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
     body: Body,
 ) -> Response {
     let response = match service.permits.try_acquire() {
-        Err(_) => busy(),
+        Err(_) => busy_response(),
         Ok(_permit) => {
             match tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, MAX_REQUEST_BYTES)).await {
                 Err(_) => text_response(StatusCode::REQUEST_TIMEOUT, "the body took too long"),
@@ -120,7 +120,7 @@ fn to_response(answer: Answer) -> Response {
         Answer::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
         Answer::Malformed(error) => text_response(StatusCode::BAD_REQUEST, &error.to_string()),
         Answer::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
-        Answer::Declined(Decline::Conflict { seen }) => typed_response(
+        Answer::Declined(Decline::Conflict { seen }) => media_response(
             StatusCode::CONFLICT,
             SIZE_TYPE,
             format!("{seen}\n").into_bytes(),
@@ -142,7 +142,7 @@ async fn checkpoint<D: Disk>(
     }
     let newest = lock(&service.keeper).memory().newest().cloned();
     match newest {
-        Some(newest) => typed_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
+        Some(newest) => media_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
     }
 }
@@ -182,7 +182,7 @@ async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
             "tally_outside_witness_requests_total{{status=\"{status}\"}} {count}"
         );
     }
-    typed_response(
+    media_response(
         StatusCode::OK,
         "text/plain; version=0.0.4; charset=utf-8",
         text.into_bytes(),
@@ -190,7 +190,7 @@ async fn metrics<D: Disk>(State(service): State<Shared<D>>) -> Response {
 }
 
 /// Too many bodies are being read. Each takes at most [`BODY_TIMEOUT`], and most take much less.
-fn busy() -> Response {
+fn busy_response() -> Response {
     let mut response = text_response(StatusCode::SERVICE_UNAVAILABLE, "busy: try again");
     let one_second = HeaderValue::from_static("1");
     response.headers_mut().insert(RETRY_AFTER, one_second);
@@ -200,10 +200,10 @@ fn busy() -> Response {
 fn text_response(status: StatusCode, text: &str) -> Response {
     let mut line = text.trim_end_matches('\n').to_owned();
     line.push('\n');
-    typed_response(status, PLAIN_TYPE, line.into_bytes())
+    media_response(status, PLAIN_TYPE, line.into_bytes())
 }
 
-fn typed_response(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
+fn media_response(status: StatusCode, media: &'static str, body: Vec<u8>) -> Response {
     let header: [(HeaderName, &str); 1] = [(CONTENT_TYPE, media)];
     (status, header, body).into_response()
 }

@@ -68,7 +68,7 @@ impl<D: Disk> Keeper<D> {
             Err(error) => return Answer::Malformed(error),
         };
         let signed = &request.checkpoint;
-        let Some(pinned) = pin.judge(signed.checkpoint()) else {
+        let Some(rules) = pin.judge(signed.checkpoint()) else {
             return Answer::Declined(Decline::UnknownOrigin);
         };
         if self.has_forgotten(signed) {
@@ -76,7 +76,7 @@ impl<D: Disk> Keeper<D> {
             return Answer::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
-            && pinned.signed_by_log(signed)
+            && rules.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
             self.stopped = Some(WRITE_FAILED);
@@ -84,7 +84,7 @@ impl<D: Disk> Keeper<D> {
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
-        match pinned.witness.consider(last.as_ref(), &request, now) {
+        match rules.witness.consider(last.as_ref(), &request, now) {
             Considered::Decline(decline) => Answer::Declined(decline),
             Considered::Cosign {
                 checkpoint, time, ..

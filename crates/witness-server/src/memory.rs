@@ -119,9 +119,9 @@ impl<D: Disk> Memory<D> {
         let key = read_text(&disk, KEY)?.ok_or(MemoryError::Lost { missing: KEY })?;
         let key =
             CosignerKey::from_secret_text(&key).map_err(|_| MemoryError::Damaged { file: KEY })?;
-        let stated = read_text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
+        let text = read_text(&disk, IDENTITY)?.ok_or(MemoryError::Lost { missing: IDENTITY })?;
         let (log, signed) =
-            read_identity(&stated, &key).ok_or(MemoryError::Damaged { file: IDENTITY })?;
+            read_identity(&text, &key).ok_or(MemoryError::Damaged { file: IDENTITY })?;
         if log != *origin {
             return Err(MemoryError::OtherLog(log.to_string()));
         }

@@ -26,7 +26,7 @@ use super::memory::{Memory, MemoryError};
 use super::pin::{Pin, Pinned};
 
 /// How often the bundle is read again, so that a new manifest is followed.
-const RELOAD: Duration = Duration::from_secs(30);
+const RELOAD_INTERVAL: Duration = Duration::from_secs(30);
 
 /// Cosigns an election's log from outside the cluster.
 #[derive(Debug, Parser)]
@@ -106,7 +106,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         .enable_all()
         .build()
         .map_err(StartFailure::Start);
-    match runtime.and_then(|runtime| runtime.block_on(witness(args))) {
+    match runtime.and_then(|runtime| runtime.block_on(run_witness(args))) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
             log(
@@ -118,7 +118,7 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
-async fn witness(args: Args) -> Result<(), StartFailure> {
+async fn run_witness(args: Args) -> Result<(), StartFailure> {
     if let Some(origin) = &args.make_key {
         let memory = Memory::open(&args.state, origin, &args.name, &mut SystemRandom)
             .map_err(|error| StartFailure::Memory(args.state.clone(), error))?;
@@ -239,7 +239,7 @@ impl Pin for FollowedElection {
 /// force, is ignored.
 async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
     loop {
-        tokio::time::sleep(RELOAD).await;
+        tokio::time::sleep(RELOAD_INTERVAL).await;
         let known = Arc::clone(&current.read().unwrap_or_else(PoisonError::into_inner));
         match source.reopen(&known).await {
             Ok(None) => {}

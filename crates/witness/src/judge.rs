@@ -142,10 +142,10 @@ impl Witness {
         now: UnixSeconds,
     ) -> Considered {
         let checkpoint = request.checkpoint.checkpoint();
-        let checked = self
+        let result = self
             .check_signers(&request.checkpoint)
             .and_then(|()| check_growth(last, request));
-        match checked {
+        match result {
             Ok(()) => Considered::Cosign {
                 checkpoint: checkpoint.clone(),
                 time: now,

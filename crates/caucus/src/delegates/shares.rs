@@ -37,7 +37,7 @@ impl<'a> Shares<'a> {
     /// R5: each viable group's share, rounded, at least one.
     pub(super) fn round(
         viable: &[(&'a GroupId, People)],
-        elect: Delegates,
+        to_elect: Delegates,
         attendees: People,
         half: Half,
         mut log: StepLog,
@@ -46,7 +46,7 @@ impl<'a> Shares<'a> {
         let mut rows = Vec::with_capacity(viable.len());
         for (group, size) in viable {
             // At most 2^53 people times 10,000 delegates.
-            let numer = u128::from(size.get()).saturating_mul(u128::from(elect.get()));
+            let numer = u128::from(size.get()).saturating_mul(u128::from(to_elect.get()));
             // floor(x + 1/2) = floor((2 numer + denom) / (2 denom)); one less on top sends x.5 down.
             let half_up = numer.saturating_mul(2).saturating_add(denom);
             let doubled = match half {
@@ -54,13 +54,13 @@ impl<'a> Shares<'a> {
                 Half::Down => half_up.saturating_sub(1),
             };
             let whole = doubled.checked_div(denom.saturating_mul(2)).unwrap_or(0);
-            let to = u64::try_from(whole.max(1)).ok().and_then(Delegates::new);
+            let rounded = u64::try_from(whole.max(1)).ok().and_then(Delegates::new);
             // Only a group larger than the room can have more than all delegates.
-            let delegates = to.unwrap_or(elect).min(elect);
+            let delegates = rounded.unwrap_or(to_elect).min(to_elect);
             log.add(|| Step::Rounded {
                 group: (*group).clone(),
                 size: *size,
-                elect,
+                elect: to_elect,
                 below: attendees,
                 half,
                 to: delegates,
@@ -74,7 +74,7 @@ impl<'a> Shares<'a> {
         let group_count = u64::try_from(rows.len()).unwrap_or(u64::MAX);
         Self {
             rows,
-            to_award: elect.max(Delegates::of_sum(group_count)),
+            to_award: to_elect.max(Delegates::of_sum(group_count)),
             attendees,
             log,
         }
@@ -83,28 +83,28 @@ impl<'a> Shares<'a> {
     /// R6 and R7: takes one delegate from each group that is furthest above its share, or gives one to each that is
     /// furthest below, until the sum is right.
     pub(super) fn correct_total(mut self) -> Award {
-        let elect = self.to_award;
+        let to_elect = self.to_award;
         let mut awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
-        if awarded != elect {
+        if awarded != to_elect {
             self.log.add(|| Step::Given {
                 given: awarded,
-                elect,
+                elect: to_elect,
             });
         }
         loop {
-            let (direction, left) = match awarded.cmp(&elect) {
+            let (direction, gap) = match awarded.cmp(&to_elect) {
                 core::cmp::Ordering::Equal => return self.into_settled(),
-                core::cmp::Ordering::Greater => (Direction::Take, awarded.checked_sub(elect)),
-                core::cmp::Ordering::Less => (Direction::Give, elect.checked_sub(awarded)),
+                core::cmp::Ordering::Greater => (Direction::Take, awarded.checked_sub(to_elect)),
+                core::cmp::Ordering::Less => (Direction::Give, to_elect.checked_sub(awarded)),
             };
-            let left = left.unwrap_or_default().get();
+            let gap = gap.unwrap_or_default().get();
             let Some((claim, count)) = self.strongest_claim(direction) else {
                 // Never reached: there is a delegate for each group, so if the sum is too large, some group has more
                 // than one.
                 return self.into_settled();
             };
-            if count > left {
-                return self.into_tie(direction, claim, left);
+            if count > gap {
+                return self.into_tie(direction, claim, gap);
             }
             self.apply_step(direction, claim);
             awarded = Delegates::sum(self.rows.iter().map(|row| row.delegates));
@@ -141,7 +141,7 @@ impl<'a> Shares<'a> {
 
     /// Takes from, or gives to, every group with this claim.
     fn apply_step(&mut self, direction: Direction, claim: i128) {
-        let part = Part {
+        let excess = Part {
             above: claim,
             below: self.attendees,
         };
@@ -160,12 +160,12 @@ impl<'a> Shares<'a> {
             self.log.add(|| match direction {
                 Direction::Take => Step::Reduced {
                     group: group.clone(),
-                    over: part,
+                    over: excess,
                     to,
                 },
                 Direction::Give => Step::Raised {
                     group: group.clone(),
-                    under: part,
+                    under: excess,
                     to,
                 },
             });

@@ -4,7 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Row, SheetFacts, cells, on_column};
+use super::{Row, SheetFacts, cells, column_finding};
 use crate::column::ColumnId;
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
@@ -16,28 +16,28 @@ use crate::viability::Threshold;
 
 impl SheetFacts<'_> {
     pub(super) fn check_sums(&self, findings: &mut Vec<Finding>) {
-        let code = match self.awarded.cmp(&self.elect) {
+        let code = match self.awarded.cmp(&self.seats) {
             core::cmp::Ordering::Greater => FindingCode::OverAwarded,
             core::cmp::Ordering::Less => FindingCode::UnderAwarded,
             core::cmp::Ordering::Equal => return,
         };
-        let figures = alloc::format!("{} given, {} to elect", self.awarded, self.elect);
-        findings.push(on_column(code, ColumnId::DELEGATES, figures));
+        let figures = alloc::format!("{} given, {} to elect", self.awarded, self.seats);
+        findings.push(column_finding(code, ColumnId::DELEGATES, figures));
     }
 
     /// Checks the delegates of each group. Call this only if at least one delegate was given.
-    pub(super) fn check_split(&self, people: People, findings: &mut Vec<Finding>) {
+    pub(super) fn check_split(&self, needed: People, findings: &mut Vec<Finding>) {
         let before = findings.len();
-        let viable = self.count_viable(people, |row| row.last);
+        let viable = self.count_viable(needed, |row| row.last);
         for row in &self.rows {
             let mut report = |code| {
-                let involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+                let marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
                 let Row { last, awarded, .. } = row;
-                let figures = alloc::format!("final {last}, needed {people}, {awarded} delegates");
-                findings.push(Finding::new(code, involved, figures));
+                let figures = alloc::format!("final {last}, needed {needed}, {awarded} delegates");
+                findings.push(Finding::new(code, marked, figures));
             };
             let has_delegate = row.awarded > Delegates::ZERO;
-            if has_delegate && row.last < people {
+            if has_delegate && row.last < needed {
                 report(FindingCode::NonviableAwarded);
                 // If no group reached the threshold, its rounding is not the cause.
                 if viable > 0 && self.is_one_short(row.last) {
@@ -47,24 +47,24 @@ impl SheetFacts<'_> {
                     report(FindingCode::AwardWithoutVotes);
                 }
             }
-            if viable <= self.elect.get() && row.last >= people && !has_delegate {
+            if viable <= self.seats.get() && row.last >= needed && !has_delegate {
                 report(FindingCode::ViableUnrewarded);
             }
         }
-        let right_groups = findings.len() == before;
-        self.check_inversions(people, findings);
+        let are_groups_right = findings.len() == before;
+        self.check_inversions(needed, findings);
         if self.award.permits(&self.counts.reported) {
             return;
         }
-        if right_groups && self.awarded == self.elect {
+        if are_groups_right && self.awarded == self.seats {
             let code = FindingCode::Distribution;
-            findings.push(on_column(code, ColumnId::DELEGATES, self.award_diff()));
+            findings.push(column_finding(code, ColumnId::DELEGATES, self.award_diff()));
         }
         let code = match &self.unit.kind {
             Kind::Precinct { .. } => FindingCode::Allocation,
             Kind::Satellite { .. } => FindingCode::SatelliteAllocation,
         };
-        findings.push(on_column(code, ColumnId::DELEGATES, self.award_diff()));
+        findings.push(column_finding(code, ColumnId::DELEGATES, self.award_diff()));
     }
 
     /// Whether this size is the threshold's share rounded down, and that is not enough.
@@ -72,22 +72,22 @@ impl SheetFacts<'_> {
         let Threshold::AtLeast { people, share } = self.threshold else {
             return false;
         };
-        let room = u128::from(self.counts.attendees.get());
-        let exact = room.saturating_mul(u128::from(share.numerator()));
+        let attendees = u128::from(self.counts.attendees.get());
+        let exact = attendees.saturating_mul(u128::from(share.numerator()));
         let floor = exact.checked_div(u128::from(share.denominator()));
         size < people && size > People::ZERO && floor == Some(u128::from(size.get()))
     }
 
     /// A larger viable group has fewer delegates than a smaller viable one. No game of chance can lead to this.
-    fn check_inversions(&self, people: People, findings: &mut Vec<Finding>) {
-        let viable = || self.rows.iter().filter(move |row| row.last >= people);
+    fn check_inversions(&self, needed: People, findings: &mut Vec<Finding>) {
+        let viable = || self.rows.iter().filter(move |row| row.last >= needed);
         for larger in viable() {
             let favoured = |row: &&Row<'_>| row.last < larger.last && row.awarded > larger.awarded;
             let Some(smaller) = viable().find(favoured) else {
                 continue;
             };
-            let mut involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], larger.group);
-            involved.extend(cells(
+            let mut marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], larger.group);
+            marked.extend(cells(
                 &[ColumnId::FINAL, ColumnId::DELEGATES],
                 smaller.group,
             ));
@@ -100,21 +100,21 @@ impl SheetFacts<'_> {
                 smaller.last,
                 smaller.awarded
             );
-            findings.push(Finding::new(FindingCode::OrderInversion, involved, figures));
+            findings.push(Finding::new(FindingCode::OrderInversion, marked, figures));
         }
     }
 
     /// The reported award and that of the rules, as text.
     fn award_diff(&self) -> String {
         let reported = format_counts(self.counts.reported.iter());
-        let pairs = |by: &BTreeMap<GroupId, Delegates>| {
-            format_counts(by.iter().map(|(group, count)| (group, *count)))
+        let describe = |awards: &BTreeMap<GroupId, Delegates>| {
+            format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };
-        let rules = match settle_ties(self.award.clone(), self.counts) {
-            Award::Settled { by, .. } => pairs(&by),
+        let expected = match settle_ties(self.award.clone(), self.counts) {
+            Award::Settled { by: awards, .. } => describe(&awards),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
-                pairs(&tie.so_far),
+                describe(&tie.so_far),
                 tie.kind,
                 tie.prizes,
                 tie.groups.len()
@@ -122,21 +122,21 @@ impl SheetFacts<'_> {
             Award::OneDelegate { .. } => String::from("one delegate by the whole room"),
             Award::NobodyViable { .. } | Award::Nothing => String::from("none"),
         };
-        alloc::format!("reported {reported}; by the rules {rules}")
+        alloc::format!("reported {reported}; by the rules {expected}")
     }
 
     /// R8: the room decides, so a delegate for another group than the largest is only a warning.
     pub(super) fn check_single(&self, findings: &mut Vec<Finding>) {
-        if self.awarded > self.elect {
+        if self.awarded > self.seats {
             self.check_sums(findings);
         }
         let max = self.rows.iter().map(|row| row.last).max();
         let max = max.unwrap_or_default();
         for row in self.rows.iter().filter(|row| row.awarded > Delegates::ZERO) {
             let mut report = |code| {
-                let involved = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
+                let marked = cells(&[ColumnId::FINAL, ColumnId::DELEGATES], row.group);
                 let figures = alloc::format!("final {}, the largest has {max}", row.last);
-                findings.push(Finding::new(code, involved, figures));
+                findings.push(Finding::new(code, marked, figures));
             };
             if row.last == People::ZERO {
                 report(FindingCode::AwardWithoutVotes);
@@ -177,18 +177,18 @@ impl SheetFacts<'_> {
         } else {
             String::from(NOT_RECORDED)
         };
-        let involved = groups
+        let marked = groups
             .iter()
             .flat_map(|group| cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group));
         let figures = alloc::format!("{} groups tied for {prize}: {recorded}", groups.len());
         let code = FindingCode::GameOfChance;
-        findings.push(Finding::new(code, involved.collect(), figures));
+        findings.push(Finding::new(code, marked.collect(), figures));
     }
 
     fn ties_text(&self) -> String {
         let describe = |tie: &Tie| alloc::format!("{} by {}", tie.settled_for(), tie.by());
-        let all: Vec<String> = self.counts.ties.iter().map(describe).collect();
-        alloc::format!("settled for {}", all.join(", "))
+        let texts: Vec<String> = self.counts.ties.iter().map(describe).collect();
+        alloc::format!("settled for {}", texts.join(", "))
     }
 }
 

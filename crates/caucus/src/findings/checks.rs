@@ -18,7 +18,7 @@ use crate::worksheet::Worksheet;
 pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
     let mut findings = Vec::new();
     let result = rules.form().result();
-    let counted = worksheet.total(result);
+    let votes = worksheet.total(result);
     let min = rules.min_ballots(worksheet, result);
     let cells = || result.columns().map(Cell::total).collect();
     if let Kind::Precinct {
@@ -27,15 +27,15 @@ pub(super) fn count_findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) 
         && min > *size
     {
         let figures = match rules.method().marks() {
-            1 => alloc::format!("{counted} counted, {size} may vote here"),
+            1 => alloc::format!("{votes} counted, {size} may vote here"),
             _ => {
-                alloc::format!("{counted} votes need at least {min} ballots, {size} may vote here")
+                alloc::format!("{votes} votes need at least {min} ballots, {size} may vote here")
             }
         };
         findings.push(Finding::new(FindingCode::AboveRoster, cells(), figures));
     }
     // A sheet without numbers of the room cannot show that nobody came.
-    if counted == 0 && (rules.form().room().is_empty() || !worksheet.is_zero()) {
+    if votes == 0 && (rules.form().room().is_empty() || !worksheet.is_zero()) {
         let people = rules.form().room().iter().map(|column| {
             let number = worksheet.number(column.id, None);
             alloc::format!("{} {number}", column.name)
@@ -119,9 +119,9 @@ impl Side {
         if votes.0.is_empty() {
             return Self::exactly(total);
         }
-        let others = total.saturating_sub(worksheet.total(&votes));
+        let non_votes = total.saturating_sub(worksheet.total(&votes));
         Self {
-            min: others.saturating_add(rules.min_ballots(worksheet, &votes)),
+            min: non_votes.saturating_add(rules.min_ballots(worksheet, &votes)),
             max: if is_split { u64::MAX } else { total },
             is_range: true,
         }

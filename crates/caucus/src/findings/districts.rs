@@ -41,13 +41,13 @@ fn run_check(
 ) -> Option<Finding> {
     let min =
         |part: &&Rules| Some(Side::from_sheet(unit, part, &sheet.part(part)?, &check.left).min);
-    let per_part: Vec<u64> = parts.iter().filter_map(min).collect();
+    let minimums: Vec<u64> = parts.iter().filter_map(min).collect();
     let (total, room) = (
-        per_part.iter().copied().fold(0, u64::saturating_add),
+        minimums.iter().copied().fold(0, u64::saturating_add),
         sheet.total(&check.right),
     );
     // A contest that is too large alone has its own finding.
-    if total <= room || per_part.iter().any(|ballots| *ballots > room) {
+    if total <= room || minimums.iter().any(|ballots| *ballots > room) {
         return None;
     }
     let names: Vec<String> = parts

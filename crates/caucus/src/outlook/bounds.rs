@@ -1,7 +1,7 @@
 //! Whether open precincts can change the outcome of a count of votes.
 //!
-//! Their figures are removed, which leaves each line its fixed votes. They can then give each candidate at most `limit`
-//! votes, the write-ins `limit` for each mark, and the base `limit`. The outcome stays if each candidate is surely
+//! Their figures are removed, which leaves each line its fixed votes. They can then give each candidate at most `max_votes`
+//! votes, the write-ins `max_votes` for each mark, and the base `max_votes`. The outcome stays if each candidate is surely
 //! elected or surely not, and the write-ins are surely enough for a seat or surely not.
 
 use alloc::vec::Vec;
@@ -13,7 +13,7 @@ use crate::rules::Rules;
 struct Bounds<'b> {
     ranking: &'b Ranking,
     open: &'b [&'b OpenUnit<'b>],
-    limit: u64,
+    max_votes: u64,
     /// The votes that are enough if all who may still vote do. Whoever cannot reach them with all of these votes cannot
     /// reach the threshold of a smaller base either.
     needed: u64,
@@ -24,19 +24,19 @@ pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>
     if open.is_empty() {
         return false;
     }
-    let mut limits = open.iter().map(|unit| unit.limit());
-    let Some(limit) = limits.try_fold(0_u64, |sum, it| Some(sum.saturating_add(it?))) else {
+    let mut limits = open.iter().map(|unit| unit.max_votes());
+    let Some(max_votes) = limits.try_fold(0_u64, |sum, it| Some(sum.saturating_add(it?))) else {
         return true;
     };
     let sheets = open.iter().filter_map(|unit| unit.worksheet);
     let base = sheets.fold(ranking.base, |base, it| {
         base.without(rules.base_terms_of(it))
     });
-    let max = base.base().saturating_add(limit);
+    let max = base.base().saturating_add(max_votes);
     let bounds = Bounds {
         ranking,
         open,
-        limit,
+        max_votes,
         needed: ranking.method().needs().map_or(1, |it| it.of(max)),
     };
     !ranking.being_checked().is_empty() || !bounds.is_decided()
@@ -51,7 +51,7 @@ impl Bounds<'_> {
     fn is_decided(&self) -> bool {
         let (method, candidates) = (self.ranking.method(), self.ranking.candidates());
         let fixed: Vec<u64> = candidates.iter().map(|it| self.fixed_votes(it)).collect();
-        let max = |votes: u64| votes.saturating_add(self.limit);
+        let max = |votes: u64| votes.saturating_add(self.max_votes);
         if let Some(answer) = self.ranking.in_favour() {
             let (votes, passes) = (self.fixed_votes(answer), answer.seat == Seat::In);
             let is_same = |votes| (votes >= self.needed) == passes;
@@ -63,7 +63,7 @@ impl Bounds<'_> {
             .iter()
             .find(|it| it.group.is_write_ins());
         let min_write_ins = write_ins.map_or(0, |it| self.fixed_votes(it));
-        let marks = self.limit.saturating_mul(method.marks().into());
+        let marks = self.max_votes.saturating_mul(method.marks().into());
         let max_write_ins = write_ins.map_or(0, |_| min_write_ins.saturating_add(marks));
         let seats = usize::from(method.seats());
         let count =

@@ -36,15 +36,15 @@ pub(super) fn can_change(
         let votes = groups.map(|(index, it)| (it.id.clone(), Sde::of_number(unit.current(index))));
         fixed.remove(roster.district_of(rules, unit.unit), &votes.collect());
     }
-    let limit = |district: Option<&DistrictId>| {
-        let inside = open
+    let max_votes = |district: Option<&DistrictId>| {
+        let units = open
             .iter()
             .filter(|it| district.is_none() || roster.district_of(rules, it.unit) == district);
-        inside
-            .filter_map(|it| it.limit())
+        units
+            .filter_map(|it| it.max_votes())
             .fold(0, u64::saturating_add)
     };
-    let (rule, statewide) = (&fixed.rule, extremes(&fixed.statewide, limit(None)));
+    let (rule, statewide) = (&fixed.rule, extremes(&fixed.statewide, max_votes(None)));
     let winners: BTreeSet<Option<&GroupId>> =
         statewide.iter().map(|votes| rule.winner(votes)).collect();
     if winners.iter().any(Option::is_some) {
@@ -53,7 +53,8 @@ pub(super) fn can_change(
     let mut districts = rule.districts.iter();
     districts.any(|(id, seats)| match fixed.districts.get(id) {
         Some(votes) => {
-            limit(Some(id)) > 0 && outcomes_differ(rule, &extremes(votes, limit(Some(id))), *seats)
+            max_votes(Some(id)) > 0
+                && outcomes_differ(rule, &extremes(votes, max_votes(Some(id))), *seats)
         }
         None => outcomes_differ(rule, &statewide, *seats),
     }) || [rule.at_large, rule.leaders]
@@ -61,13 +62,13 @@ pub(super) fn can_change(
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
-fn extremes(fixed: &Votes, limit: u64) -> Vec<Votes> {
-    let raised = fixed.iter().map(|(group, count)| {
+fn extremes(fixed: &Votes, max_votes: u64) -> Vec<Votes> {
+    let boosted = fixed.iter().map(|(group, count)| {
         let mut votes = fixed.clone();
-        votes.insert(group.clone(), count.plus(&Sde::of_number(limit)));
+        votes.insert(group.clone(), count.plus(&Sde::of_number(max_votes)));
         votes
     });
-    raised.chain([fixed.clone()]).collect()
+    boosted.chain([fixed.clone()]).collect()
 }
 
 /// The allocations must have the same base, and if the order decides the rounding, the same order.

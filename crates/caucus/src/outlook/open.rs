@@ -79,7 +79,7 @@ impl<'a> OpenUnit<'a> {
     }
 
     /// The most votes that an answer may give to one group, or add to the base of a threshold.
-    pub(super) const fn limit(&self) -> Option<u64> {
+    pub(super) const fn max_votes(&self) -> Option<u64> {
         self.max
     }
 
@@ -119,12 +119,12 @@ impl OpenPool<'_> {
 
     /// How much the leader's margin over the rival shrinks if the whole pool goes to the rival.
     pub(super) fn swing(&self, leader: usize, rival: usize) -> Sde {
-        let worth = |index: usize| {
+        let sde_of = |index: usize| {
             let row = self.rows.and_then(|rows| rows.get(index));
             row.map(|row| row.sde.clone()).unwrap_or_default()
         };
-        let max = self.max.minus(&worth(rival)).unwrap_or_default();
-        max.plus(&worth(leader))
+        let max = self.max.minus(&sde_of(rival)).unwrap_or_default();
+        max.plus(&sde_of(leader))
     }
 }
 
@@ -134,9 +134,9 @@ pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitState<'_>) 
     let Some(worksheet) = state.worksheet else {
         return Sde::zero();
     };
-    let elect = delegates_to_elect(rules, state.unit, rules.attendees(worksheet));
+    let to_elect = delegates_to_elect(rules, state.unit, rules.attendees(worksheet));
     let current = Delegates::of_sum(worksheet.total(rules.form().result()));
-    Sde::precinct(current, pool.worth, elect)
+    Sde::precinct(current, pool.worth, to_elect)
 }
 
 /// The least and the most delegates that each group can have after a game of chance that is due and not recorded, in

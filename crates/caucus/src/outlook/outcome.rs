@@ -131,22 +131,22 @@ impl OutlookInput<'_> {
     }
 
     fn can_overtake(&self, area: &OutlookArea, ranking: &Ranking) -> bool {
-        let Some((first, others)) = ranking.candidates().split_first() else {
+        let Some((top, trailing)) = ranking.candidates().split_first() else {
             return false;
         };
-        self.unbounded(area) > 0
-            || others.iter().any(|line| {
-                let open = self.open_sizes(area, first.place, line.place).total();
-                open > Sde::zero() && first.total <= line.total.plus(&open)
+        self.count_unbounded(area) > 0
+            || trailing.iter().any(|line| {
+                let open = self.open_sizes(area, top.place, line.place).total();
+                open > Sde::zero() && top.total <= line.total.plus(&open)
             })
     }
 
     /// The candidates with and without a seat whose order is least safe. A question with a threshold has none.
     fn closest_pair<'r>(&self, ranking: &'r Ranking) -> Option<(&'r Line, &'r Line)> {
         let seats = usize::from(self.rules.method().seats());
-        let (seated, others) = ranking.candidates().split_at_checked(seats)?;
+        let (seated, trailing) = ranking.candidates().split_at_checked(seats)?;
         let pairs = seated.iter().filter(|_| ranking.in_favour().is_none());
-        let pairs = pairs.flat_map(|ahead| others.iter().map(move |behind| (ahead, behind)));
+        let pairs = pairs.flat_map(|ahead| trailing.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
             let open = self.open_sizes(&OutlookArea::Statewide, ahead.place, behind.place);
             let best_case = behind.total.plus(&open.total()).floor();
@@ -169,7 +169,7 @@ fn limit_questions(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
         kind: unit.kind,
-        effect: Sde::of_number(unit.limit().unwrap_or(0)),
+        effect: Sde::of_number(unit.max_votes().unwrap_or(0)),
         pool: None,
     });
     let mut questions: Vec<OpenQuestion> = questions.collect();

@@ -109,8 +109,8 @@ impl Rules {
 
     /// One count for each contest, in the order of the paper. Rules without contests are their own only part.
     pub fn parts(&self) -> impl Iterator<Item = &Self> + Clone {
-        let single = (!self.has_contests()).then_some(self);
-        single
+        let only_part = (!self.has_contests()).then_some(self);
+        only_part
             .into_iter()
             .chain(self.shared_parts().iter().map(Arc::as_ref))
     }
@@ -204,8 +204,8 @@ impl Rules {
 
     /// The contests in each pair of brackets of this sheet.
     pub(crate) fn brackets(&self) -> Vec<Vec<&Self>> {
-        let split: Vec<&Self> = self.parts().filter(|part| self.splits(part)).collect();
-        let brackets = split.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));
+        let parts: Vec<&Self> = self.parts().filter(|part| self.splits(part)).collect();
+        let brackets = parts.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));
         brackets.map(<[_]>::to_vec).collect()
     }
 
@@ -214,8 +214,8 @@ impl Rules {
     }
 
     pub(crate) fn is_split_on(&self, sheet: Option<&SheetId>) -> bool {
-        let both = sheet.zip(self.split_on());
-        both.is_some_and(|(sheet, split_on)| split_on.contains_key(sheet))
+        let pair = sheet.zip(self.split_on());
+        pair.is_some_and(|(sheet, split_on)| split_on.contains_key(sheet))
     }
 
     const fn split_on(&self) -> Option<&Splits> {
@@ -244,8 +244,8 @@ impl Rules {
     /// The id that one of this part's groups has in reports.
     pub fn whole_group(&self, group: &GroupId) -> GroupId {
         // The parser has checked that the ids of this part's groups fit.
-        let whole = self.contest().and_then(|contest| contest.id.group(group));
-        whole.unwrap_or_else(|| group.clone())
+        let report_id = self.contest().and_then(|contest| contest.id.group(group));
+        report_id.unwrap_or_else(|| group.clone())
     }
 
     /// The id that a group of a report has in this part. `None` if it belongs to another contest.
@@ -293,11 +293,11 @@ impl Rules {
                 let groups = part.groups.iter();
                 groups.map(move |group| Cell::of(column.id, &group.id))
             });
-            let is_whole = self.has_contests();
-            let each = part.own_numbers().iter().filter(move |_| is_whole);
-            let each = each.map(|column| Cell::total(column.id));
-            columns.chain(each).map(move |cell| {
-                if is_whole {
+            let is_prefixed = self.has_contests();
+            let numbers = part.own_numbers().iter().filter(move |_| is_prefixed);
+            let numbers = numbers.map(|column| Cell::total(column.id));
+            columns.chain(numbers).map(move |cell| {
+                if is_prefixed {
                     part.whole_cell(&cell)
                 } else {
                     cell
@@ -331,7 +331,7 @@ impl Rules {
 
     /// These rules with other contests and sheets, which get their heading and their form.
     pub(super) fn with_outline(self, mut outline: Outline) -> Self {
-        let bare = Self {
+        let blank = Self {
             groups: Vec::new(),
             extent: Extent::Single,
             ..self
@@ -340,16 +340,16 @@ impl Rules {
         let parts = contests.map(|(heading, groups)| {
             let terms = outline.terms.remove(&heading.id).unwrap_or_default();
             let split_on = outline.splits.remove(&heading.id).unwrap_or_default();
-            Arc::new(bare.new_part(heading, groups, terms, split_on))
+            Arc::new(blank.new_part(heading, groups, terms, split_on))
         });
-        let whole = bare.join_parts(parts.collect(), BTreeMap::new(), None);
+        let election = blank.join_parts(parts.collect(), BTreeMap::new(), None);
         let sheets = outline.sheets.into_iter().map(|(id, contests)| {
-            let parts = contests.into_iter().filter_map(|id| whole.part(id));
+            let parts = contests.into_iter().filter_map(|id| election.part(id));
             let sheet =
-                bare.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
+                blank.join_parts(parts.cloned().collect(), BTreeMap::new(), Some(id.clone()));
             (id, sheet)
         });
-        bare.join_parts(whole.shared_parts().to_vec(), sheets.collect(), None)
+        blank.join_parts(election.shared_parts().to_vec(), sheets.collect(), None)
     }
 
     /// Passes a changed heading on to the parts and sheets.

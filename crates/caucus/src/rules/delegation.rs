@@ -67,12 +67,12 @@ impl Delegation {
                 format!("{seats} in district {id}")
             });
         }
-        let others = [
+        let extras = [
             (self.at_large, "at large"),
             (self.leaders, "for party leaders"),
         ];
-        let others = others.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
-        parts.extend(others.map(|(seats, name)| format!("{seats} {name}")));
+        let extras = extras.iter().filter(|(seats, _)| *seats > Delegates::ZERO);
+        parts.extend(extras.map(|(seats, name)| format!("{seats} {name}")));
         let total = counted(self.total(), "national delegate");
         let (total, scope) = if self.total() == self.at_large {
             (total, "")
@@ -99,7 +99,7 @@ impl Delegation {
             None => "candidates".into(),
         };
         let start = takes_all.as_ref().map_or("The", |_| "Otherwise the");
-        let shared = format!("{start} {sharers} share them in proportion to their votes");
+        let sharing = format!("{start} {sharers} share them in proportion to their votes");
         let rounding = match self.rounding {
             DelegateRounding::LargestFraction => {
                 "Each gets her whole delegates, and the largest fractions get the rest"
@@ -112,7 +112,7 @@ impl Delegation {
             [total]
                 .into_iter()
                 .chain(takes_all)
-                .chain([shared, rounding.into()]),
+                .chain([sharing, rounding.into()]),
         )
     }
 }
@@ -127,9 +127,9 @@ impl fmt::Display for Delegation {
         if self.leaders > Delegates::ZERO {
             writeln!(f, "delegates leaders {}", self.leaders)?;
         }
-        for (word, needs) in [("qualify", self.threshold), ("all", self.takes_all)] {
-            if let Some(needs) = needs {
-                writeln!(f, "delegates {word} {} {}", needs.bound(), needs.share)?;
+        for (word, rule) in [("qualify", self.threshold), ("all", self.takes_all)] {
+            if let Some(rule) = rule {
+                writeln!(f, "delegates {word} {} {}", rule.bound(), rule.share)?;
             }
         }
         writeln!(f, "delegates rounding {}", self.rounding)

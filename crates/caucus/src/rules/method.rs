@@ -125,7 +125,7 @@ impl fmt::Display for Method {
             match needs.base {
                 Base::Votes => writeln!(f, "votes"),
                 Base::Room(column, None) => writeln!(f, "{column}"),
-                Base::Room(column, Some(less)) => writeln!(f, "{column} - {less}"),
+                Base::Room(column, Some(deducted)) => writeln!(f, "{column} - {deducted}"),
             }?;
         }
         if self.is_partial {
@@ -162,10 +162,10 @@ impl Needs {
 
     /// Whether `part` of `all` is enough. Zero never is.
     pub(crate) fn is_reached(self, part: &Sde, all: &Sde) -> bool {
-        let times = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
+        let multiply = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
         let (actual, needed) = (
-            times(part, self.share.denominator()),
-            times(all, self.share.numerator()),
+            multiply(part, self.share.denominator()),
+            multiply(all, self.share.numerator()),
         );
         *part > Sde::zero() && (actual > needed || self.is_inclusive && actual == needed)
     }
@@ -177,9 +177,9 @@ impl Needs {
             if votes < self.of(base) {
                 return share != percent(self.share.numerator(), self.share.denominator(), *places);
             }
-            let all = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
+            let scale = 10_u64.saturating_pow(u32::from(*places).saturating_add(2));
             let digits = share.and_then(|it| it.replace('.', "").parse::<u64>().ok());
-            digits.is_some_and(|it| it >= self.of(all))
+            digits.is_some_and(|it| it >= self.of(scale))
         };
         percent(votes, base, (1..=6).find(is_clear).unwrap_or(1))
     }

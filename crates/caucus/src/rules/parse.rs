@@ -35,8 +35,8 @@ impl Rules {
         let telephone = optional(&mut lines, "telephone", number, Telephone::parse)?;
         let time = "a time such as 2020-02-03T20:30-06:00";
         let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
-        let has_embargo = embargo(&mut lines, first_results.as_ref())?;
-        let has_safeguards = safeguards(&mut lines)?;
+        let has_embargo = read_embargo(&mut lines, first_results.as_ref())?;
+        let has_safeguards = read_safeguards(&mut lines)?;
         let (form, award, first_pool) = form_and_award(&mut lines)?;
         let method = method::read_top_level(&mut lines, &form, award.is_some())?;
         let delegation = delegation::read(&mut lines)?;
@@ -45,7 +45,7 @@ impl Rules {
         }
         let (groups, outline) = groups_or_contests(&mut lines, &form, award.as_ref())?;
         let national = match award {
-            Some(_) => national(&mut lines)?,
+            Some(_) => read_national(&mut lines)?,
             None => None,
         };
         lines.expect_end("the end of the file")?;
@@ -93,7 +93,7 @@ fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u3
         return Ok((form, award, 0));
     }
     let (viability, rounding, half) = thresholds(lines)?;
-    let satellites = satellites(lines)?;
+    let satellites = read_satellites(lines)?;
     let first_pool = lines.number();
     let award = AwardRules {
         variant: Variant::Iowa2020,
@@ -102,7 +102,7 @@ fn form_and_award(lines: &mut Lines<'_>) -> Result<(Form, Option<AwardRules>, u3
         rounding,
         half,
         satellites,
-        pools: pools(lines)?,
+        pools: read_pools(lines)?,
     };
     Ok((Form::iowa_2020(), Some(award), first_pool))
 }
@@ -122,16 +122,16 @@ fn groups_or_contests(
     if !form.each.is_empty() {
         return Err(lines.error("expected `contest …`, because the form has `each` lines"));
     }
-    let first = lines.number();
+    let first_line = lines.number();
     let groups = groups(lines)?;
     if form.is_written() {
-        form::check_size(form, first, &groups)?;
+        form::check_size(form, first_line, &groups)?;
     }
     Ok((groups, None))
 }
 
 /// Reads the line `embargo` if it comes next.
-fn embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, LineError> {
+fn read_embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, LineError> {
     match lines.peek() {
         Some("embargo") if expected.is_some() => {
             lines.advance();
@@ -145,7 +145,7 @@ fn embargo(lines: &mut Lines<'_>, expected: Option<&LocalTime>) -> Result<bool, 
 }
 
 /// Reads the line `safeguards` if it comes next.
-fn safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
+fn read_safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
     match lines.peek() {
         Some("safeguards") => {
             lines.advance();
@@ -160,7 +160,7 @@ fn safeguards(lines: &mut Lines<'_>) -> Result<bool, LineError> {
 
 /// Reads the rules for viability and rounding.
 fn thresholds(lines: &mut Lines<'_>) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {
-    let viability = viability(lines)?;
+    let viability = read_viability(lines)?;
     let rounding = required(lines, "rounding", "`up` or `down`", Rounding::parse)?;
     let half = required(lines, "half", "`up` or `down`", Half::parse)?;
     Ok((viability, rounding, half))
@@ -217,8 +217,8 @@ fn repeated<T, K: Ord>(
     Ok(items)
 }
 
-fn viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
-    let first = lines.number();
+fn read_viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
+    let first_line = lines.number();
     let steps = repeated(
         lines,
         "viability",
@@ -234,19 +234,19 @@ fn viability(lines: &mut Lines<'_>) -> Result<Vec<ViabilityStep>, LineError> {
         },
     )?;
     match steps.first() {
-        Some(step) if step.from.get() == 1 => check_whole_room(first, steps),
-        Some(_) | None => Err(LineError::new(first, "expected `viability 1 …` first")),
+        Some(step) if step.from.get() == 1 => check_whole_room(first_line, steps),
+        Some(_) | None => Err(LineError::new(first_line, "expected `viability 1 …` first")),
     }
 }
 
 /// R8: the whole room elects one delegate, so `whole-room` must apply to one delegate only.
 fn check_whole_room(
-    first: u32,
+    first_line: u32,
     steps: Vec<ViabilityStep>,
 ) -> Result<Vec<ViabilityStep>, LineError> {
-    let mut after = steps.iter().skip(1).map(|step| step.from.get());
-    for (line, step) in (first..).zip(&steps) {
-        let until = after.next();
+    let mut next_starts = steps.iter().skip(1).map(|step| step.from.get());
+    for (line, step) in (first_line..).zip(&steps) {
+        let until = next_starts.next();
         if step.rule == ViabilityRule::WholeRoom && (step.from.get() > 1 || until != Some(2)) {
             let what = "`viability`: the whole room elects one delegate, so another line must hold from 2 on";
             return Err(LineError::new(line, what));
@@ -255,8 +255,8 @@ fn check_whole_room(
     Ok(steps)
 }
 
-fn satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
-    let first = lines.number();
+fn read_satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
+    let first_line = lines.number();
     let steps = repeated(
         lines,
         "satellite",
@@ -270,10 +270,10 @@ fn satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
     )?;
     match steps.first() {
         Some(step) if step.from.get() == 1 => {}
-        Some(_) | None => return Err(LineError::new(first, "expected `satellite 1 …` first")),
+        Some(_) | None => return Err(LineError::new(first_line, "expected `satellite 1 …` first")),
     }
     let mut before = Delegates::ZERO;
-    for (line, step) in (first..).zip(&steps) {
+    for (line, step) in (first_line..).zip(&steps) {
         if step.delegates < before {
             let what = "`satellite`: a larger site elects no fewer delegates than a smaller one";
             return Err(LineError::new(line, what));
@@ -283,7 +283,7 @@ fn satellites(lines: &mut Lines<'_>) -> Result<Vec<SatelliteStep>, LineError> {
     Ok(steps)
 }
 
-fn pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
+fn read_pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
     repeated(
         lines,
         "pool",
@@ -309,8 +309,8 @@ fn pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
 }
 
 /// Checks that the district of every pool has a `national district` line.
-fn check_districts(first: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
-    for (line, pool) in (first..).zip(pools) {
+fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
+    for (line, pool) in (first_line..).zip(pools) {
         let Some(district) = &pool.district else {
             continue;
         };
@@ -329,7 +329,7 @@ fn check_districts(first: u32, pools: &[Pool], national: &National) -> Result<()
 }
 
 fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
-    let first = lines.number();
+    let first_line = lines.number();
     let groups = repeated(
         lines,
         "group",
@@ -342,10 +342,10 @@ fn groups(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
         },
     )?;
     if groups.is_empty() {
-        return Err(LineError::new(first, "expected 1 to 64 `group` lines"));
+        return Err(LineError::new(first_line, "expected 1 to 64 `group` lines"));
     }
     let mut names = BTreeSet::new();
-    for (line, group) in (first..).zip(&groups) {
+    for (line, group) in (first_line..).zip(&groups) {
         if !names.insert(&group.name) {
             let what = alloc::format!("`group`: another one is called `{}` as well", group.name);
             return Err(LineError::new(line, what));
@@ -372,7 +372,7 @@ fn districts(
     )
 }
 
-fn national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
+fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
     let districts = districts(lines, "national district")?;
     if districts.is_empty() {
         return Ok(None);

@@ -100,9 +100,9 @@ fn ranking(records: &Records, rules: &Rules, sheets: &[(&Unit, &Worksheet)]) -> 
     let parts = sheets.iter();
     let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
     let parts: Vec<(&Unit, Worksheet)> = parts.collect();
-    let counted = parts
+    let entries = parts
         .iter()
         .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
-    let results = Results::of(Basis::Reported, rules, &records.roster, counted).ok()?;
+    let results = Results::of(Basis::Reported, rules, &records.roster, entries).ok()?;
     Ranking::of_contest((rules, &records.roster), &results, &[], std::iter::empty())
 }

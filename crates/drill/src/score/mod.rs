@@ -134,7 +134,7 @@ impl Score {
             .filter(|step| !left_out.contains(step.unit.as_str()));
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged = units.iter().filter(|unit| unit.escaped_review());
-        let first = records.rules.parts().next().unwrap_or(&records.rules);
+        let first_contest = records.rules.parts().next().unwrap_or(&records.rules);
         let mut score = Self {
             system: Verdict::Unfinished,
             headquarters: Verdict::Unfinished,
@@ -159,8 +159,8 @@ impl Score {
             flagged_without_mistake: count(|it| it.plan.mistake.is_none() && it.was_flagged()),
             right_but_under_review: count(|it| it.is_under_review() && it.miss().is_none()),
             misses: units.iter().filter_map(PlayedUnit::miss).collect(),
-            true_leaders: leaders(records, first, &papers),
-            current_leaders: leaders(records, first, &reports),
+            true_leaders: leaders(records, first_contest, &papers),
+            current_leaders: leaders(records, first_contest, &reports),
             contests: ContestLeaders::all(records, &papers, &reports),
             delegates: ContestDelegates::all(records, &papers, &reports),
         };

@@ -126,15 +126,15 @@ fn compare(mut sums: Sums, export: &[u8]) -> Result<Vec<String>, csv::Error> {
         let key = [level, place, group, set];
         let sum = sums.remove(&key).unwrap_or_default();
         if figure != sum.to_string() {
-            differences.push(difference(&key, &figure, sum));
+            differences.push(describe(&key, &figure, sum));
         }
     }
     let absent = sums.iter().filter(|(_, sum)| **sum > 0);
-    differences.extend(absent.map(|(key, sum)| difference(key, "nothing", *sum)));
+    differences.extend(absent.map(|(key, sum)| describe(key, "nothing", *sum)));
     Ok(differences)
 }
 
-fn difference(key: &[String; 4], exported: &str, sum: u128) -> String {
+fn describe(key: &[String; 4], exported: &str, sum: u128) -> String {
     let words: Vec<&str> = key
         .iter()
         .map(String::as_str)

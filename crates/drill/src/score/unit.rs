@@ -94,14 +94,14 @@ impl PlayedUnit<'_> {
                 .as_ref()
                 .is_some_and(|sheet| self.wrong_cells(sheet).is_empty())
         };
-        let first = self
+        let repair = self
             .record
             .versions
             .iter()
             .rev()
             .take_while(is_true)
             .last()?;
-        Some(first.time.saturating_sub(self.started_at))
+        Some(repair.time.saturating_sub(self.started_at))
     }
 
     pub(super) fn miss(&self) -> Option<Miss> {

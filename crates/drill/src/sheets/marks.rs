@@ -14,18 +14,18 @@ pub(super) fn apply_marks(
     mut sheet: Worksheet,
 ) -> Worksheet {
     if part.is_split_in(unit) {
-        let split = sheet_rules
+        let split_count = sheet_rules
             .parts()
             .filter(|it| it.is_split_in(unit))
             .count();
-        let parts = u64::try_from(split).unwrap_or(u64::MAX).max(2);
+        let divisor = u64::try_from(split_count).unwrap_or(u64::MAX).max(2);
         let percent = random.between(70, 100);
         let scaled = sheet
             .cells()
             .iter()
             .filter(|(cell, _)| part.whole_cell(cell).group.is_some());
         let scaled: Vec<_> = scaled
-            .map(|(cell, number)| (cell.clone(), number * percent / 100 / parts))
+            .map(|(cell, number)| (cell.clone(), number * percent / 100 / divisor))
             .collect();
         sheet = sheet.with(scaled);
     }
@@ -61,9 +61,9 @@ fn extra_marks(
     let strengths: Vec<u64> = candidates.collect();
     let mut extra = vec![0; strengths.len()];
     let groups = part.groups().iter().enumerate();
-    for (first, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
+    for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
         for _ in 0..sheet.of_group(part.form().result(), &group.id) {
-            let (mut weights, mut marked) = (strengths.clone(), first);
+            let (mut weights, mut marked) = (strengths.clone(), first_mark);
             for _ in 1..random.between(1, part.method().marks().into()) {
                 weights.get_mut(marked).map(std::mem::take);
                 let Some(next) = random.weighted(&weights) else {

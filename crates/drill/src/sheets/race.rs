@@ -7,8 +7,8 @@ use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
 /// The last group with a seat and the first one without, by their ids in reports.
 pub(crate) struct Race<'r> {
     rules: &'r Rules,
-    first: GroupId,
-    second: GroupId,
+    ahead: GroupId,
+    behind: GroupId,
 }
 
 impl<'r> Race<'r> {
@@ -30,20 +30,20 @@ impl<'r> Race<'r> {
         let seats = usize::from(rules.method().seats()).min(groups.len().saturating_sub(1));
         Some(Self {
             rules,
-            first: groups.get(seats.checked_sub(1)?)?.clone(),
-            second: groups.get(seats)?.clone(),
+            ahead: groups.get(seats.checked_sub(1)?)?.clone(),
+            behind: groups.get(seats)?.clone(),
         })
     }
 
     /// How far the first group is ahead on one sheet.
     pub(crate) fn lead(&self, sheet: &Worksheet) -> i128 {
-        votes(self.rules, [sheet], &self.first) - votes(self.rules, [sheet], &self.second)
+        votes(self.rules, [sheet], &self.ahead) - votes(self.rules, [sheet], &self.behind)
     }
 
     /// The sheet with the rows of the two exchanged. It passes the same checks. A sheet without this contest stays as it is.
     pub(crate) fn swapped(&self, sheet: &Worksheet) -> Worksheet {
         let cells = self.rules.form().columns().iter().flat_map(|column| {
-            [(&self.first, &self.second), (&self.second, &self.first)]
+            [(&self.ahead, &self.behind), (&self.behind, &self.ahead)]
                 .map(|(to, from)| (Cell::of(column.id, to), sheet.number(column.id, Some(from))))
         });
         sheet
@@ -81,7 +81,7 @@ impl<'r> Race<'r> {
             return;
         };
         let answer = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
-        let mut pair = [&self.first, &self.second];
+        let mut pair = [&self.ahead, &self.behind];
         pair.sort_by_key(|group| Some(*group) != answer.as_ref());
         let (mut base, mut tested) = (0, 0_u64);
         let parts = sheets

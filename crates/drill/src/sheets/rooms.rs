@@ -27,12 +27,12 @@ pub fn simulate_caucus(
 ) -> Alignments {
     let mut room = Room::populate(random, rules, strengths, attendees.get());
     let first = room.sizes.clone();
-    let elect = delegates_to_elect(rules, unit, attendees);
-    let threshold = threshold(rules, elect, attendees);
+    let to_elect = delegates_to_elect(rules, unit, attendees);
+    let threshold = threshold(rules, to_elect, attendees);
     if let Threshold::AtLeast { .. } = threshold {
         let variant = rules.award().map(AwardRules::variant);
         // In Nevada, a viable group never has to realign because there are too few delegates.
-        let max_groups = (variant == Some(Variant::Iowa2020)).then_some(elect);
+        let max_groups = (variant == Some(Variant::Iowa2020)).then_some(to_elect);
         room.realign(random, threshold, max_groups);
     }
     let mut counts = Alignments {
@@ -42,8 +42,8 @@ pub fn simulate_caucus(
         reported: Reported::default(),
         ties: Vec::new(),
     };
-    let by = award_delegates(random, rules, unit, &mut counts);
-    let awarded = |group: &GroupId| by.get(group).copied().unwrap_or_default();
+    let awards = award_delegates(random, rules, unit, &mut counts);
+    let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
     counts.reported = rules
         .groups()
         .iter()
@@ -130,7 +130,7 @@ impl Room {
         threshold: Threshold,
         max_groups: Option<Delegates>,
     ) {
-        let leaving = random.chance(LEAVER_ROOMS_PER_MILLE);
+        let may_leave = random.chance(LEAVER_ROOMS_PER_MILLE);
         let viable = self.viable(threshold);
         if viable.is_empty() {
             self.merge_until_viable(threshold);
@@ -142,7 +142,7 @@ impl Room {
             .filter(|group| !viable.contains(group))
             .cloned()
             .collect();
-        self.move_people(random, &movers, &viable, leaving);
+        self.move_people(random, &movers, &viable, may_leave);
         let mut remaining = viable;
         while u64::try_from(remaining.len())
             .is_ok_and(|groups| max_groups.is_some_and(|max_groups| groups > max_groups.get()))
@@ -157,7 +157,7 @@ impl Room {
                 return;
             };
             remaining.retain(|group| *group != loser);
-            self.move_people(random, &[loser], &remaining, leaving);
+            self.move_people(random, &[loser], &remaining, may_leave);
         }
     }
 
@@ -170,12 +170,12 @@ impl Room {
         random: &mut Random,
         from: &[GroupId],
         into: &[GroupId],
-        leaving: bool,
+        may_leave: bool,
     ) {
         for group in from {
             let size = self.sizes.insert(group.clone(), 0).unwrap_or_default();
             for _ in 0..size {
-                if !(leaving && random.chance(LEAVERS_PER_MILLE)) {
+                if !(may_leave && random.chance(LEAVERS_PER_MILLE)) {
                     self.join(random, into);
                 }
             }
@@ -211,7 +211,7 @@ fn award_delegates(
 ) -> BTreeMap<GroupId, Delegates> {
     loop {
         match award(rules, unit, &to_worksheet(rules, counts, |_| 0)) {
-            Award::Settled { by, .. } => return by,
+            Award::Settled { by: awards, .. } => return awards,
             Award::TieToBreak(tie) => match break_tie(random, rules, tie) {
                 Some(tie) => counts.ties.push(tie),
                 None => return BTreeMap::new(),
@@ -228,11 +228,11 @@ fn award_delegates(
 
 fn break_tie(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
-    let by = match (chances, tie.groups.len()) {
+    let chance = match (chances, tie.groups.len()) {
         ([only], _) => *only,
         (_, 2) => Chance::Coin,
         _ => Chance::Straws,
     };
     let winner = random.pick(&tie.groups).cloned()?;
-    Tie::new(tie.kind, tie.groups, winner, by).ok()
+    Tie::new(tie.kind, tie.groups, winner, chance).ok()
 }

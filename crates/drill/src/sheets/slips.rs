@@ -192,8 +192,8 @@ fn pick<'a>(
     column.get_mut(*row)
 }
 
-fn edit(cell: Option<&mut u64>, to: impl FnOnce(u64) -> u64) {
+fn edit(cell: Option<&mut u64>, change: impl FnOnce(u64) -> u64) {
     if let Some(cell) = cell {
-        *cell = to(*cell);
+        *cell = change(*cell);
     }
 }

@@ -91,11 +91,11 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
         .filter(|cell| cell.group.is_none() && !known.contains_key(cell))
         .collect();
     if let Some(award) = rules.award() {
-        let reads = award.reads();
+        let inputs = award.reads();
         let missing = sheet
-            .total(&reads.first)
-            .saturating_sub(sheet.total(&reads.attendees));
-        let cell = reads
+            .total(&inputs.first)
+            .saturating_sub(sheet.total(&inputs.attendees));
+        let cell = inputs
             .attendees
             .columns()
             .map(Cell::total)
@@ -139,7 +139,7 @@ struct Generator<'r> {
 impl Generator<'_> {
     /// Avoids another unit's counts, which would start a review, and games of chance, which photographs do not show.
     fn sheet(&mut self, unit: &Unit) -> Result<Worksheet, Unsatisfiable> {
-        let (mut usable, mut finding) = (None, String::new());
+        let (mut fallback, mut finding) = (None, String::new());
         for _ in 0..ATTEMPTS {
             let mut sheet = self.draw(unit);
             let ties = std::mem::take(&mut sheet.ties);
@@ -152,10 +152,10 @@ impl Generator<'_> {
             {
                 return Ok(sheet);
             } else {
-                usable = Some(sheet);
+                fallback = Some(sheet);
             }
         }
-        usable.ok_or_else(|| Unsatisfiable {
+        fallback.ok_or_else(|| Unsatisfiable {
             unit: unit.id.to_string(),
             finding,
         })
@@ -205,7 +205,7 @@ impl Generator<'_> {
     ) -> Worksheet {
         let strengths = self.strengths.get(&contest_of(rules));
         let strengths = &strengths.cloned().unwrap_or_default();
-        let counted = if rules.award().is_some() {
+        let votes = if rules.award().is_some() {
             let room = simulate_caucus(&mut self.random, rules, strengths, unit, people);
             let percent_early = self.random.below(70);
             to_worksheet(rules, &room, |number| number * percent_early / 100)
@@ -215,12 +215,12 @@ impl Generator<'_> {
         };
         let free: Vec<Cell> = rules
             .cells()
-            .filter(|cell| counted.get(cell).is_none())
+            .filter(|cell| votes.get(cell).is_none())
             .collect();
-        let small = free
+        let fillers = free
             .iter()
             .map(|cell| (cell.clone(), self.random.below(people.get() / 30)));
-        let sheet = counted.with(small);
+        let sheet = votes.with(fillers);
         satisfy(&mut self.random, rules, sheet, &free)
     }
 
@@ -258,9 +258,9 @@ impl Generator<'_> {
         for (group, mut rest) in cast_votes(&mut self.random, rules, strengths, people) {
             let mut columns = rules.form().result().columns().peekable();
             while let Some(column) = columns.next() {
-                let part = columns.peek().map_or(rest, |_| self.random.below(rest));
-                rest -= part;
-                cells.push((Cell::of(column, &group), part));
+                let share = columns.peek().map_or(rest, |_| self.random.below(rest));
+                rest -= share;
+                cells.push((Cell::of(column, &group), share));
             }
         }
         Worksheet::new(cells, Vec::new())

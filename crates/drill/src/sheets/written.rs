@@ -11,36 +11,36 @@ pub fn to_worksheet(
     counts: &Alignments,
     mut early: impl FnMut(u64) -> u64,
 ) -> Worksheet {
-    let Some(reads) = rules.award().map(AwardRules::reads) else {
+    let Some(inputs) = rules.award().map(AwardRules::reads) else {
         return Worksheet::new([], Vec::new());
     };
     let mut cells = BTreeMap::new();
-    let mut put = |sum: &Sum, group: Option<&GroupId>, number: u64| {
+    let mut write_cell = |sum: &Sum, group: Option<&GroupId>, number: u64| {
         let columns: Vec<ColumnId> = sum.columns().collect();
-        let part = if columns.len() > 1 {
+        let early_part = if columns.len() > 1 {
             early(number)
         } else {
             number
         };
-        for (column, number) in columns.into_iter().zip([part, number - part]) {
+        for (column, number) in columns.into_iter().zip([early_part, number - early_part]) {
             let group = group.cloned();
             cells.insert(Cell { column, group }, number);
         }
-        part
+        early_part
     };
     let first = counts.first.iter();
     let early_total: u64 = first
-        .map(|(group, size)| put(&reads.first, Some(group), size.get()))
+        .map(|(group, size)| write_cell(&inputs.first, Some(group), size.get()))
         .sum();
     for (group, size) in counts.last.iter() {
-        put(&reads.last, Some(group), size.get());
+        write_cell(&inputs.last, Some(group), size.get());
     }
     for (group, count) in counts.reported.iter() {
-        put(rules.form().result(), Some(group), count.get());
+        write_cell(rules.form().result(), Some(group), count.get());
     }
-    put(&reads.attendees, None, counts.attendees.get());
+    write_cell(&inputs.attendees, None, counts.attendees.get());
     // People who voted early are counted in the first column, and the others in the second.
-    let mut people = reads.attendees.columns();
+    let mut people = inputs.attendees.columns();
     if let (Some(early), Some(present)) = (people.next(), people.next()) {
         let rest = counts.attendees.get().saturating_sub(early_total);
         cells.insert(Cell::total(early), counts.attendees.get() - rest);

@@ -26,13 +26,13 @@ impl Bundle {
 
     /// The receipts of the amendments that a recovery has lost, in the order of their log.
     pub fn lost_amendments(&self, election: &Election) -> Vec<Receipt> {
-        verified(election, self, true).into_values().collect()
+        verify_all(election, self, true).into_values().collect()
     }
 }
 
 /// Applies, in the order of the log, the amendments that the authority has signed and that no recovery has lost.
 pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
-    for receipt in verified(election, bundle, false).values() {
+    for receipt in verify_all(election, bundle, false).values() {
         if let Leaf::Amend(amend) = receipt.leaf() {
             amend.edits.iter().for_each(|edit| election.edit(edit));
         }
@@ -40,19 +40,19 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
 }
 
 /// The valid receipts of either the lost amendments or the others, by their leaves.
-fn verified(election: &Election, bundle: &Bundle, are_lost: bool) -> BTreeMap<LeafIndex, Receipt> {
+fn verify_all(election: &Election, bundle: &Bundle, lost: bool) -> BTreeMap<LeafIndex, Receipt> {
     let receipts = bundle
         .files
         .values()
         .filter_map(|file| Bundle::amendment_in(file));
-    let mut proven = BTreeMap::new();
+    let mut by_leaf = BTreeMap::new();
     for receipt in receipts.take(MAX_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()
             && let Author::Known(_) = receipt.author()
-            && receipt.lost().is_some() == are_lost
+            && receipt.lost().is_some() == lost
         {
-            proven.insert(receipt.index(), receipt.clone());
+            by_leaf.insert(receipt.index(), receipt.clone());
         }
     }
-    proven
+    by_leaf
 }

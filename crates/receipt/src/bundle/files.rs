@@ -148,11 +148,11 @@ impl<'b> FileCache<'b> {
 /// Checks that chairs' keys are named for their unit and slot, belong to units of the roster, and appear only
 /// once. Whether a key is safe is checked when it is used, because there may be hundreds of thousands.
 fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result<(), String> {
-    let public = |vkey: &str| vkey.splitn(3, '+').nth(2).map(ToString::to_string);
+    let public_key = |vkey: &str| vkey.splitn(3, '+').nth(2).map(ToString::to_string);
     let mut keys: BTreeSet<Option<String>> = manifest
         .keys
         .iter()
-        .map(|person| public(&person.key.to_string()))
+        .map(|person| public_key(&person.key.to_string()))
         .collect();
     for (unit, slot, vkey) in roll.keys() {
         let name = format!("{}/{unit}/{slot}", manifest.header.election);
@@ -161,7 +161,7 @@ fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result
                 "the key of `{unit}`, slot {slot}, must be named `{name}`"
             ));
         }
-        if !keys.insert(public(vkey)) {
+        if !keys.insert(public_key(vkey)) {
             return Err(format!("the key of `{unit}`, slot {slot}, is listed twice"));
         }
     }
@@ -197,12 +197,12 @@ impl FileOfVersion<'_> {
         }
     }
 
-    fn check_count(&self, stated: u64, actual: usize, noun: &str) -> Result<(), BundleError> {
-        if u64::try_from(actual) == Ok(stated) {
+    fn check_count(&self, declared: u64, actual: usize, noun: &str) -> Result<(), BundleError> {
+        if u64::try_from(actual) == Ok(declared) {
             return Ok(());
         }
         Err(self.invalid(format!(
-            "it has {actual} {noun}, the manifest says {stated}"
+            "it has {actual} {noun}, the manifest says {declared}"
         )))
     }
 }

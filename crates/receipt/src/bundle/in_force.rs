@@ -56,12 +56,12 @@ pub(super) fn resolve(election: &mut Election, bundle: &Bundle) -> Result<(), Bu
 fn check_matches(
     receipt: &UnverifiedReceipt,
     note: &SignedNote,
-    stated: Option<LeafIndex>,
+    stated_leaf: Option<LeafIndex>,
 ) -> Result<(), BundleError> {
     let recorded = SignedNote::parse_within(receipt.entry(), note::Limits::MANIFEST);
     // Only the text must match. Other keys of the authority may have signed the recorded note.
-    let same = recorded.is_ok_and(|recorded| recorded.text_hash() == note.text_hash());
-    if same && stated.is_none_or(|stated| stated == receipt.index()) {
+    let is_same = recorded.is_ok_and(|recorded| recorded.text_hash() == note.text_hash());
+    if is_same && stated_leaf.is_none_or(|stated_leaf| stated_leaf == receipt.index()) {
         return Ok(());
     }
     Err(receipt_error(format!(
@@ -80,23 +80,23 @@ fn proven_leaf(
     let Some(version) = election.version_of(&hash) else {
         return Ok(None);
     };
-    let (known, effect) = (version.leaf, version.manifest.effect);
-    let before = version.manifest.previous;
-    let previous_leaf = before.and_then(|before| election.version_of(&before)?.leaf);
-    if known.is_none() && previous_leaf.is_none() {
+    let (known_leaf, effect) = (version.leaf, version.manifest.effect);
+    let previous = version.manifest.previous;
+    let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
+    if known_leaf.is_none() && previous_leaf.is_none() {
         // The version before it is not in force, so this one is not either.
         return Ok(None);
     }
     if is_valid(election, receipt)? {
-        return match known {
-            Some(known) if known != index => Err(receipt_error(format!(
+        return match known_leaf {
+            Some(known_leaf) if known_leaf != index => Err(receipt_error(format!(
                 "a manifest's receipt, for leaf {index}, does not match the bundle"
             ))),
             Some(_) | None => Ok(Some(index)),
         };
     }
-    if known.is_some() || effect == Effect::OnceActivated {
-        return Ok(known);
+    if known_leaf.is_some() || effect == Effect::OnceActivated {
+        return Ok(known_leaf);
     }
     election.set_leaf(&hash, Some(index));
     let is_self_proven = is_valid(election, receipt)?;
@@ -128,9 +128,9 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
 fn check_consistent(election: &Election) -> Result<(), BundleError> {
     let in_force = || election.versions().iter().filter(|it| it.leaf.is_some());
     for (position, version) in in_force().enumerate() {
-        let before = version.manifest.previous;
-        let before = before.and_then(|before| election.version_of(&before));
-        match before.map(|before| before.leaf) {
+        let previous = version.manifest.previous;
+        let previous = previous.and_then(|previous| election.version_of(&previous));
+        match previous.map(|previous| previous.leaf) {
             Some(Some(earlier)) if version.leaf <= Some(earlier) => {
                 let what = "its leaf is not after that of the version before it";
                 return Err(does_not_follow(version, what));

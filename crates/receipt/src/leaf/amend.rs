@@ -7,8 +7,8 @@ use core::fmt::{self, Write as _};
 
 use caucus::{CountyId, Edit, EditSubject, GroupId, UnitId};
 
+use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use super::part::{Part, parts};
 use crate::lines::{Lines, Malformed};
 
 /// Edits that take effect together or not at all.
@@ -41,9 +41,9 @@ impl Amend {
     }
 }
 
-parts!(Amend: edits, reason);
+fields!(Amend: edits, reason);
 
-impl Part for Vec<Edit> {
+impl Field for Vec<Edit> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         const SHAPE: &str = "<subject> <text>";
         let edits = lines.list("edit", SHAPE, Amend::MAX_EDITS, |line| {

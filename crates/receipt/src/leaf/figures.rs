@@ -14,7 +14,7 @@ use caucus::{
 use merkle::Hash;
 use note::b64;
 
-use super::part::Part;
+use super::field::Field;
 use crate::lines::{self, Lines, Malformed};
 use crate::words::words;
 
@@ -132,7 +132,7 @@ impl Count for Option<u64> {
     }
 }
 
-impl<N: Count> Part for Figures<N> {
+impl<N: Count> Field for Figures<N> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         let cells = if lines.is_at("cell") {
             lines.list(
@@ -311,7 +311,7 @@ const TIE_SHAPE: &str =
     "<award|reduce|merge> <groups, ascending> <one of them> <coin|straws|cards>";
 
 fn parse_tie(text: &str) -> Option<Tie> {
-    let [kind, groups, settled_for, by] = lines::fields(text)?;
+    let [kind, groups, settled_for, chance] = lines::fields(text)?;
     let groups = groups
         .split(',')
         .map(|group| GroupId::parse(group).ok())
@@ -321,7 +321,7 @@ fn parse_tie(text: &str) -> Option<Tie> {
         TieKind::parse(kind)?,
         groups,
         settled_for,
-        Chance::parse(by)?,
+        Chance::parse(chance)?,
     )
     .ok()
 }

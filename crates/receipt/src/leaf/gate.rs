@@ -7,8 +7,8 @@ use caucus::{CountyId, UnitId, parse_number};
 use merkle::{Hash, LeafHash, LeafIndex};
 use note::b64;
 
+use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 
 /// The body of both publish and hold: which results the results page and the feeds may show. The log itself
@@ -56,7 +56,7 @@ impl Scope {
     }
 }
 
-parts!(Gate: scope, reason);
+fields!(Gate: scope, reason);
 
 /// Closes the night. Reports after this leaf are marked late.
 ///
@@ -71,7 +71,7 @@ pub struct Close {
     pub reason: StatedReason,
 }
 
-parts!(Close: reason);
+fields!(Close: reason);
 
 impl Close {
     /// The totals that it certifies, if its reason names some.
@@ -130,4 +130,4 @@ pub struct Activate {
     pub reason: StatedReason,
 }
 
-parts!(Activate: manifest, reason);
+fields!(Activate: manifest, reason);

@@ -5,8 +5,8 @@ use core::fmt;
 use caucus::{Slot, UnitId};
 use note::{Algorithm, VerifierKey};
 
+use super::field::{Field, fields};
 use super::header::{Header, KeyReference, Role, StatedReason};
-use super::part::{Part, parts};
 use crate::lines::{Lines, Malformed};
 use crate::words::words;
 
@@ -139,4 +139,4 @@ words! {
     }
 }
 
-parts!(Revoke: key, earlier, reason);
+fields!(Revoke: key, earlier, reason);

@@ -4,12 +4,12 @@
 //! signatures; the ledger applies leaves.
 
 mod amend;
+mod field;
 mod figures;
 mod gate;
 mod header;
 mod keys;
 pub(crate) mod manifest;
-mod part;
 mod report;
 mod review;
 mod roster;

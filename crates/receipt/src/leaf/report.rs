@@ -5,9 +5,9 @@ use core::fmt;
 use caucus::UnitId;
 use merkle::LeafHash;
 
+use super::field::{Field, fields};
 use super::figures::{AttestedFigures, Channel, Figures};
 use super::header::{Answered, Header, StatedReason};
-use super::part::{Part, parts};
 use crate::code::VoucherCode;
 use crate::lines::{self, Lines, Malformed};
 
@@ -93,7 +93,7 @@ pub struct Attest {
     pub figures: AttestedFigures,
 }
 
-parts!(Attest: unit, channel, figures);
+fields!(Attest: unit, channel, figures);
 
 /// A new count: the body of both recanvass and recount.
 ///
@@ -117,4 +117,4 @@ pub struct CountAgain {
     pub reason: StatedReason,
 }
 
-parts!(CountAgain: unit, figures, adopt, reason);
+fields!(CountAgain: unit, figures, adopt, reason);

@@ -8,14 +8,14 @@ use caucus::{Cell, MAX_CELLS, UnitId, parse_number};
 use merkle::LeafHash;
 use note::b64;
 
+use super::field::{Field, fields};
 use super::figures;
 use super::header::{Answered, Header, StatedReason};
-use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 use crate::words::words;
 
 /// Maximum number of findings in one review.
-const MAX_LISTED: usize = 256;
+const MAX_FINDINGS: usize = 256;
 
 /// A reviewer's decision about a unit's current report.
 ///
@@ -82,14 +82,14 @@ impl Decision {
     }
 }
 
-impl Part for Decision {
+impl Field for Decision {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
         let word = lines.value(keyword, "<accept|ask|hold|take>", DecisionWord::parse)?;
         Ok(match word {
             DecisionWord::Accept => Self::Accept,
             DecisionWord::Ask => Self::Ask,
             DecisionWord::Hold => Self::Hold,
-            DecisionWord::Take => Self::Take(Part::read(lines, "takes")?),
+            DecisionWord::Take => Self::Take(Field::read(lines, "takes")?),
         })
     }
 
@@ -125,9 +125,9 @@ impl FindingName {
     }
 }
 
-impl Part for Vec<FindingName> {
+impl Field for Vec<FindingName> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
-        lines.list("finding", "<code>", MAX_LISTED, |text| {
+        lines.list("finding", "<code>", MAX_FINDINGS, |text| {
             let name = FindingName::parse(text)?;
             Some((name.clone(), name))
         })
@@ -139,7 +139,7 @@ impl Part for Vec<FindingName> {
     }
 }
 
-parts!(Review: unit, of, decision, findings, reason);
+fields!(Review: unit, of, decision, findings, reason);
 
 /// Withdraws a unit's current report that was sent for the wrong precinct. The report stays in the log.
 ///
@@ -160,7 +160,7 @@ pub struct Void {
     pub reason: StatedReason,
 }
 
-parts!(Void: unit, of, reason);
+fields!(Void: unit, of, reason);
 
 /// A campaign's claim that a recorded figure is wrong.
 ///
@@ -205,8 +205,8 @@ impl ClaimedCell {
 impl Dispute {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         const SHAPE: &str = "<column> <group or -> <number>";
-        let unit = Part::read(lines, "unit")?;
-        let of = Part::read(lines, "of")?;
+        let unit = Field::read(lines, "unit")?;
+        let of = Field::read(lines, "of")?;
         let cells = lines.list("cell", SHAPE, MAX_CELLS, ClaimedCell::parse)?;
         if cells.is_empty() {
             return Err(lines.error(alloc::format!("expected `cell {SHAPE}`")));
@@ -216,7 +216,7 @@ impl Dispute {
             unit,
             of,
             cells,
-            reason: Part::read(lines, "reason")?,
+            reason: Field::read(lines, "reason")?,
         })
     }
 
@@ -249,4 +249,4 @@ pub struct Answer {
     pub reason: StatedReason,
 }
 
-parts!(Answer: to, upheld, reason);
+fields!(Answer: to, upheld, reason);

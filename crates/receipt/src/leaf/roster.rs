@@ -5,8 +5,8 @@ use core::fmt;
 
 use caucus::{Delegates, GroupId, Unit, UnitId, parse_number};
 
+use super::field::{Field, fields};
 use super::header::{Header, StatedReason};
-use super::part::{Part, parts};
 use crate::lines::{self, Lines, Malformed};
 
 /// One amendment of the roster.
@@ -50,7 +50,7 @@ pub enum Amendment {
     Withdraw(GroupId),
 }
 
-impl Part for Amendment {
+impl Field for Amendment {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, Malformed> {
         if lines.is_at("add") {
             return lines
@@ -92,4 +92,4 @@ impl Part for Amendment {
     }
 }
 
-parts!(RosterChange: amendment, reason);
+fields!(RosterChange: amendment, reason);

@@ -34,11 +34,11 @@ impl Signers {
             (Self::Authority, Place::Role(role)) => *role == Role::Authority,
             (Self::Of { role: wanted, .. }, Place::Role(role)) => role == wanted,
             (Self::OperatorOrSecretary, Place::Role(role)) => *role == Role::Operator,
-            (Self::OperatorOrSecretary, Place::Slot { unit: own, slot }) => {
-                unit == Some(own) && *slot == Slot::S
+            (Self::OperatorOrSecretary, Place::Slot { unit: owner, slot }) => {
+                unit == Some(owner) && *slot == Slot::S
             }
-            (Self::Chair, Place::Slot { unit: own, slot }) => {
-                unit == Some(own) && matches!(slot, Slot::A | Slot::B)
+            (Self::Chair, Place::Slot { unit: owner, slot }) => {
+                unit == Some(owner) && matches!(slot, Slot::A | Slot::B)
             }
             (Self::Chair, Place::Role(_))
             | (Self::Authority | Self::Of { .. }, Place::Slot { .. })

@@ -64,14 +64,14 @@ impl SdeText {
     /// Checks the form.
     pub fn parse(text: &str) -> Option<Self> {
         let (numerator, denominator) = text.split_once('/')?;
-        let digits = |part: &str| {
+        let is_number = |part: &str| {
             !part.is_empty()
                 && part.bytes().all(|byte| byte.is_ascii_digit())
                 && (part == "0" || !part.starts_with('0'))
         };
         let is_valid = text.len() <= Self::MAX_LEN
-            && digits(numerator)
-            && digits(denominator)
+            && is_number(numerator)
+            && is_number(denominator)
             && denominator != "0";
         is_valid.then(|| Self(text.into()))
     }

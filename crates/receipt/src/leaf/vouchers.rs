@@ -8,8 +8,8 @@ use caucus::UnitId;
 use merkle::Hash;
 use note::b64;
 
+use super::field::Field;
 use super::header::{Header, StatedReason};
-use super::part::Part;
 use crate::lines::{Lines, Malformed, hash};
 
 /// The vouchers of a unit that has none. They are valid from the next leaf on.

@@ -31,7 +31,7 @@ const FINAL: &str = "final";
 impl Policy {
     /// Receipt level: a majority of the nodes.
     pub fn receipt_for(manifest: &Manifest) -> Self {
-        let nodes = nodes(manifest, manifest.receipt_quorum());
+        let nodes = node_group(manifest, manifest.receipt_quorum());
         Self::new(manifest, [nodes].into(), NODES)
     }
 
@@ -50,13 +50,13 @@ impl Policy {
             needed: Threshold::Any,
             members: witnesses.collect(),
         };
-        let both = Group {
+        let root = Group {
             name: FINAL.to_string(),
             needed: Threshold::All,
             members: [NODES.to_string(), OUTSIDE.to_string()].into(),
         };
-        let nodes = nodes(manifest, manifest.final_quorum());
-        Some(Self::new(manifest, [nodes, outside, both].into(), FINAL))
+        let nodes = node_group(manifest, manifest.final_quorum());
+        Some(Self::new(manifest, [nodes, outside, root].into(), FINAL))
     }
 
     /// The policy file whose hash the manifest names as `policy final`.
@@ -80,8 +80,8 @@ impl Policy {
         if let Some(policy) = Self::final_for(manifest) {
             return Self::parse(text).is_ok_and(|file| file.to_string() == policy.to_string());
         }
-        let unfinished = nodes_section(manifest) + LEGACY_TAIL;
-        text == Self::final_file(manifest) || text == unfinished
+        let legacy = nodes_section(manifest) + LEGACY_TAIL;
+        text == Self::final_file(manifest) || text == legacy
     }
 
     fn new(manifest: &Manifest, groups: Vec<Group>, quorum: &str) -> Self {
@@ -113,11 +113,11 @@ fn nodes_section(manifest: &Manifest) -> String {
     let mut text = String::new();
     // Writing to a `String` cannot fail.
     let _ = partial.write_keys(&mut text);
-    let _ = write!(text, "{}", nodes(manifest, manifest.final_quorum()));
+    let _ = write!(text, "{}", node_group(manifest, manifest.final_quorum()));
     text
 }
 
-fn nodes(manifest: &Manifest, count: usize) -> Group {
+fn node_group(manifest: &Manifest, count: usize) -> Group {
     Group {
         name: NODES.to_string(),
         needed: Threshold::Count(count),

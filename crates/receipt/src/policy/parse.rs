@@ -27,8 +27,8 @@ impl Policy {
         let mut reader = PolicyReader::default();
         for line in text.strip_suffix('\n').unwrap_or(text).split('\n') {
             reader.line = reader.line.saturating_add(1);
-            let control = |byte: u8| byte < 0x20 && byte != b'\t' || byte == 0x7f;
-            if line.bytes().any(control) {
+            let is_control = |byte: u8| byte < 0x20 && byte != b'\t' || byte == 0x7f;
+            if line.bytes().any(is_control) {
                 return Err(reader.error("a control character"));
             }
             let items: Vec<&str> = line
@@ -74,18 +74,18 @@ impl PolicyReader {
         match items {
             [] => Ok(()),
             [first, ..] if first.starts_with('#') => Ok(()),
-            ["log", key] => self.log(key, None),
-            ["log", key, url] => self.log(key, Some(url)),
-            ["witness", name, key] => self.witness(name, key, None),
-            ["witness", name, key, url] => self.witness(name, key, Some(url)),
-            ["group", name, needed, members @ ..] => self.group(name, needed, members),
-            ["quorum", name] => self.quorum(name),
+            ["log", key] => self.add_log(key, None),
+            ["log", key, url] => self.add_log(key, Some(url)),
+            ["witness", name, key] => self.add_witness(name, key, None),
+            ["witness", name, key, url] => self.add_witness(name, key, Some(url)),
+            ["group", name, needed, members @ ..] => self.add_group(name, needed, members),
+            ["quorum", name] => self.set_quorum(name),
             [..] => Err(self.error("expected `log`, `witness`, `group` or `quorum`")),
         }
     }
 
-    fn log(&mut self, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
-        let key = self.key(key, Algorithm::Ed25519)?;
+    fn add_log(&mut self, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
+        let key = self.parse_key(key, Algorithm::Ed25519)?;
         if self
             .logs
             .iter()
@@ -101,8 +101,8 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn witness(&mut self, name: &str, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
-        let key = self.key(key, Algorithm::CosignatureV1)?;
+    fn add_witness(&mut self, name: &str, key: &str, url: Option<&&str>) -> Result<(), Malformed> {
+        let key = self.parse_key(key, Algorithm::CosignatureV1)?;
         if self
             .witnesses
             .iter()
@@ -120,7 +120,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn group(&mut self, name: &str, needed: &str, members: &[&str]) -> Result<(), Malformed> {
+    fn add_group(&mut self, name: &str, needed: &str, members: &[&str]) -> Result<(), Malformed> {
         if members.is_empty() {
             return Err(self.error("a group has at least one member"));
         }
@@ -152,7 +152,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn quorum(&mut self, name: &str) -> Result<(), Malformed> {
+    fn set_quorum(&mut self, name: &str) -> Result<(), Malformed> {
         if self.quorum.is_some() {
             return Err(self.error("a second `quorum` line"));
         }
@@ -166,7 +166,7 @@ impl PolicyReader {
         Ok(())
     }
 
-    fn key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, Malformed> {
+    fn parse_key(&self, text: &str, algorithm: Algorithm) -> Result<VerifierKey, Malformed> {
         let key = VerifierKey::parse(text).map_err(|error| self.error(error.to_string()))?;
         if key.algorithm() == algorithm {
             Ok(key)

@@ -136,9 +136,9 @@ fn signatories(
     if let Some(name) = unknown_key {
         return Ok(Author::NotKnown { name: Some(name) });
     }
-    let authority = version.manifest().authority.threshold;
-    let enough = u64::try_from(people.len()).unwrap_or(u64::MAX) >= authority;
-    if rule == Signers::Authority && !enough {
+    let threshold = version.manifest().authority.threshold;
+    let has_quorum = u64::try_from(people.len()).unwrap_or(u64::MAX) >= threshold;
+    if rule == Signers::Authority && !has_quorum {
         return Err(Reason::WrongCount { got });
     }
     Ok(Author::Known(people))

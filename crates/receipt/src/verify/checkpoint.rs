@@ -22,19 +22,19 @@ pub(super) struct CheckedLines {
     /// A sentence for each line that was not counted.
     pub(super) ignored: Vec<String>,
     /// Whether lines name nodes of this log that the version in force does not have.
-    pub(super) other_nodes: bool,
+    pub(super) has_new_nodes: bool,
 }
 
 /// The result if the log is not this election's. Then no line can be checked.
 pub(super) fn not_checked() -> CheckedLines {
-    const WHY: &str = "Not checked: the log is not this election's.";
+    const SENTENCE: &str = "Not checked: the log is not this election's.";
     CheckedLines {
-        log: Check::not_checked(CheckName::LogSignature, WHY),
-        cosignatures: Check::not_checked(CheckName::Cosignatures, WHY),
+        log: Check::not_checked(CheckName::LogSignature, SENTENCE),
+        cosignatures: Check::not_checked(CheckName::Cosignatures, SENTENCE),
         signers: Vec::new(),
         level: ReceiptLevel::Receipt,
         ignored: Vec::new(),
-        other_nodes: false,
+        has_new_nodes: false,
     }
 }
 
@@ -61,10 +61,10 @@ pub(super) fn examine(
     let is_final = version
         .final_policy()
         .is_some_and(|policy| policy.quorum_met(&ids));
-    let enough = version.receipt_policy().quorum_met(&ids);
+    let has_quorum = version.receipt_policy().quorum_met(&ids);
     CheckedLines {
         log: checker.log_check(),
-        cosignatures: checker.cosignature_check(version, enough),
+        cosignatures: checker.cosignature_check(version, has_quorum),
         level: if is_final {
             ReceiptLevel::Final
         } else {
@@ -72,7 +72,7 @@ pub(super) fn examine(
         },
         signers: checker.signers,
         ignored: checker.ignored,
-        other_nodes: checker.other_nodes,
+        has_new_nodes: checker.has_new_nodes,
     }
 }
 
@@ -89,7 +89,7 @@ struct LineChecker {
     signers: Vec<Cosigner>,
     bad_cosigner: Option<SignatureLine>,
     ignored: Vec<String>,
-    other_nodes: bool,
+    has_new_nodes: bool,
 }
 
 impl LineChecker {
@@ -144,12 +144,12 @@ impl LineChecker {
     ) {
         let checkpoint = signed.checkpoint();
         let number = version.manifest().version;
-        if let Some((key, node)) = find_in_any_version(election, line) {
+        if let Some((key, is_node)) = find_in_any_version(election, line) {
             if !key.signs_checkpoint(checkpoint, line) || signed.repeats(key) {
                 self.bad_cosigner = Some(line.clone());
                 return;
             }
-            self.other_nodes |= node;
+            self.has_new_nodes |= is_node;
             self.ignored.push(format!(
                 "`{}` signed too; manifest {number} does not count it.",
                 line.name
@@ -159,8 +159,8 @@ impl LineChecker {
         // No version of this bundle has the key. If its name begins with the origin, it claims to be a
         // node's.
         let rest = line.name.as_str().strip_prefix(checkpoint.origin.as_str());
-        let node = rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
-        self.other_nodes |= node;
+        let is_node = rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        self.has_new_nodes |= is_node;
         self.ignored.push(format!(
             "A line of `{}` was ignored: this bundle does not know its key {}.",
             line.name, line.id
@@ -185,13 +185,13 @@ impl LineChecker {
                 Check::failed(name, Reason::NoLogSignature, sentence)
             }
             (None, logs) => {
-                let who = logs.join(", ");
-                Check::passed(name, format!("The state of the log is signed {who}."))
+                let signers = logs.join(", ");
+                Check::passed(name, format!("The state of the log is signed {signers}."))
             }
         }
     }
 
-    fn cosignature_check(&self, version: &Version, enough: bool) -> Check {
+    fn cosignature_check(&self, version: &Version, has_quorum: bool) -> Check {
         let name = CheckName::Cosignatures;
         if let Some(line) = &self.bad_cosigner {
             let sentence = format!("The cosignature of `{}` is not valid.", line.name);
@@ -214,7 +214,7 @@ impl LineChecker {
         };
         let nodes = names_where(|place| place != CosignerPlace::Witness);
         let witnesses = names_where(|place| place == CosignerPlace::Witness);
-        let (got, all) = (nodes.len(), version.manifest().nodes.len());
+        let (got, total) = (nodes.len(), version.manifest().nodes.len());
         let need = version.manifest().receipt_quorum();
         let who = if nodes.is_empty() {
             String::new()
@@ -226,9 +226,9 @@ impl LineChecker {
             ids => format!("Outside witnesses that signed: {}.", ids.join(", ")),
         };
         let sentence = format!(
-            "{got} of {all} nodes{who} confirm that they have every leaf up to there; {need} are needed. {outside}"
+            "{got} of {total} nodes{who} confirm that they have every leaf up to there; {need} are needed. {outside}"
         );
-        if enough {
+        if has_quorum {
             Check::passed(name, sentence)
         } else {
             Check::failed(name, Reason::TooFewNodes { need, got }, sentence)

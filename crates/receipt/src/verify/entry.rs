@@ -79,7 +79,7 @@ fn describe_report(report: &Submission, election: &Election) -> String {
         Some(unit) => format!("{} ({})", report.unit, unit.name),
         None => format!("{}", report.unit),
     };
-    let nature = match &report.supersedes {
+    let kind = match &report.supersedes {
         None => "the first report".into(),
         Some(_) => format!("report {}, a correction,", report.seq),
     };
@@ -96,7 +96,7 @@ fn describe_report(report: &Submission, election: &Election) -> String {
         totals(rules, sheet).join(", ")
     };
     format!(
-        "It is {nature} of unit {precinct} for election {}: {figures}.",
+        "It is {kind} of unit {precinct} for election {}: {figures}.",
         election.id()
     )
 }

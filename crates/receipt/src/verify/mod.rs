@@ -55,13 +55,13 @@ pub(crate) struct Claim<'r> {
 }
 
 /// The findings of the checks, without their results.
-struct Findings {
+struct CheckFacts {
     leaf: Option<Leaf>,
     author: Author,
     level: ReceiptLevel,
     signers: Vec<Cosigner>,
     /// Whether lines name nodes of this log that the version in force does not have.
-    other_nodes: bool,
+    has_new_nodes: bool,
     manifest: u64,
 }
 
@@ -89,25 +89,25 @@ impl Claim<'_> {
             .unwrap_or_else(|| election.latest())
             .manifest()
             .version;
-        let findings = Findings {
+        let facts = CheckFacts {
             leaf: read.leaf,
             author,
             level: lines.level,
             signers: lines.signers,
-            other_nodes: lines.other_nodes,
+            has_new_nodes: lines.has_new_nodes,
             manifest,
         };
         Verification {
-            verdict: self.verdict(election, &checks, findings),
+            verdict: self.verdict(election, &checks, facts),
             checks,
             ignored: lines.ignored,
         }
     }
 
-    fn verdict(&self, election: &Election, checks: &[Check], findings: Findings) -> Verdict {
-        let (level, signers, manifest) = (findings.level, findings.signers, findings.manifest);
-        match (worst_failure(checks), self.entry, findings.leaf) {
-            (Some(Failure::Incomplete(_)), _, _) if findings.other_nodes => {
+    fn verdict(&self, election: &Election, checks: &[Check], facts: CheckFacts) -> Verdict {
+        let (level, signers, manifest) = (facts.level, facts.signers, facts.manifest);
+        match (worst_failure(checks), self.entry, facts.leaf) {
+            (Some(Failure::Incomplete(_)), _, _) if facts.has_new_nodes => {
                 Verdict::NeedsNewerBundle { manifest }
             }
             (Some(Failure::Incomplete(Reason::TooFewNodes { need, got })), _, _) => {
@@ -126,9 +126,9 @@ impl Claim<'_> {
                 leaf,
                 level,
                 signers,
-                author: findings.author,
+                author: facts.author,
                 manifest,
-                lost: self.lost_by(election),
+                lost: self.recovery_without(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
                 leaf: self.leaf,
@@ -136,7 +136,7 @@ impl Claim<'_> {
                 level,
                 signers,
                 manifest,
-                lost: self.lost_by(election),
+                lost: self.recovery_without(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
             (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
@@ -144,7 +144,7 @@ impl Claim<'_> {
     }
 
     /// The recovery that continued this log without the leaf, if there was one.
-    fn lost_by(&self, election: &Election) -> Option<Recovered> {
+    fn recovery_without(&self, election: &Election) -> Option<Recovered> {
         election
             .recovery_of(&self.checkpoint.checkpoint().origin)
             .filter(|recovered| self.index.get() >= recovered.size.get())

@@ -70,11 +70,11 @@ impl Agreement {
     pub fn stand(&self, nodes: usize, now: Duration) -> Stand {
         let majority = nodes / 2 + 1;
         let count = |wanted| {
-            let fresh = |at: Duration| now.saturating_sub(at) <= FRESH;
+            let is_fresh = |at: Duration| now.saturating_sub(at) <= FRESH;
             self.newest
                 .iter()
                 .filter(|(peer, _)| !self.distrusted.contains(peer))
-                .filter(|(_, (result, at))| *result == wanted && fresh(*at))
+                .filter(|(_, (result, at))| *result == wanted && is_fresh(*at))
                 .count()
         };
         let (agreeing, differing) = (count(Comparison::Agrees) + 1, count(Comparison::Differs));

@@ -56,8 +56,8 @@ impl Contradiction {
         one: &SignedCheckpoint,
         other: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (first, second) = (one.checkpoint(), other.checkpoint());
-        if first.size != second.size || first.root == second.root {
+        let (head, other_head) = (one.checkpoint(), other.checkpoint());
+        if head.size != other_head.size || head.root == other_head.root {
             return None;
         }
         Self::new(keys, one, other, None)
@@ -70,12 +70,12 @@ impl Contradiction {
         beginning: Beginning,
         larger: &SignedCheckpoint,
     ) -> Option<Self> {
-        let (first, second) = (smaller.checkpoint(), larger.checkpoint());
+        let (small, large) = (smaller.checkpoint(), larger.checkpoint());
         let proof_check =
             beginning
                 .proof
-                .verify(first.size, second.size, &beginning.root, &second.root);
-        if proof_check.is_err() || first.size == second.size || first.root == beginning.root {
+                .verify(small.size, large.size, &beginning.root, &large.root);
+        if proof_check.is_err() || small.size == large.size || small.root == beginning.root {
             return None;
         }
         Self::new(keys, smaller, larger, Some(beginning))
@@ -90,11 +90,11 @@ impl Contradiction {
         if one.checkpoint().origin != other.checkpoint().origin {
             return None;
         }
-        let (one, signed_one) = verify_lines(keys, one)?;
-        let (other, signed_other) = verify_lines(keys, other)?;
-        let mut double_signers: Vec<_> = signed_one
+        let (one, one_keys) = verify_lines(keys, one)?;
+        let (other, other_keys) = verify_lines(keys, other)?;
+        let mut double_signers: Vec<_> = one_keys
             .into_iter()
-            .filter(|key| signed_other.contains(key) && !is_shared(keys, key))
+            .filter(|key| other_keys.contains(key) && !is_shared(keys, key))
             .cloned()
             .collect();
         double_signers.sort();

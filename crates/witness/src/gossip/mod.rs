@@ -99,8 +99,8 @@ impl Gossip {
     /// or their saved state was lost.
     pub fn is_equivocator(&self, node: &NodeKeys) -> bool {
         // The log's own key, which all nodes have, is never among them.
-        let proven = self.heads.equivocators();
-        proven.contains(&node.log) || proven.contains(&node.cosigner)
+        let liars = self.heads.equivocators();
+        liars.contains(&node.log) || liars.contains(&node.cosigner)
     }
 
     /// Takes in the result of an exchange with `peer`: whether the digests of the states were
@@ -110,11 +110,11 @@ impl Gossip {
     pub fn exchange(
         &mut self,
         peer: u64,
-        equal: &BTreeMap<Place, bool>,
+        matches: &BTreeMap<Place, bool>,
         head: Option<Comparison>,
         now: Duration,
     ) -> StateComparison {
-        let states = self.states.compare(peer, equal, now);
+        let states = self.states.compare(peer, matches, now);
         let result = match (head, states) {
             (Some(Comparison::Differs), _) | (_, StateComparison::Differs(_)) => {
                 Some(Comparison::Differs)

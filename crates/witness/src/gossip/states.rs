@@ -79,14 +79,14 @@ impl States {
                 .map(|(position, _)| *position)
         };
         let confirmed = differing().find(|position| {
-            let first = open.get(position);
-            first.is_some_and(|first| now.saturating_sub(*first) >= CONFIRMED_AFTER)
+            let since = open.get(position);
+            since.is_some_and(|since| now.saturating_sub(*since) >= CONFIRMED_AFTER)
         });
         for position in differing() {
             open.entry(position).or_insert(now);
         }
         while open.len() > OPEN_PLACES {
-            let oldest = open.iter().min_by_key(|(_, first)| **first);
+            let oldest = open.iter().min_by_key(|(_, since)| **since);
             let Some(oldest) = oldest.map(|(position, _)| *position) else {
                 break;
             };

@@ -10,7 +10,7 @@ use crate::count::Delegates;
 use crate::id::DistrictId;
 
 /// Words that change nothing.
-const IGNORED: [&str; 7] = [
+const FILLER_WORDS: [&str; 7] = [
     "congressional",
     "delegate",
     "delegates",
@@ -35,25 +35,25 @@ impl Delegation {
             let folded = part.to_lowercase().replace("at-large", "at large");
             let mut words = folded
                 .split_whitespace()
-                .filter(|word| !IGNORED.contains(word));
+                .filter(|word| !FILLER_WORDS.contains(word));
             let seats = words.next().map(|word| word.trim_end_matches(".0"));
             let seats = seats.and_then(Delegates::parse).ok_or_else(unknown)?;
-            let mut give = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();
+            let mut assign = |id: &DistrictId| by_district.insert(id.clone(), seats).is_some();
             let is_repeated = match words.collect::<Vec<_>>()[..] {
                 [] | ["at", "large"] | ["statewide"] => at_large.replace(seats).is_some(),
                 ["leader" | "leaders" | "pleo" | "pleos"] => leaders.replace(seats).is_some(),
-                ["district"] => give(&DistrictId::parse("state").map_err(|_| unknown())?),
+                ["district"] => assign(&DistrictId::parse("state").map_err(|_| unknown())?),
                 ["each" | "per", "district"] | ["district", _] if districts.is_empty() => {
                     return Err(format!(
                         "`{part}` needs districts, and the precincts have none; give their list a column `district`"
                     ));
                 }
-                ["each" | "per", "district"] => districts.iter().any(|id| give(id)),
+                ["each" | "per", "district"] => districts.iter().any(|id| assign(id)),
                 ["district", name] => {
                     let id = districts
                         .iter()
                         .find(|id| id.as_str().eq_ignore_ascii_case(name));
-                    give(id.ok_or_else(|| {
+                    assign(id.ok_or_else(|| {
                         format!("no precinct is in district `{name}`; correct `{part}` or the list")
                     })?)
                 }

@@ -8,7 +8,7 @@ use crate::column::ColumnId;
 use crate::rules::Share;
 
 /// Words that change nothing.
-const IGNORED: [&str; 17] = [
+const FILLER_WORDS: [&str; 17] = [
     "a",
     "all",
     "cast",
@@ -58,13 +58,13 @@ impl Needs {
         let (mut is_inclusive, mut base, mut shares) = (None, Base::Votes, Vec::new());
         for word in text
             .split_whitespace()
-            .filter(|word| !IGNORED.contains(word))
+            .filter(|word| !FILLER_WORDS.contains(word))
         {
             match word {
                 ">" | "≥" => is_inclusive = Some(word == "≥"),
                 "ballots" => base = Base::Room(ColumnId::parse(word)?, None),
                 "majority" => {}
-                _ => shares.push(share(word)?),
+                _ => shares.push(parse_share(word)?),
             }
         }
         let half = Share::new(1, 2)?;
@@ -81,7 +81,7 @@ impl Needs {
 }
 
 /// `2/3`, `60%`, or `0.6` as a spreadsheet stores a percentage. A rounded third is refused, because it is no third.
-fn share(word: &str) -> Option<Share> {
+fn parse_share(word: &str) -> Option<Share> {
     if let Some((numer, denom)) = word.split_once('/') {
         return Share::new(numer.parse().ok()?, denom.parse().ok()?);
     }

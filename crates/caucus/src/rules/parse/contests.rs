@@ -16,15 +16,15 @@ use crate::rules::contests::{
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
 pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineError> {
-    let first = lines.number();
+    let first_line = lines.number();
     let mut outline = Outline::default();
     let mut contest_lines = Vec::new();
     while let Some(rest) = lines.peek_after("contest") {
         contest_lines.push(lines.number());
-        let heading = heading(rest, &outline);
+        let heading = parse_heading(rest, &outline);
         let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
         lines.advance();
-        let omitted = omitted(lines, form)?;
+        let omitted = read_omitted(lines, form)?;
         let method = method::read(lines, &form.for_contest(omitted))?;
         let terms = Terms {
             omitted,
@@ -40,14 +40,14 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
         return Err(lines.error(what));
     }
     while let Some(rest) = lines.peek_after("sheet") {
-        let sheet = sheet(rest, form, &mut outline);
+        let sheet = parse_sheet(rest, form, &mut outline);
         let sheet = sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?;
         outline.sheets.push(sheet);
         lines.advance();
     }
     if outline.sheets.is_empty() {
-        let all = outline.contests.iter().map(|(_, groups)| groups.len());
-        check_size(form, all).map_err(|what| LineError::new(first, what))?;
+        let sizes = outline.contests.iter().map(|(_, groups)| groups.len());
+        check_size(form, sizes).map_err(|what| LineError::new(first_line, what))?;
         return Ok(outline);
     }
     for (line, (contest, _)) in contest_lines.into_iter().zip(&outline.contests) {
@@ -61,7 +61,7 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Outline, LineEr
 }
 
 /// Reads the `each` number that a contest does not have. The other terms of a check must then bound its right side.
-fn omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
+fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineError> {
     let what = "an `each` number that checks only add to their left side";
     optional(lines, "without", what, |text| {
         let id = form.each.iter().find(|it| it.id.as_str() == text)?.id;
@@ -72,7 +72,7 @@ fn omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, LineE
     })
 }
 
-fn heading(text: &str, outline: &Outline) -> Result<ContestHeading, String> {
+fn parse_heading(text: &str, outline: &Outline) -> Result<ContestHeading, String> {
     if outline.contests.len() == MAX_CONTESTS {
         return Err(format!("an election has at most {MAX_CONTESTS}"));
     }
@@ -97,11 +97,11 @@ fn read_groups(
     contest: ContestId,
     outline: &Outline,
 ) -> Result<Vec<Group>, LineError> {
-    let first = lines.number();
+    let first_line = lines.number();
     let groups = groups(lines)?;
-    form::check_size(form, first, &groups)?;
+    form::check_size(form, first_line, &groups)?;
     let earlier = outline.contests.iter().flat_map(|(_, groups)| groups);
-    for ((line, group), index) in (first..).zip(&groups).zip(earlier.count()..) {
+    for ((line, group), index) in (first_line..).zip(&groups).zip(earlier.count()..) {
         let what = if index == MAX_ALL_GROUPS {
             format!("all contests together have at most {MAX_ALL_GROUPS}")
         } else if contest.group(&group.id).is_none() {
@@ -115,7 +115,7 @@ fn read_groups(
 }
 
 /// Reads a `sheet` line, and notes its split contests in the outline.
-fn sheet(
+fn parse_sheet(
     text: &str,
     form: &Form,
     outline: &mut Outline,
@@ -133,20 +133,20 @@ fn sheet(
     let mut listed = Vec::new();
     let mut bracket = None;
     for token in words {
-        let opened = token.strip_prefix('(').filter(|_| bracket.is_none());
-        let word = opened.unwrap_or(token);
-        let closed = word
+        let after_open = token.strip_prefix('(').filter(|_| bracket.is_none());
+        let word = after_open.unwrap_or(token);
+        let before_close = word
             .strip_suffix(')')
-            .filter(|_| opened.is_some() || bracket.is_some());
-        let word = closed.unwrap_or(word);
+            .filter(|_| after_open.is_some() || bracket.is_some());
+        let word = before_close.unwrap_or(word);
         let entry = remaining.find(|(contest, _)| contest.id.as_str() == word);
         let entry = entry.ok_or_else(|| {
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
         })?;
         let contest = entry.0.id;
-        if let Some(first) = bracket.or_else(|| opened.map(|_| contest)) {
-            let needs = outline.terms.get(&contest).and_then(|it| it.method.needs());
-            if needs.is_some_and(|it| it.base != Base::Votes) {
+        if let Some(opener) = bracket.or_else(|| after_open.map(|_| contest)) {
+            let threshold = outline.terms.get(&contest).and_then(|it| it.method.needs());
+            if threshold.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"
                 ));
@@ -155,8 +155,8 @@ fn sheet(
                 .splits
                 .entry(contest)
                 .or_default()
-                .insert(id.clone(), first);
-            bracket = closed.is_none().then_some(first);
+                .insert(id.clone(), opener);
+            bracket = before_close.is_none().then_some(opener);
         }
         listed.push(entry);
     }

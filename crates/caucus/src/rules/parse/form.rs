@@ -112,10 +112,10 @@ fn columns(
     Ok(columns)
 }
 
-fn check(weight: Weight, text: &str, known: impl Fn(ColumnId) -> bool + Copy) -> Option<Check> {
+fn check(weight: Weight, text: &str, exists: impl Fn(ColumnId) -> bool + Copy) -> Option<Check> {
     let sides = |relation: Relation| {
         let (left, right) = text.split_once(&alloc::format!(" {relation} "))?;
-        Some((sum(left, known)?, relation, sum(right, known)?))
+        Some((sum(left, exists)?, relation, sum(right, exists)?))
     };
     let (left, relation, right) = Relation::ALL.into_iter().find_map(sides)?;
     Some(Check {
@@ -127,11 +127,11 @@ fn check(weight: Weight, text: &str, known: impl Fn(ColumnId) -> bool + Copy) ->
 }
 
 /// Reads a sum of known columns, each at most once.
-fn sum(text: &str, known: impl Fn(ColumnId) -> bool) -> Option<Sum> {
+fn sum(text: &str, exists: impl Fn(ColumnId) -> bool) -> Option<Sum> {
     let ids = text.split(" + ").map(ColumnId::parse);
     let ids: Vec<ColumnId> = ids.collect::<Option<_>>()?;
     let is_unique = ids.iter().collect::<BTreeSet<_>>().len() == ids.len();
-    (is_unique && ids.iter().all(|id| known(*id))).then_some(Sum(ids))
+    (is_unique && ids.iter().all(|id| exists(*id))).then_some(Sum(ids))
 }
 
 pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, LineError> {
@@ -170,8 +170,8 @@ pub(super) fn award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, Li
 
 /// Checks that a sheet with these groups has at most [`MAX_CELLS`] cells, and that no group has the id `-`, which means
 /// the room in a note.
-pub(super) fn check_size(form: &Form, first: u32, groups: &[Group]) -> Result<(), LineError> {
-    for (line, group) in (first..).zip(groups) {
+pub(super) fn check_size(form: &Form, first_line: u32, groups: &[Group]) -> Result<(), LineError> {
+    for (line, group) in (first_line..).zip(groups) {
         if group.id.as_str() == "-" {
             return Err(LineError::new(line, "`group`: `-` stands for the room"));
         }
@@ -183,7 +183,7 @@ pub(super) fn check_size(form: &Form, first: u32, groups: &[Group]) -> Result<()
         let what = alloc::format!(
             "{groups} groups with {columns} columns make {cells} cells, and a sheet has at most {MAX_CELLS}"
         );
-        return Err(LineError::new(first, what));
+        return Err(LineError::new(first_line, what));
     }
     Ok(())
 }

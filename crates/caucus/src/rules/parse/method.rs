@@ -14,7 +14,7 @@ pub(super) fn read_top_level(
     has_award: bool,
 ) -> Result<Method, LineError> {
     if has_award {
-        return Ok(Method::default().with_partial(is_partial(lines)));
+        return Ok(Method::default().with_partial(take_partial(lines)));
     }
     let method = read(lines, form)?;
     if method != Method::default() && lines.peek_after("contest").is_some() {
@@ -25,7 +25,7 @@ pub(super) fn read_top_level(
 
 /// Reads the `seats`, `marks`, `needs` and `partial` lines that come next.
 pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineError> {
-    let first = lines.number();
+    let first_line = lines.number();
     let number = |text: &str| u8::try_from(parse_number(text)?).ok();
     let seats = optional(lines, "seats", "a number from 2 to 64", |text| {
         number(text).filter(|seats| *seats > 1)
@@ -35,13 +35,13 @@ pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<Method, LineErr
         number(text).filter(|marks| *marks < seats)
     })?;
     let what = "`more-than` or `at-least`, a share, `of`, and `votes` or a number of the room";
-    let needs = optional(lines, "needs", what, |text| needs(text, form))?;
+    let needs = optional(lines, "needs", what, |text| parse_needs(text, form))?;
     let method = Method::new(seats, marks.unwrap_or(seats), needs);
-    let method = method.map_err(|what| LineError::new(first, what))?;
-    Ok(method.with_partial(is_partial(lines)))
+    let method = method.map_err(|what| LineError::new(first_line, what))?;
+    Ok(method.with_partial(take_partial(lines)))
 }
 
-fn is_partial(lines: &mut Lines<'_>) -> bool {
+fn take_partial(lines: &mut Lines<'_>) -> bool {
     let is_next = lines.peek() == Some("partial");
     if is_next {
         lines.advance();
@@ -49,7 +49,7 @@ fn is_partial(lines: &mut Lines<'_>) -> bool {
     is_next
 }
 
-fn needs(text: &str, form: &Form) -> Option<Needs> {
+fn parse_needs(text: &str, form: &Form) -> Option<Needs> {
     let (share, base) = text.split_once(" of ")?;
     let column = |text| {
         let mut room = form.room.iter().chain(&form.each);
@@ -58,7 +58,7 @@ fn needs(text: &str, form: &Form) -> Option<Needs> {
     let base = match base.split_once(" - ") {
         None if base == "votes" => Base::Votes,
         None => Base::Room(column(base)?, None),
-        Some((whole, less)) if whole != less => Base::Room(column(whole)?, Some(column(less)?)),
+        Some((gross, minus)) if gross != minus => Base::Room(column(gross)?, Some(column(minus)?)),
         Some(_) => return None,
     };
     threshold(share, base)

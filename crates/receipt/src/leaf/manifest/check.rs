@@ -55,21 +55,21 @@ pub(super) fn validate(manifest: &Manifest, starts: &LineNumbers) -> Result<(), 
 
 /// Version 1 has neither genesis nor predecessor; every other version has both.
 fn check_version(manifest: &Manifest) -> Result<(), Malformed> {
-    let first = manifest.version == 1;
-    if first != manifest.header.genesis.is_none() {
+    let is_first = manifest.version == 1;
+    if is_first != manifest.header.genesis.is_none() {
         return Err(Malformed::new(
             GENESIS_LINE,
             "only version 1 has `genesis -`",
         ));
     }
-    if first != manifest.previous.is_none() {
+    if is_first != manifest.previous.is_none() {
         let line = line_at(VERSION_LINE, 1);
         return Err(Malformed::new(line, "only version 1 has `previous -`"));
     }
     let is_later = manifest.effect == Effect::OnceActivated
         || manifest.recovered.is_some()
         || !manifest.lost.is_empty();
-    if first && is_later {
+    if is_first && is_later {
         let what = "version 1 is no successor and recovers nothing";
         return Err(Malformed::new(VERSION_LINE, what));
     }
@@ -98,8 +98,8 @@ fn check_people(
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(Malformed::new(line, "a person's key has a node's name"));
         }
-        used.name(line, &person.key)?;
-        used.key(line, &person.key)?;
+        used.add_name(line, &person.key)?;
+        used.add_key(line, &person.key)?;
     }
     let names: BTreeSet<_> = manifest
         .keys_of(Role::Authority)
@@ -110,8 +110,8 @@ fn check_people(
         let what = "the names are not those of the keys of role authority";
         return Err(Malformed::new(authority_line, what));
     }
-    let all = u64::try_from(names.len()).unwrap_or(u64::MAX);
-    if manifest.authority.threshold > all {
+    let count = u64::try_from(names.len()).unwrap_or(u64::MAX);
+    if manifest.authority.threshold > count {
         return Err(Malformed::new(
             authority_line,
             "the threshold is above the number of names",
@@ -148,22 +148,22 @@ fn check_machines(
     }
     // A log key that all machines share is one key. If only some machines share a log key, it is a duplicate.
     if let Some(key) = manifest.log_key() {
-        used.key(starts.nodes, key)?;
+        used.add_key(starts.nodes, key)?;
     }
-    for (first, list) in [
+    for (start, list) in [
         (starts.nodes, &manifest.nodes),
         (starts.spares, &manifest.spares),
     ] {
         for (offset, node) in list.iter().enumerate() {
-            check_machine(manifest, line_at(first, offset), node, used)?;
+            check_machine(manifest, line_at(start, offset), node, used)?;
         }
     }
     let node_prefix = format!("{}/", manifest.origin);
     for (offset, witness) in manifest.witnesses.iter().enumerate() {
         let line = line_at(starts.witnesses, offset);
-        used.id(line, &witness.id)?;
-        used.name(line, &witness.key)?;
-        used.key(line, &witness.key)?;
+        used.add_id(line, &witness.id)?;
+        used.add_name(line, &witness.key)?;
+        used.add_key(line, &witness.key)?;
         let name = witness.key.name();
         if name == manifest.origin.key_name() || name.as_str().starts_with(&node_prefix) {
             return Err(Malformed::new(line, "an outside witness has a node's name"));
@@ -184,7 +184,7 @@ fn check_machine(
             format!("ordinal {} is listed twice", node.ordinal),
         ));
     }
-    used.id(line, &node.id)?;
+    used.add_id(line, &node.id)?;
     if node.log.name() != manifest.origin.key_name() {
         let what = format!("the log key must be named `{}`", manifest.origin);
         return Err(Malformed::new(line, what));
@@ -197,11 +197,11 @@ fn check_machine(
         ));
     }
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
-    used.name(line, &node.cosigner)?;
+    used.add_name(line, &node.cosigner)?;
     if manifest.log_key().is_none() {
-        used.key(line, &node.log)?;
+        used.add_key(line, &node.log)?;
     }
-    used.key(line, &node.cosigner)
+    used.add_key(line, &node.cosigner)
 }
 
 /// The ordinals, ids, names and keys of earlier lines.
@@ -214,7 +214,7 @@ struct UsedNames {
 }
 
 impl UsedNames {
-    fn id(&mut self, line: u32, id: &NodeId) -> Result<(), Malformed> {
+    fn add_id(&mut self, line: u32, id: &NodeId) -> Result<(), Malformed> {
         if self.ids.insert(id.to_string()) {
             return Ok(());
         }
@@ -224,7 +224,7 @@ impl UsedNames {
         ))
     }
 
-    fn name(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
+    fn add_name(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
         if self.names.insert(key.name().to_string()) {
             return Ok(());
         }
@@ -235,7 +235,7 @@ impl UsedNames {
     }
 
     /// Refuses a key that was used before. A key with two roles would count as two signers.
-    fn key(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
+    fn add_key(&mut self, line: u32, key: &VerifierKey) -> Result<(), Malformed> {
         if self.keys.insert(*key.public_bytes()) {
             return Ok(());
         }

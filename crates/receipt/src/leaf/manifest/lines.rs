@@ -32,17 +32,17 @@ impl Manifest {
             Effect::WithItsLeaf
         };
         let kind = lines.value("kind", "<live|rehearsal>", ElectionKind::parse)?;
-        let origin = lines.value("origin", "<origin>", origin)?;
-        let recovered = lines.optional("recovered", "<origin> <size> <root>", recovered)?;
+        let origin = lines.value("origin", "<origin>", parse_origin)?;
+        let recovered = lines.optional("recovered", "<origin> <size> <root>", parse_recovered)?;
         let lost = lines.list("lost", "<hash>", NO_LIMIT, |text| {
             Some((text, lines::hash(text)?))
         })?;
-        let parties = Parties::read(lines)?;
+        let members = Members::read(lines)?;
         let opens_line = lines.number();
-        let files = ManifestTail::read(lines)?;
+        let tail = ManifestTail::read(lines)?;
         let starts = LineNumbers {
             opens: opens_line,
-            ..parties.starts
+            ..members.starts
         };
         let manifest = Self {
             header,
@@ -53,18 +53,18 @@ impl Manifest {
             origin,
             recovered,
             lost,
-            authority: parties.authority,
-            keys: parties.keys,
-            nodes: parties.nodes,
-            spares: parties.spares,
-            witnesses: parties.witnesses,
-            opens: files.opens,
-            closes: files.closes,
-            receipt_policy: files.receipt_policy,
-            final_policy: files.final_policy,
-            roll: files.roll,
-            roster: files.roster,
-            rules: files.rules,
+            authority: members.authority,
+            keys: members.keys,
+            nodes: members.nodes,
+            spares: members.spares,
+            witnesses: members.witnesses,
+            opens: tail.opens,
+            closes: tail.closes,
+            receipt_policy: tail.receipt_policy,
+            final_policy: tail.final_policy,
+            roll: tail.roll,
+            roster: tail.roster,
+            rules: tail.rules,
         };
         check::validate(&manifest, &starts)?;
         Ok(manifest)
@@ -148,7 +148,7 @@ impl Manifest {
 }
 
 /// The middle of a manifest: people and machines.
-struct Parties {
+struct Members {
     authority: Authority,
     keys: Vec<PersonKey>,
     nodes: Vec<NodeLine>,
@@ -157,18 +157,18 @@ struct Parties {
     starts: LineNumbers,
 }
 
-impl Parties {
+impl Members {
     fn read(lines: &mut Lines<'_>) -> Result<Self, Malformed> {
         let mut starts = LineNumbers::default();
         let authority = lines.value("authority", "<threshold> <names, ascending>", authority)?;
         starts.keys = lines.number();
-        let keys = lines.list("key", "<role> <verifier key>", NO_LIMIT, person)?;
+        let keys = lines.list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?;
         starts.nodes = lines.number();
-        let nodes = lines.list("node", NODE_SHAPE, NO_LIMIT, node)?;
+        let nodes = lines.list("node", NODE_SHAPE, NO_LIMIT, parse_node)?;
         starts.spares = lines.number();
-        let spares = lines.list("spare", NODE_SHAPE, NO_LIMIT, node)?;
+        let spares = lines.list("spare", NODE_SHAPE, NO_LIMIT, parse_node)?;
         starts.witnesses = lines.number();
-        let witnesses = lines.list("witness", "<id> <verifier key>", NO_LIMIT, witness)?;
+        let witnesses = lines.list("witness", "<id> <verifier key>", NO_LIMIT, parse_witness)?;
         Ok(Self {
             authority,
             keys,
@@ -211,14 +211,14 @@ impl ManifestTail {
 
 const NODE_SHAPE: &str = "<ordinal> <id> <log key> <cosigner key>";
 
-fn origin(text: &str) -> Option<Origin> {
+fn parse_origin(text: &str) -> Option<Origin> {
     Origin::parse_election(text).ok()
 }
 
-fn recovered(text: &str) -> Option<Recovered> {
+fn parse_recovered(text: &str) -> Option<Recovered> {
     let [old, size, root] = lines::fields(text)?;
     Some(Recovered {
-        origin: origin(old)?,
+        origin: parse_origin(old)?,
         size: lines::positive(size).map(TreeSize::new)?,
         root: lines::hash(root)?,
     })
@@ -238,7 +238,7 @@ fn authority(text: &str) -> Option<Authority> {
     ascending.then_some(Authority { threshold, names })
 }
 
-fn person(text: &str) -> Option<(&str, PersonKey)> {
+fn parse_person(text: &str) -> Option<(&str, PersonKey)> {
     let [role, key] = lines::fields(text)?;
     Some((
         text,
@@ -249,7 +249,7 @@ fn person(text: &str) -> Option<(&str, PersonKey)> {
     ))
 }
 
-fn node(text: &str) -> Option<(u64, NodeLine)> {
+fn parse_node(text: &str) -> Option<(u64, NodeLine)> {
     let [ordinal, id, log, cosigner] = lines::fields(text)?;
     let node = NodeLine {
         ordinal: lines::positive(ordinal).filter(|ordinal| *ordinal <= MAX_ORDINAL)?,
@@ -260,7 +260,7 @@ fn node(text: &str) -> Option<(u64, NodeLine)> {
     Some((node.ordinal, node))
 }
 
-fn witness(text: &str) -> Option<(NodeId, WitnessLine)> {
+fn parse_witness(text: &str) -> Option<(NodeId, WitnessLine)> {
     let [id, key] = lines::fields(text)?;
     let witness = WitnessLine {
         id: NodeId::parse(id)?,

@@ -10,22 +10,22 @@ use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
 use crate::lines::{self, Lines, Malformed};
 
 /// A field of a leaf.
-pub(crate) trait Part: Sized {
+pub(crate) trait Field: Sized {
     /// Reads the field's lines. The keyword is the field's name, unless the type has its own keywords.
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed>;
 
-    /// Writes the lines that [`Part::read`] reads.
+    /// Writes the lines that [`Field::read`] reads.
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 
 /// Declares which fields follow a leaf's header, in the order of its text.
-macro_rules! parts {
+macro_rules! fields {
     ($leaf:ident: $($field:ident),+) => {
         impl $leaf {
             pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, Malformed> {
                 Ok(Self {
                     header,
-                    $($field: Part::read(lines, stringify!($field))?,)+
+                    $($field: Field::read(lines, stringify!($field))?,)+
                 })
             }
 
@@ -36,12 +36,12 @@ macro_rules! parts {
         }
     };
 }
-pub(super) use parts;
+pub(super) use fields;
 
 /// Declares values that take one line and are written as they are displayed.
 macro_rules! values {
     ($($type:ty: $shape:literal, |$text:ident| $parse:expr;)+) => {$(
-        impl Part for $type {
+        impl Field for $type {
             fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
                 lines.value(keyword, $shape, |$text| $parse)
             }
@@ -63,7 +63,7 @@ values! {
     UnitId: "<unit>", |text| Self::parse(text).ok();
 }
 
-impl Part for Hash {
+impl Field for Hash {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
         lines.value(keyword, "<hash>", lines::hash)
     }
@@ -73,7 +73,7 @@ impl Part for Hash {
     }
 }
 
-impl Part for LeafHash {
+impl Field for LeafHash {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, Malformed> {
         lines.value(keyword, "<leaf hash>", lines::leaf_hash)
     }
