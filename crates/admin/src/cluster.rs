@@ -50,12 +50,12 @@ impl Start<'_> {
         if !has_started(connections, 1).await {
             // Later versions that were signed before the night have no part in the start.
             let bundle = first_version(self.bundle, self.election.first().manifest());
-            let first = Start {
+            let first_start = Start {
                 bundle: &bundle,
                 ..*self
             };
-            let request = first.request(members, clock)?;
-            admit(connections, &request).await?;
+            let request = first_start.request(members, clock)?;
+            admit_founders(connections, &request).await?;
             let init = connections.one(0, INIT_TIMEOUT, |channel| {
                 let request = request.clone();
                 async move { connection::election_client(channel).init(request).await }
@@ -82,16 +82,16 @@ impl Start<'_> {
         if !has_started(connections, size).await {
             let start = self.request(members, clock)?;
             admit_all(connections, &start).await?;
-            let parts = recovery_requests(start, leaves);
+            let requests = recovery_requests(start, leaves);
             let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
                 TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
             );
             let answer = connections
                 .one(0, timeout, |channel| {
-                    let parts = parts.clone();
+                    let requests = requests.clone();
                     async move {
                         connection::election_client(channel)
-                            .recover(futures::stream::iter(parts))
+                            .recover(futures::stream::iter(requests))
                             .await
                     }
                 })
@@ -143,9 +143,9 @@ impl Start<'_> {
 }
 
 /// The first version alone, with its files.
-fn first_version(bundle: &Bundle, first: &Manifest) -> Bundle {
-    let is_first = |bundled: &&BundledManifest| bundled.note.text_hash() == first.genesis();
-    let named_files = first.named_files();
+fn first_version(bundle: &Bundle, manifest: &Manifest) -> Bundle {
+    let is_first = |bundled: &&BundledManifest| bundled.note.text_hash() == manifest.genesis();
+    let named_files = manifest.named_files();
     let files = bundle.files.iter();
     Bundle {
         manifests: bundle.manifests.iter().filter(is_first).cloned().collect(),
@@ -159,8 +159,8 @@ fn first_version(bundle: &Bundle, first: &Manifest) -> Bundle {
 /// The longest that one leaf may take to be committed and applied again.
 const TIMEOUT_PER_LEAF: Duration = Duration::from_millis(50);
 /// The most leaves and bytes in one message.
-const MAX_LEAVES: usize = 256;
-const MAX_BYTES: usize = 3 * 1024 * 1024;
+const BATCH_LEAVES: usize = 256;
+const BATCH_BYTES: usize = 3 * 1024 * 1024;
 
 /// Splits the start request and the leaves into messages.
 fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::RecoverRequest> {
@@ -168,7 +168,7 @@ fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::Reco
     let mut parts = vec![Part::Start(start)];
     let (mut entries, mut bytes) = (Vec::new(), 0_usize);
     for leaf in leaves {
-        if entries.len() >= MAX_LEAVES || bytes.saturating_add(leaf.len()) > MAX_BYTES {
+        if entries.len() >= BATCH_LEAVES || bytes.saturating_add(leaf.len()) > BATCH_BYTES {
             let entries = std::mem::take(&mut entries);
             parts.push(Part::Leaves(v1::Leaves { entries }));
             bytes = 0;
@@ -266,17 +266,17 @@ async fn wait_until_started(
 
 /// Admits every node before any of them starts. It refuses if some nodes have leaves and another has
 /// none, because a node that lost its directory must not be readmitted in this way.
-async fn admit(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
+async fn admit_founders(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
     let statuses = statuses(connections).await;
     let has_leaves = |status: &v1::NodeStatus| status.tree_size > 0;
     let is_new = |status: &v1::NodeStatus| status.role == "uninitialized";
     let is_running = statuses
         .iter()
         .any(|(_, status)| status.as_ref().is_ok_and(has_leaves));
-    let new = statuses
+    let empty_node = statuses
         .iter()
         .find(|(_, status)| status.as_ref().is_ok_and(is_new));
-    if let (true, Some((address, _))) = (is_running, new) {
+    if let (true, Some((address, _))) = (is_running, empty_node) {
         return Err(Error::RunsWithout(address.clone()));
     }
     admit_all(connections, request).await

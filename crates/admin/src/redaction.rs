@@ -16,7 +16,7 @@ mod named;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
 
-use self::named::Block;
+use self::named::SecretBlock;
 
 pub use self::named::is_secret as is_secret_name;
 
@@ -28,7 +28,7 @@ const PLACEHOLDER: &str = "[a secret was here]";
 pub struct Redaction {
     /// The addresses of the nodes, which are public.
     public_addresses: BTreeSet<IpAddr>,
-    numbers: BTreeMap<IpAddr, usize>,
+    aliases: BTreeMap<IpAddr, usize>,
 }
 
 impl Redaction {
@@ -36,15 +36,15 @@ impl Redaction {
     pub fn keeping(public_addresses: BTreeSet<IpAddr>) -> Self {
         Self {
             public_addresses,
-            numbers: BTreeMap::new(),
+            aliases: BTreeMap::new(),
         }
     }
 
     /// The text without secrets and addresses.
     pub fn apply(&mut self, text: &str) -> String {
-        let text = keys::without_blocks(text);
+        let text = keys::redact_pem(text);
         let mut output = String::with_capacity(text.len());
-        let mut block = Block::default();
+        let mut block = SecretBlock::default();
         for line in text.split_inclusive('\n') {
             if block.continues(line) {
                 continue;
@@ -61,22 +61,22 @@ impl Redaction {
     fn redact_addresses(&mut self, line: &str, output: &mut String) {
         for piece in line.split_inclusive(ends_word) {
             let word = piece.trim_end_matches(ends_word);
-            let after = piece.get(word.len()..).unwrap_or_default();
+            let separator = piece.get(word.len()..).unwrap_or_default();
             self.redact_word(word, output);
-            output.push_str(after);
+            output.push_str(separator);
         }
     }
 
     fn redact_word(&mut self, word: &str, output: &mut String) {
         // The word may be at the end of a sentence or before an explanation.
-        let bare = word.trim_end_matches(['.', ':']);
-        let address = bare.parse::<SocketAddr>().map(|address| address.ip());
-        match address.or_else(|_| bare.parse::<IpAddr>()) {
+        let trimmed = word.trim_end_matches(['.', ':']);
+        let address = trimmed.parse::<SocketAddr>().map(|address| address.ip());
+        match address.or_else(|_| trimmed.parse::<IpAddr>()) {
             Ok(address) if !self.is_public(address) => {
-                let next = self.numbers.len().saturating_add(1);
-                let number = self.numbers.entry(address).or_insert(next);
+                let next = self.aliases.len().saturating_add(1);
+                let number = self.aliases.entry(address).or_insert(next);
                 output.extend(["address-", &number.to_string()]);
-                output.push_str(word.get(bare.len()..).unwrap_or_default());
+                output.push_str(word.get(trimmed.len()..).unwrap_or_default());
             }
             Ok(_) | Err(_) => output.push_str(word),
         }

@@ -17,14 +17,14 @@ use crate::snapshot::{AddressProbe, MachineProbe};
 use crate::wording;
 
 /// How long a machine may take to send a page.
-const TIMEOUT: Duration = Duration::from_secs(4);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// The limit of the alert `TallyResultsStale`. Pages warn their readers after the same time.
 pub(crate) const STALE_SECONDS: u64 = 30;
 
 /// Checks that readers get current results at this address. The error says what they get instead.
-pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> {
-    match Browser::new(authority).results_age(site).await {
+pub async fn check_results(site: &Site, ca_pem: &[u8]) -> Result<(), String> {
+    match Browser::new(ca_pem).results_age(site).await {
         Ok(age) if age > STALE_SECONDS => Err(format!(
             "the results are {} old",
             wording::duration_text(age)
@@ -37,7 +37,7 @@ pub async fn check_results(site: &Site, authority: &[u8]) -> Result<(), String> 
 #[derive(Debug)]
 pub(crate) struct Browser {
     /// Trusted beside this machine's authorities.
-    authorities: Vec<Certificate>,
+    ca_certificates: Vec<Certificate>,
     certificates: CertificateReader,
     /// By the name and the machine that they call. Making one reads all authorities from the disk.
     clients: Mutex<BTreeMap<(String, Option<SocketAddr>), Client>>,
@@ -46,10 +46,10 @@ pub(crate) struct Browser {
 }
 
 impl Browser {
-    pub(crate) fn new(authority: &[u8]) -> Self {
+    pub(crate) fn new(ca_pem: &[u8]) -> Self {
         Self {
-            authorities: Certificate::from_pem_bundle(authority).unwrap_or_default(),
-            certificates: CertificateReader::new(authority),
+            ca_certificates: Certificate::from_pem_bundle(ca_pem).unwrap_or_default(),
+            certificates: CertificateReader::new(ca_pem),
             clients: Mutex::default(),
             nodes: Mutex::default(),
         }
@@ -57,7 +57,7 @@ impl Browser {
 
     /// From now on it refuses the nodes' private certificates, as phones do.
     pub(crate) fn trust_only_as_phones(&mut self) {
-        if !std::mem::take(&mut self.authorities).is_empty() {
+        if !std::mem::take(&mut self.ca_certificates).is_empty() {
             self.clients = Mutex::default();
         }
     }
@@ -81,7 +81,7 @@ impl Browser {
             address,
             node: None,
             fault: None,
-            certificate_expiry: self.certificate_end(site, address).await,
+            expiry: self.expiry_at(site, address).await,
         };
         let machines = match resolve(site).await {
             Ok(addresses) => Ok(join_all(addresses.into_iter().map(probe)).await),
@@ -93,23 +93,23 @@ impl Browser {
         }
     }
 
-    async fn certificate_end(&self, site: &Site, address: SocketAddr) -> Option<u64> {
+    async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
         let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
         Some(self.certificates.ends(host, address).await?.get())
     }
 
     async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {
         let page = with_retry(|| self.load_page(site, address));
-        let expiry = self.certificate_end(site, address);
-        let (loaded, node, expiry) =
+        let expiry = self.expiry_at(site, address);
+        let (load_result, node, expiry) =
             futures::join!(page, with_retry(|| self.node_at(site, address)), expiry);
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         nodes.extend(node.map(|node| (address, node)));
         MachineProbe {
             address,
             node: nodes.get(&address).cloned(),
-            fault: loaded.err(),
-            certificate_expiry: expiry,
+            fault: load_result.err(),
+            expiry,
         }
     }
 
@@ -175,7 +175,7 @@ impl Browser {
         }
         match site.0.scheme() {
             "http" => builder.tls_certs_only([]),
-            _ => builder.tls_certs_merge(self.authorities.clone()),
+            _ => builder.tls_certs_merge(self.ca_certificates.clone()),
         }
     }
 }
@@ -195,14 +195,16 @@ pub(crate) async fn with_retry<T, F>(request: impl Fn() -> F) -> Result<T, Strin
 where
     F: Future<Output = Result<T, String>>,
 {
-    let twice = async {
+    let tries = async {
         match request().await {
             Err(_) => request().await,
             answer => answer,
         }
     };
     let late = || Err("it does not answer in time".to_owned());
-    timeout(TIMEOUT, twice).await.unwrap_or_else(|_| late())
+    timeout(PAGE_TIMEOUT, tries)
+        .await
+        .unwrap_or_else(|_| late())
 }
 
 pub(crate) fn describe_error(error: reqwest::Error) -> String {

@@ -13,7 +13,7 @@ use crate::site::Site;
 const PARALLEL_REQUESTS: usize = 8;
 
 /// Reading stops here. The largest script of the pages has a sixth of it.
-const MAX_BYTES: usize = 2 << 20;
+const MAX_FILE_BYTES: usize = 2 << 20;
 
 /// A machine's answer to the request for one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,13 +29,13 @@ pub enum FileResponse {
 /// One machine's answers by path, or why it did not answer every request.
 pub type Download = Result<BTreeMap<String, FileResponse>, String>;
 
-/// Requests these paths from each machine. It trusts `authority` beside this machine's authorities.
+/// Requests these paths from each machine. It trusts `ca_pem` beside this machine's authorities.
 pub async fn download(
     site: &Site,
-    authority: &[u8],
+    ca_pem: &[u8],
     paths: &[String],
 ) -> Result<Vec<(SocketAddr, Download)>, String> {
-    let browser = Browser::new(authority);
+    let browser = Browser::new(ca_pem);
     let mut downloads = Vec::new();
     for machine in resolve(site).await? {
         let client = browser.builder(site, Some(machine)).build();
@@ -52,11 +52,11 @@ pub async fn download(
 
 async fn get(client: &Client, site: &Site, path: &str) -> Result<(String, FileResponse), String> {
     let url = format!("{site}{path}");
-    let response = with_retry(|| read(client, &url)).await?;
+    let response = with_retry(|| fetch_file(client, &url)).await?;
     Ok((path.to_owned(), response))
 }
 
-async fn read(client: &Client, url: &str) -> Result<FileResponse, String> {
+async fn fetch_file(client: &Client, url: &str) -> Result<FileResponse, String> {
     let mut answer = client.get(url).send().await.map_err(describe_error)?;
     match answer.status() {
         StatusCode::NOT_FOUND => return Ok(FileResponse::Missing),
@@ -65,7 +65,7 @@ async fn read(client: &Client, url: &str) -> Result<FileResponse, String> {
         _ => {}
     }
     let mut bytes = Vec::new();
-    while bytes.len() < MAX_BYTES
+    while bytes.len() < MAX_FILE_BYTES
         && let Some(chunk) = answer.chunk().await.map_err(describe_error)?
     {
         bytes.extend_from_slice(&chunk);

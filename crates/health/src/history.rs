@@ -9,7 +9,7 @@ use crate::health::Minute;
 use crate::snapshot::Snapshot;
 
 /// The length of the charts.
-pub(crate) const MINUTES: u64 = 60;
+pub(crate) const CHART_MINUTES: u64 = 60;
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -44,16 +44,16 @@ impl History {
         let stopped = self.record_answers(snapshot);
         let start = snapshot.now - snapshot.now % 60;
         self.minutes
-            .retain(|it| it.start <= start && start - it.start < MINUTES * 60);
-        let earlier = self.minutes.pop_back_if(|it| it.start == start);
+            .retain(|it| it.start <= start && start - it.start < CHART_MINUTES * 60);
+        let old_minute = self.minutes.pop_back_if(|it| it.start == start);
         let answers = snapshot.last_minute();
-        let receipted = answers.as_ref().filter(|it| it.receipts > 0);
+        let with_receipts = answers.as_ref().filter(|it| it.receipts > 0);
         let outage_ms = Outage::detect(&snapshot.view).map(|it| it.seconds().saturating_mul(1_000));
         self.minutes.push_back(Minute {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
-            longest_wait_ms: receipted.map(|it| it.longest_wait_ms).max(outage_ms),
-            stopped: [earlier.map(|it| it.stopped).unwrap_or_default(), stopped].concat(),
+            longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),
+            stopped: [old_minute.map(|it| it.stopped).unwrap_or_default(), stopped].concat(),
         });
     }
 
@@ -68,7 +68,7 @@ impl History {
         for (node, (_, status)) in snapshot.nodes.iter().zip(&snapshot.view.nodes) {
             if let Ok(status) = status {
                 let flush = node.activity.as_ref().map(|it| it.flush_microseconds);
-                let earlier = self
+                let last_flush = self
                     .last_answers
                     .get(&node.name)
                     .and_then(|it| it.flush_microseconds);
@@ -76,7 +76,7 @@ impl History {
                     unix_seconds: snapshot.now,
                     was_leader: status.role == "leader",
                     missed_polls: 0,
-                    flush_microseconds: flush.filter(|it| *it > 0).or(earlier),
+                    flush_microseconds: flush.filter(|it| *it > 0).or(last_flush),
                 };
                 self.last_answers.insert(node.name.clone(), last_answer);
             } else if let Some(last_answer) = self.last_answers.get_mut(&node.name) {

@@ -11,26 +11,26 @@ use proto::v1::{GetActivityRequest, NodeStatus};
 use crate::snapshot::NodeSnapshot;
 
 /// As long as a request for the status may take.
-const TIMEOUT: Duration = Duration::from_secs(3);
+const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// How often a node that is healthy tests the path of a report. Each test costs an entry of the Raft log.
-const TEST_SECONDS: u64 = 10;
+const TEST_AGE_SECONDS: u64 = 10;
 
 #[derive(Debug)]
 pub(crate) struct Members {
     configured: Vec<NodeAddress>,
-    authority: Vec<u8>,
+    ca_pem: Vec<u8>,
     connections: Connections,
     /// The id of the node at each address.
     names: BTreeMap<String, String>,
 }
 
 impl Members {
-    pub(crate) fn new(configured: Vec<NodeAddress>, authority: Vec<u8>) -> Result<Self, Error> {
+    pub(crate) fn new(configured: Vec<NodeAddress>, ca_pem: Vec<u8>) -> Result<Self, Error> {
         Ok(Self {
-            connections: Connections::open(&configured, &authority)?,
+            connections: Connections::open(&configured, &ca_pem)?,
             configured,
-            authority,
+            ca_pem,
             names: BTreeMap::new(),
         })
     }
@@ -42,7 +42,7 @@ impl Members {
         if self.connections.addresses().eq(&voters) {
             return answers;
         }
-        let Ok(connections) = Connections::open(&voters, &self.authority) else {
+        let Ok(connections) = Connections::open(&voters, &self.ca_pem) else {
             return answers;
         };
         self.connections = connections;
@@ -55,8 +55,8 @@ impl Members {
             client.get_activity(GetActivityRequest {}).await
         };
         let (view, activities) = futures::join!(
-            View::tested_within(&self.connections, TEST_SECONDS),
-            self.connections.all(TIMEOUT, activity)
+            View::tested_within(&self.connections, TEST_AGE_SECONDS),
+            self.connections.all(STATUS_TIMEOUT, activity)
         );
         let nodes = view.nodes.iter().zip(activities);
         let nodes = nodes.map(|((address, status), (_, activity))| {

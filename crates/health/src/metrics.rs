@@ -7,7 +7,7 @@ use crate::snapshot::{AddressProbe, Comparison, Snapshot};
 pub(crate) fn encode(snapshot: &Snapshot) -> String {
     let (external, comparisons) = (&snapshot.external, &snapshot.comparisons);
     let addresses = || external.addresses.iter().flatten();
-    let differs = |it: &Comparison| (String::new(), it.differs().into());
+    let diff_series = |it: &Comparison| (String::new(), it.differs().into());
     let results = external.results.iter();
     let is_up = results.clone().map(|it| (String::new(), it.is_ok().into()));
     let age = results.flatten().map(|age| (String::new(), *age));
@@ -15,22 +15,22 @@ pub(crate) fn encode(snapshot: &Snapshot) -> String {
         gauge(
             "tally_canary_machine_up",
             "1 if the chairs' page loads from this machine behind an address of the cards.",
-            addresses().flat_map(machines),
+            addresses().flat_map(machine_series),
         ),
         gauge(
             "tally_canary_certificate_expiry_timestamp_seconds",
             "When the certificate of this machine behind an address of the cards or for readers expires.",
-            external.with_certificates().flat_map(certificates),
+            external.watched_addresses().flat_map(expiry_series),
         ),
         gauge(
             "tally_canary_scripts_changed",
             "1 if an address of the cards serves other scripts than the canary's.",
-            comparisons.scripts.iter().map(differs),
+            comparisons.scripts.iter().map(diff_series),
         ),
         gauge(
             "tally_canary_log_lost",
             "1 if the log lacks leaves of a checkpoint that the canary has seen.",
-            comparisons.log.iter().map(differs),
+            comparisons.log.iter().map(diff_series),
         ),
         gauge(
             "tally_canary_results_up",
@@ -47,7 +47,7 @@ pub(crate) fn encode(snapshot: &Snapshot) -> String {
 }
 
 /// A name that leads to no machine has one series, so that it raises the same alert.
-fn machines(address: &AddressProbe) -> Vec<(String, u64)> {
+fn machine_series(address: &AddressProbe) -> Vec<(String, u64)> {
     let Ok(machines) = &address.machines else {
         return vec![(labels(address, "none"), 0)];
     };
@@ -58,9 +58,9 @@ fn machines(address: &AddressProbe) -> Vec<(String, u64)> {
     series.collect()
 }
 
-fn certificates(address: &AddressProbe) -> impl Iterator<Item = (String, u64)> {
+fn expiry_series(address: &AddressProbe) -> impl Iterator<Item = (String, u64)> {
     let machines = address.machines.iter().flatten();
-    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.certificate_expiry?)))
+    machines.filter_map(|it| Some((labels(address, it.address.ip()), it.expiry?)))
 }
 
 fn labels(address: &AddressProbe, machine: impl Display) -> String {

@@ -28,7 +28,7 @@ pub struct Targets {
     /// At least one node. The others are found through it.
     pub nodes: Vec<NodeAddress>,
     /// The authority of the nodes' certificates, in PEM.
-    pub authority: Vec<u8>,
+    pub ca_pem: Vec<u8>,
     /// The first and the second address on the cards.
     pub addresses: [Option<Site>; 2],
     /// The address for readers of the results.
@@ -53,8 +53,8 @@ impl Observer {
     /// Sends nothing yet. It must be called within a tokio runtime.
     pub fn new(targets: Targets) -> Result<Self, Error> {
         Ok(Self {
-            members: Members::new(targets.nodes.clone(), targets.authority.clone())?,
-            browser: Browser::new(&targets.authority),
+            members: Members::new(targets.nodes.clone(), targets.ca_pem.clone())?,
+            browser: Browser::new(&targets.ca_pem),
             targets,
             external: None,
             history: History::default(),
@@ -112,7 +112,7 @@ impl Observer {
 
 async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks {
     let [first, second] = &targets.addresses;
-    let open = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
+    let probe = |site| OptionFuture::from(Option::as_ref(site).map(|it| browser.probe_address(it)));
     let results = OptionFuture::from(targets.readers.as_ref().map(|it| browser.results_age(it)));
     let certificates = OptionFuture::from(
         targets
@@ -120,12 +120,12 @@ async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks 
             .as_ref()
             .map(|it| browser.certificates_at(it)),
     );
-    let (first, second, results, readers_certificates) =
-        futures::join!(open(first), open(second), results, certificates);
+    let (first, second, results, readers_probe) =
+        futures::join!(probe(first), probe(second), results, certificates);
     ExternalChecks {
         addresses: [first, second],
         readers: targets.readers.iter().map(Site::to_string).collect(),
-        readers_certificates,
+        readers_probe,
         results,
         backup: targets.backups.as_deref().map(newest_backup),
     }
@@ -138,9 +138,9 @@ fn newest_backup(folder: &Path) -> Backup {
     let backups = entries
         .flatten()
         .filter(|it| it.path().extension() == Some("tar".as_ref()));
-    let saved = backups.filter_map(|it| it.metadata().ok()?.modified().ok());
-    let saved = saved.filter_map(|time| time.duration_since(UNIX_EPOCH).ok());
+    let mtimes = backups.filter_map(|it| it.metadata().ok()?.modified().ok());
+    let mtimes = mtimes.filter_map(|time| time.duration_since(UNIX_EPOCH).ok());
     let now = SystemClock::start().unix().get();
-    let ages = saved.map(|time| now.abs_diff(time.as_secs()));
+    let ages = mtimes.map(|time| now.abs_diff(time.as_secs()));
     ages.min().map_or(Backup::Missing, Backup::AgeSeconds)
 }

@@ -12,16 +12,16 @@ use axum::routing::get;
 use crate::health::Health;
 use crate::page::{self, MAX_AGE, runbooks};
 
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
+const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
                       base-uri 'none'; form-action 'none'";
-const HTML: &str = "text/html; charset=utf-8";
+const HTML_TYPE: &str = "text/html; charset=utf-8";
 
 /// The result of an observer's last look. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub struct LatestHealth(Arc<Mutex<Option<Entry>>>);
+pub struct LatestHealth(Arc<Mutex<Option<Observation>>>);
 
 #[derive(Debug, Clone)]
-struct Entry {
+struct Observation {
     at: Instant,
     health: Arc<Health>,
     metrics: String,
@@ -47,7 +47,7 @@ impl LatestHealth {
 
     pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {
         let health = Arc::new(health);
-        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Entry {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(Observation {
             at: Instant::now(),
             health: Arc::clone(&health),
             metrics,
@@ -55,7 +55,7 @@ impl LatestHealth {
         health
     }
 
-    fn current(&self) -> Option<Entry> {
+    fn current(&self) -> Option<Observation> {
         let entry = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         entry.clone().filter(|it| it.at.elapsed() <= MAX_AGE)
     }
@@ -64,13 +64,13 @@ impl LatestHealth {
 async fn health_page(State(latest): State<LatestHealth>) -> Response {
     let current = latest.current();
     let with_age = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
-    response(HTML, page::health(with_age).into_string())
+    response(HTML_TYPE, page::health(with_age).into_string())
 }
 
 async fn runbook(Path(name): Path<String>, RawQuery(query): RawQuery) -> Response {
     let node = query.as_deref().and_then(|it| it.strip_prefix("node="));
     match runbooks::page(name.trim_end_matches(".md"), node) {
-        Some(page) => response(HTML, page.into_string()),
+        Some(page) => response(HTML_TYPE, page.into_string()),
         None => (StatusCode::NOT_FOUND, "there is no such runbook\n").into_response(),
     }
 }
@@ -79,7 +79,7 @@ fn response(content_type: &'static str, body: impl IntoResponse) -> Response {
     let headers = [
         (header::CONTENT_TYPE, content_type),
         (header::CACHE_CONTROL, "no-store"),
-        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::CONTENT_SECURITY_POLICY, CSP),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
     (headers, body).into_response()

@@ -63,7 +63,7 @@ pub(crate) struct ExternalChecks {
     pub(crate) addresses: [Option<AddressProbe>; 2],
     pub(crate) readers: String,
     /// The certificates behind the readers' address.
-    pub(crate) readers_certificates: Option<AddressProbe>,
+    pub(crate) readers_probe: Option<AddressProbe>,
     /// The age of the results at the readers' address in seconds, or why there are none.
     pub(crate) results: Option<Result<u64, String>>,
     pub(crate) backup: Option<Backup>,
@@ -71,11 +71,8 @@ pub(crate) struct ExternalChecks {
 
 impl ExternalChecks {
     /// The addresses whose certificates are watched.
-    pub(crate) fn with_certificates(&self) -> impl Iterator<Item = &AddressProbe> {
-        self.addresses
-            .iter()
-            .chain([&self.readers_certificates])
-            .flatten()
+    pub(crate) fn watched_addresses(&self) -> impl Iterator<Item = &AddressProbe> {
+        self.addresses.iter().chain([&self.readers_probe]).flatten()
     }
 }
 
@@ -94,7 +91,7 @@ pub(crate) struct MachineProbe {
     /// Why the chairs' page does not load.
     pub(crate) fault: Option<String>,
     /// The last second in which its certificate is valid; `None` if it has shown no valid one.
-    pub(crate) certificate_expiry: Option<u64>,
+    pub(crate) expiry: Option<u64>,
 }
 
 #[derive(Debug, Clone, Copy)]

@@ -25,7 +25,7 @@ impl fmt::Display for Health {
         writeln!(f, "\n{}{rehearsal} · {}", self.title, self.time)?;
         writeln!(f, "{}", self.leader)?;
         for node in &self.nodes {
-            line(f, &node.name, node.badge, &node.lines.join(" · "))?;
+            write_row(f, &node.name, node.badge, &node.lines.join(" · "))?;
         }
         let now = self.charts.minutes.last();
         let progress = self.progress.map(|it| {
@@ -38,31 +38,31 @@ impl fmt::Display for Health {
         let figure = |figure: Option<u64>| figure.map(|it| with_commas(&it));
         writeln!(f)?;
         for (name, figure) in [
-            (PROGRESS, progress),
-            (RECEIPTS, figure(now.and_then(|it| it.receipts))),
-            (WAIT, figure(now.and_then(|it| it.longest_wait_ms))),
+            (PROGRESS_TITLE, progress),
+            (RECEIPTS_TITLE, figure(now.and_then(|it| it.receipts))),
+            (WAIT_TITLE, figure(now.and_then(|it| it.longest_wait_ms))),
         ] {
-            writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(UNKNOWN))?;
+            writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(NO_FIGURE))?;
         }
-        section(f, SERVICES, &self.around)?;
-        section(f, HEADQUARTERS, &self.headquarters)
+        write_section(f, SERVICES_TITLE, &self.around)?;
+        write_section(f, QUEUES_TITLE, &self.headquarters)
     }
 }
 
-pub(crate) const PROGRESS: &str = "Precincts that have reported";
-pub(crate) const RECEIPTS: &str = "Receipts a minute";
-pub(crate) const WAIT: &str = "Longest wait for a receipt, in ms";
-pub(crate) const SERVICES: &str = "Around the nodes";
-pub(crate) const HEADQUARTERS: &str = "Waiting at headquarters";
-pub(crate) const UNKNOWN: &str = "–";
+pub(crate) const PROGRESS_TITLE: &str = "Precincts that have reported";
+pub(crate) const RECEIPTS_TITLE: &str = "Receipts a minute";
+pub(crate) const WAIT_TITLE: &str = "Longest wait for a receipt, in ms";
+pub(crate) const SERVICES_TITLE: &str = "Around the nodes";
+pub(crate) const QUEUES_TITLE: &str = "Waiting at headquarters";
+pub(crate) const NO_FIGURE: &str = "–";
 
-fn section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::Result {
+fn write_section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::Result {
     writeln!(f, "\n{title}")?;
     rows.iter()
-        .try_for_each(|row| line(f, &row.name, row.badge, &row.says))
+        .try_for_each(|row| write_row(f, &row.name, row.badge, &row.says))
 }
 
-fn line(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
+fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
     writeln!(
         f,
         "  {name:<21} {} {:<16} {message}",

@@ -13,8 +13,8 @@ pub(crate) fn counted(number: u64, noun: &str) -> String {
 /// A duration in its largest unit of which it has at least two.
 pub(crate) fn duration_text(seconds: u64) -> String {
     let mut units = [(86_400, "day"), (3_600, "hour"), (60, "minute")].into_iter();
-    let found = units.find(|(length, _)| seconds / length >= 2);
-    let (length, unit) = found.unwrap_or((1, "second"));
+    let largest = units.find(|(length, _)| seconds / length >= 2);
+    let (length, unit) = largest.unwrap_or((1, "second"));
     counted(seconds / length, unit)
 }
 
@@ -26,9 +26,9 @@ pub(crate) fn time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
 
 /// Adds a capital letter and a full stop. An id such as `n1` keeps its case.
 pub(crate) fn sentence(text: &str) -> String {
-    let (first, _) = text.split_once(' ').unwrap_or_default();
+    let (first_word, _) = text.split_once(' ').unwrap_or_default();
     let mut chars = text.trim_end_matches(['.', '\n']).chars();
-    if !first.chars().all(char::is_alphabetic) {
+    if !first_word.chars().all(char::is_alphabetic) {
         return format!("{}.", chars.as_str());
     }
     let capital = chars.next().into_iter().flat_map(char::to_uppercase);
@@ -37,7 +37,7 @@ pub(crate) fn sentence(text: &str) -> String {
 
 /// Rewords the usual errors of a connection.
 pub(crate) fn plain_cause(error: &str) -> String {
-    const KNOWN: [(&str, &str); 7] = [
+    const REWORDINGS: [(&str, &str); 7] = [
         ("connection closed", "it hangs up without an answer"),
         ("refused", "no program listens at its port"),
         ("unknownissuer", "phones do not trust its certificate"),
@@ -46,7 +46,7 @@ pub(crate) fn plain_cause(error: &str) -> String {
         ("no route", "the machine is off or cut off"),
         ("unreachable", "the machine is off or cut off"),
     ];
-    let lower = error.to_lowercase();
-    let known = KNOWN.iter().find(|(part, _)| lower.contains(part));
-    known.map_or(error, |(_, plain)| plain).to_owned()
+    let lowercase = error.to_lowercase();
+    let rewording = REWORDINGS.iter().find(|(part, _)| lowercase.contains(part));
+    rewording.map_or(error, |(_, plain)| plain).to_owned()
 }

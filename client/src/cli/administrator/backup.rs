@@ -114,7 +114,7 @@ fn describe(inventory: &Inventory) -> String {
 
 impl Inspect {
     fn run(self, output: Output) -> Outcome {
-        let inventory = open(&self.file, Keep::Nothing)?;
+        let inventory = read_backup(&self.file, Keep::Nothing)?;
         let json = inventory_json(&self.file, &inventory);
         output.result("tally.backup-inspected/v1", &json, || {
             let description = describe(&inventory);
@@ -126,17 +126,13 @@ impl Inspect {
 impl VerifyBackup {
     fn run(self, output: Output) -> Outcome {
         self.trust.warn_if_short(output);
-        let (inventory, checked) = verify_file(&self.file, &self.trust)?;
-        let mut verdict = checked.verdict(&self.trust);
+        let (inventory, log) = verify_file(&self.file, &self.trust)?;
+        let mut verdict = log.verdict(&self.trust);
         if let Some(fields) = verdict.as_object_mut() {
             fields.insert("backup".to_owned(), inventory_json(&self.file, &inventory));
         }
         output.result("tally.backup-verified/v1", &verdict, || {
-            format!(
-                "{}\n{}",
-                describe(&inventory),
-                checked.describe(&self.trust)
-            )
+            format!("{}\n{}", describe(&inventory), log.describe(&self.trust))
         })
     }
 }
@@ -144,13 +140,13 @@ impl VerifyBackup {
 /// Unpacks a backup into a temporary folder and verifies it.
 pub(super) fn verify_file(file: &Path, trust: &Trust) -> Outcome<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
-    let inventory = open(file, Keep::Passing(temporary.path()))?;
-    let checked = verify_unpacked(file, &inventory, temporary.path(), trust)?;
-    Ok((inventory, checked))
+    let inventory = read_backup(file, Keep::Passing(temporary.path()))?;
+    let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
+    Ok((inventory, log))
 }
 
 /// Reads a whole backup. If a file in it is damaged, the failure names the file.
-fn open(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
+fn read_backup(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
     read(file, keep).map_err(|error| match &error {
         ReadError::Disk(_) => {
             Failure::new(Exit::Usage, format!("cannot read `{}`", file.display())).because(&error)
@@ -173,23 +169,23 @@ fn verify_unpacked(
     folder: &Path,
     trust: &Trust,
 ) -> Outcome<VerifiedLog> {
-    if let Some(pin) = trust::pin(trust)?
-        && !pin.matches(&inventory.genesis)
+    if let Some(fingerprint) = trust::pin(trust)?
+        && !fingerprint.matches(&inventory.genesis)
     {
         return Err(Failure::new(
             Exit::Invalid,
             format!("`{}` belongs to another election", file.display()),
         )
         .why(format!(
-            "its fingerprint is {}, the one given is {pin}",
+            "its fingerprint is {}, the one given is {fingerprint}",
             Fingerprint::of(inventory.genesis),
         ))
         .advise(
             "take the backup of this election; a rehearsal and the live election have different fingerprints",
         ));
     }
-    let checked = verify_folder(folder, trust)?;
-    let (verified, election) = (&checked.verified, &checked.election);
+    let log = verify_folder(folder, trust)?;
+    let (verified, election) = (&log.verified, &log.election);
     let version = election.in_force(&inventory.origin, verified.size);
     let manifest = version.map(|version| version.manifest().version);
     let is_consistent = inventory.genesis == *election.genesis()
@@ -208,5 +204,5 @@ fn verify_unpacked(
         .why("its log is not the one that the inventory describes")
         .advise("the inventory was changed; use another copy of the backup"));
     }
-    Ok(checked)
+    Ok(log)
 }

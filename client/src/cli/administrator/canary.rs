@@ -21,7 +21,7 @@ use receipt::{Election, Fingerprint, Receipt};
 use serde::Serialize;
 
 use super::log_memory::LogMemory;
-use super::repeat::{Record, SharedRecord, gauge, repeat};
+use super::repeat::{RunStats, SharedStats, gauge, repeat};
 use super::scripts;
 use super::watch_flags::WatchFlags;
 use crate::cli::chair::report;
@@ -95,22 +95,22 @@ impl Canary {
         let key = self.passphrases.signer(output, &self.key)?;
         let mut reporter = None;
         let report = async || {
-            let receipted = self.report_once(&key, &mut reporter).await?;
-            output.result("tally.canary/v1", &receipted, || {
+            let sent = self.report_once(&key, &mut reporter).await?;
+            output.result("tally.canary/v1", &sent, || {
                 format!(
                     "{}: leaf {}, its receipt after {} ms",
-                    receipted.unit, receipted.leaf_index, receipted.milliseconds
+                    sent.unit, sent.leaf_index, sent.milliseconds
                 )
             })?;
-            Ok(receipted.milliseconds)
+            Ok(sent.milliseconds)
         };
-        let record = SharedRecord::default();
-        self.serve(output, &record).await?;
-        repeat(output, (self.every, self.reports), &record, report).await
+        let stats = SharedStats::default();
+        self.serve(output, &stats).await?;
+        repeat(output, (self.every, self.reports), &stats, report).await
     }
 
     /// Starts the health page and the metrics, if they have an address.
-    async fn serve(&self, output: Output, record: &SharedRecord) -> Outcome<()> {
+    async fn serve(&self, output: Output, stats: &SharedStats) -> Outcome<()> {
         if self.metrics.or(self.watch_flags.listen).is_none() {
             return Ok(());
         }
@@ -121,17 +121,17 @@ impl Canary {
         if let Some(address) = self.metrics {
             let latest = observer.latest();
             let page = latest.routes();
-            let metrics = record.metrics(move |record| encode_metrics(record) + &latest.metrics());
+            let metrics = stats.metrics(move |stats| encode_metrics(stats) + &latest.metrics());
             listener::serve(address, page.merge(metrics)).await?;
         }
         self.start_comparisons(&observer)?;
-        let (record, every_seconds) = (record.clone(), self.every);
+        let (stats, every_seconds) = (stats.clone(), self.every);
         tokio::spawn(observer.watch(move || {
-            let record = record.lock();
+            let stats = stats.lock();
             Some(TestReports {
                 every_seconds,
-                last_receipt: record.last.map(|(time, _)| time.get()),
-                failed: record.failed_since,
+                last_receipt: stats.last_success.map(|(time, _)| time.get()),
+                failed: stats.failure_streak,
             })
         }));
         Ok(())
@@ -142,19 +142,14 @@ impl Canary {
         let (network, sites) = (&self.remote.network, self.watch_flags.sites());
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
-        LogMemory::new(folder, network.connect()?, self.pin()?).report_to(observer);
+        LogMemory::new(folder, network.connect()?, self.fingerprint()?).report_to(observer);
         if !sites.is_empty() {
-            let (authority, comparisons) =
+            let (ca_pem, comparisons) =
                 (files::read(network.authority()?)?, observer.comparisons());
             let on_result = move |comparison| {
                 comparisons.send_modify(|comparisons| comparisons.scripts = Some(comparison))
             };
-            tokio::spawn(scripts::watch(
-                sites,
-                authority,
-                network.connect()?,
-                on_result,
-            ));
+            tokio::spawn(scripts::watch(sites, ca_pem, network.connect()?, on_result));
         }
         Ok(())
     }
@@ -186,7 +181,7 @@ impl Canary {
         })
     }
 
-    fn pin(&self) -> Outcome<Fingerprint> {
+    fn fingerprint(&self) -> Outcome<Fingerprint> {
         trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
@@ -194,7 +189,7 @@ impl Canary {
     }
 
     async fn election(&self, connections: &Connections) -> Outcome<Election> {
-        let fetched = bundle::fetch(connections, self.pin()?).await;
+        let fetched = bundle::fetch(connections, self.fingerprint()?).await;
         let (_, election) =
             fetched.or_fail(Exit::NoAnswer, "no node sent the election's bundle")?;
         Ok(election)
@@ -224,8 +219,8 @@ impl Reporter<'_> {
         let report = chair::Report {
             seq: current
                 .as_ref()
-                .map_or(1, |head| head.seq.saturating_add(1)),
-            supersedes: current.map(|head| head.hash),
+                .map_or(1, |report| report.seq.saturating_add(1)),
+            supersedes: current.map(|report| report.hash),
             ..chair::Report::first(self.unit.id.clone(), empty_sheet(rules))
         };
         let note = chair::report(header, report, self.key)
@@ -280,25 +275,25 @@ fn empty_sheet(rules: &Rules) -> Worksheet {
     Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new())
 }
 
-fn encode_metrics(record: &Record) -> String {
-    let Record {
+fn encode_metrics(stats: &RunStats) -> String {
+    let RunStats {
         succeeded,
         failed,
-        failed_since,
-        last,
-    } = record;
+        failure_streak,
+        last_success,
+    } = stats;
     let reports = format!(
         "# HELP tally_canary_reports_total Reports of the canary, by whether a receipt came that verifies.\n\
          # TYPE tally_canary_reports_total counter\n\
          tally_canary_reports_total{{result=\"receipted\"}} {succeeded}\n\
          tally_canary_reports_total{{result=\"failed\"}} {failed}\n"
     );
-    let since = gauge(
+    let failures = gauge(
         "tally_canary_failed_since_success",
         "Reports without a receipt since the last that got one.",
-        failed_since,
+        failure_streak,
     );
-    let last = last.map(|(time, elapsed)| {
+    let last_success = last_success.map(|(time, elapsed)| {
         let time = gauge(
             "tally_canary_last_success_timestamp_seconds",
             "When the last receipt came.",
@@ -311,7 +306,7 @@ fn encode_metrics(record: &Record) -> String {
         );
         time + &elapsed
     });
-    reports + &since + &last.unwrap_or_default()
+    reports + &failures + &last_success.unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -322,12 +317,12 @@ mod tests {
 
     #[test]
     fn prometheus_sees_how_often_it_failed_since_the_last_receipt() {
-        let mut record = Record::default();
-        record.add(None, UnixSeconds::new(10));
-        record.add(Some(1_045), UnixSeconds::new(20));
-        record.add(None, UnixSeconds::new(30));
-        record.add(None, UnixSeconds::new(40));
-        let text = encode_metrics(&record);
+        let mut stats = RunStats::default();
+        stats.add(None, UnixSeconds::new(10));
+        stats.add(Some(1_045), UnixSeconds::new(20));
+        stats.add(None, UnixSeconds::new(30));
+        stats.add(None, UnixSeconds::new(40));
+        let text = encode_metrics(&stats);
         for line in [
             "tally_canary_reports_total{result=\"receipted\"} 1",
             "tally_canary_reports_total{result=\"failed\"} 3",

@@ -21,14 +21,14 @@ Example:
   tally cert issue n4 --ca ca --election caucus-2028 --id n4 --ordinal 4 --host n4.example
   tally cert show n4/api.crt")]
 pub(crate) enum CertCommand {
-    Init(InitAuthority),
+    Init(InitCa),
     Issue(Issue),
     Show(ShowCertificate),
 }
 
 /// Make a certificate authority: ca.crt, which is public, and ca.key, which signs.
 #[derive(Debug, Args)]
-pub(crate) struct InitAuthority {
+pub(crate) struct InitCa {
     /// The folder to write to.
     folder: PathBuf,
     /// The election's name.
@@ -78,10 +78,10 @@ impl CertCommand {
     }
 }
 
-impl InitAuthority {
+impl InitCa {
     fn run(self, output: Output) -> Outcome {
-        let authority = Authority::new(&self.election, SystemClock::start().unix())?;
-        output.files(&write(&self.folder, &[("ca", authority.pair())])?)
+        let ca = Authority::new(&self.election, SystemClock::start().unix())?;
+        output.files(&write(&self.folder, &[("ca", ca.pair())])?)
     }
 }
 
@@ -91,15 +91,15 @@ impl Issue {
             certificate: files::read_text(&self.ca.join("ca.crt"))?,
             key: self.passphrases.pem(output, &self.ca.join("ca.key"))?,
         };
-        let authority = Authority::open(pair)?;
+        let ca = Authority::open(pair)?;
         let node = NodeName {
             election: &self.election,
             id: &self.id,
             ordinal: self.ordinal,
         };
         let now = SystemClock::start().unix();
-        let api = authority.api(&node, &self.hosts, now)?;
-        let peer = authority.peer(&node, now)?;
+        let api = ca.api(&node, &self.hosts, now)?;
+        let peer = ca.peer(&node, now)?;
         let written = write(&self.folder, &[("api", &api), ("peer", &peer)])?;
         if let Ok(description) = certificate::describe(&api.certificate) {
             output.say(&format!("valid until {}", description.not_after));

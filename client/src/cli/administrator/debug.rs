@@ -15,7 +15,7 @@ use client_core::connection::NodeAddress;
 use serde_json::json;
 
 use super::doctor::Checkup;
-use super::status::Cluster;
+use super::status::StatusReport;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 
@@ -23,7 +23,7 @@ use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files};
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
 
 /// The pages of a node's operations address that are included.
-const PAGES: [&str; 3] = ["metrics", "readyz?verbose", "version"];
+const OPERATIONS_PAGES: [&str; 3] = ["metrics", "readyz?verbose", "version"];
 
 /// Collect data that helps others to find a fault.
 #[derive(Debug, Subcommand)]
@@ -69,13 +69,13 @@ impl DebugBundle {
             ("doctor.json".to_owned(), format!("{:#}\n", checkup.json())),
             (
                 "status.json".to_owned(),
-                format!("{:#}\n", Cluster::new(view).json()),
+                format!("{:#}\n", StatusReport::new(view).json()),
             ),
         ];
         for address in &self.operations {
-            for page in PAGES {
+            for page in OPERATIONS_PAGES {
                 let name = page.trim_end_matches("?verbose");
-                let name = format!("nodes/{}/{name}.txt", file_name(&address.to_string()));
+                let name = format!("nodes/{}/{name}.txt", safe_name(&address.to_string()));
                 texts.push((name, fetch_page(address, page).await));
             }
         }
@@ -86,12 +86,12 @@ impl DebugBundle {
             // not recognise.
             let text = if is_secret_name(&name) {
                 "left out, because the file's name says that it is secret\n".to_owned()
-            } else if is_embargoed && has_entries(&text) {
+            } else if is_embargoed && has_log_entries(&text) {
                 "left out, because it has entries of the log, which are under embargo\n".to_owned()
             } else {
                 text
             };
-            texts.push((format!("files/{number}-{}", file_name(&name)), text));
+            texts.push((format!("files/{number}-{}", safe_name(&name)), text));
         }
         let mut redaction = Redaction::keeping(self.node_addresses());
         let texts: Vec<_> = texts
@@ -103,8 +103,8 @@ impl DebugBundle {
         files::write_private(&self.out, &bytes)?;
         let (file, names) = (self.out.display().to_string(), texts.into_iter());
         let names: Vec<String> = names.map(|(name, _)| name).collect();
-        let written = json!({ "file": file, "holds": names });
-        output.result("tally.debug/v1", &written, || {
+        let json = json!({ "file": file, "holds": names });
+        output.result("tally.debug/v1", &json, || {
             let names = names.join(", ");
             format!("`{file}` contains {names}.\nCheck it before you pass it on.")
         })
@@ -112,14 +112,14 @@ impl DebugBundle {
 
     /// The IP addresses of the nodes, which are not redacted.
     fn node_addresses(&self) -> BTreeSet<IpAddr> {
-        let all = self.network.nodes.iter().chain(&self.operations);
-        let resolved = all.filter_map(|address| address.to_string().to_socket_addrs().ok());
+        let addresses = self.network.nodes.iter().chain(&self.operations);
+        let resolved = addresses.filter_map(|address| address.to_string().to_socket_addrs().ok());
         resolved.flatten().map(|address| address.ip()).collect()
     }
 }
 
 /// Whether a text contains a receipt, or a note that may have figures.
-fn has_entries(text: &str) -> bool {
+fn has_log_entries(text: &str) -> bool {
     let kinds = [
         "submission",
         "attest",
@@ -157,13 +157,13 @@ fn read_tail(path: &Path) -> io::Result<String> {
     file.take(MAX_FILE_BYTES).read_to_end(&mut bytes)?;
     let text = String::from_utf8_lossy(&bytes).into_owned();
     Ok(match text.split_once('\n') {
-        Some((_broken_off, rest)) if start > 0 => rest.to_owned(),
+        Some((_partial_line, rest)) if start > 0 => rest.to_owned(),
         Some(_) | None => text,
     })
 }
 
 /// A file name that is valid on every system and short enough for the archive.
-fn file_name(name: &str) -> String {
+fn safe_name(name: &str) -> String {
     let is_plain = |c: char| c.is_ascii_alphanumeric() || ".-_".contains(c);
     let chars = name.chars().map(|c| if is_plain(c) { c } else { '_' });
     chars.take(60).collect()

@@ -46,7 +46,7 @@ Examples:
 pub(crate) struct Doctor {
     /// An address that phones open, including that of a proxy. Its scripts are compared with this program's. Repeat it
     /// for each [default: the nodes' names, without the comparison].
-    #[arg(long = "page", value_name = "HOST", value_parser = page)]
+    #[arg(long = "page", value_name = "HOST", value_parser = parse_page)]
     pages: Vec<NodeAddress>,
     /// The address at which the public reads the results. They must be current there.
     #[arg(
@@ -104,11 +104,11 @@ impl Doctor {
         let connections = self.network.connect()?;
         let view = View::tested(&connections).await;
         let mut checkup = Checkup::run(&connections, &view, &self.pages).await;
-        let authority = files::read(self.network.authority()?)?;
-        let scripts = scripts::check(&self.pages, &authority, &view).await;
+        let ca_pem = files::read(self.network.authority()?)?;
+        let scripts = scripts::check(&self.pages, &ca_pem, &view).await;
         checkup.checks.extend(scripts);
         if let Some(site) = &self.readers {
-            checkup.checks.push(check_readers(site, &authority).await);
+            checkup.checks.push(check_readers(site, &ca_pem).await);
         }
         if !output.json && !checkup.early.is_empty() {
             checkup.apply_wording(&Wording::default().with_zone_of(&self.network).await);
@@ -131,7 +131,7 @@ impl Checkup {
             Err(_) => None,
         };
         let early = night.unwrap_or_default().early;
-        checks.extend(early_reports(&early, &Wording::json()));
+        checks.extend(check_early(&early, &Wording::json()));
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match pages {
             [] => phones(&nodes, false).await,
@@ -147,7 +147,7 @@ impl Checkup {
 
     /// Writes the times of early reports for people.
     fn apply_wording(&mut self, wording: &Wording) {
-        if let Some(new) = early_reports(&self.early, wording)
+        if let Some(new) = check_early(&self.early, wording)
             && let Some(old) = self.checks.iter_mut().find(|it| it.check == new.check)
         {
             *old = new;
@@ -192,8 +192,8 @@ impl Checkup {
 }
 
 /// Whether readers get current results.
-async fn check_readers(site: &Site, authority: &[u8]) -> Check {
-    let (verdict, message, remedy) = match ::health::check_results(site, authority).await {
+async fn check_readers(site: &Site, ca_pem: &[u8]) -> Check {
+    let (verdict, message, remedy) = match ::health::check_results(site, ca_pem).await {
         Ok(()) => (
             Verdict::Passed,
             format!("{site} gives readers current results"),
@@ -214,15 +214,15 @@ async fn check_readers(site: &Site, authority: &[u8]) -> Check {
 }
 
 /// A warning if reports came before the election opened.
-fn early_reports(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
+fn check_early(early: &[EarlyReport], wording: &Wording) -> Option<Check> {
     const MAX_NAMED: usize = 10;
-    let first = early.iter().take(MAX_NAMED).map(|report| {
+    let named = early.iter().take(MAX_NAMED).map(|report| {
         let time = wording.time(UnixSeconds::new(report.time));
-        let on = wording.pick("on", "at");
-        format!("{} ({}) {on} {time}", report.name, report.unit)
+        let preposition = wording.pick("on", "at");
+        format!("{} ({}) {preposition} {time}", report.name, report.unit)
     });
     let more = early.len().saturating_sub(MAX_NAMED);
-    let names: Vec<String> = first
+    let names: Vec<String> = named
         .chain((more > 0).then(|| format!("and {more} more")))
         .collect();
     (!early.is_empty()).then(|| Check {
@@ -253,7 +253,7 @@ pub(crate) fn with_doc_paths(text: &str, program: &Path) -> String {
 }
 
 /// Parses `https://report.example`, `report.example` or an address with its port.
-fn page(text: &str) -> Result<NodeAddress, BadAddress> {
+fn parse_page(text: &str) -> Result<NodeAddress, BadAddress> {
     NodeAddress::parse(text).or_else(|_| {
         let host = text.strip_prefix("https://").unwrap_or(text);
         NodeAddress::parse(&format!("{}:443", host.trim_end_matches('/')))

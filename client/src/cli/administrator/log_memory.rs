@@ -30,7 +30,7 @@ use serde::{Deserialize, Serialize};
 use crate::cli::shared::{current_report, warn};
 
 /// The pause between two checks.
-const PERIOD: Duration = Duration::from_secs(2);
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The memory of one election's log.
 #[derive(Debug)]
@@ -66,7 +66,7 @@ pub(super) struct NodeLog {
     source: Source,
     /// The node was ready before it told its size.
     is_ready: bool,
-    directory: String,
+    incarnation: String,
     pub(super) size: TreeSize,
     root: Option<Hash>,
     published: Option<SignedCheckpoint>,
@@ -86,10 +86,10 @@ impl LogMemory {
 
     /// Checks until the runtime ends, for the health page of this observer.
     pub(crate) fn report_to(self, observer: &Observer) {
-        let all = observer.comparisons();
-        tokio::spawn(
-            self.watch(move |comparison| all.send_modify(|all| all.log = Some(comparison))),
-        );
+        let comparisons = observer.comparisons();
+        tokio::spawn(self.watch(move |comparison| {
+            comparisons.send_modify(|comparisons| comparisons.log = Some(comparison))
+        }));
     }
 
     /// Checks until it is dropped, and tells each result. A new loss is also printed.
@@ -102,7 +102,7 @@ impl LogMemory {
             }
             was_lost = comparison.differs();
             on_result(comparison);
-            tokio::time::sleep(PERIOD).await;
+            tokio::time::sleep(CHECK_INTERVAL).await;
         }
     }
 
@@ -113,7 +113,7 @@ impl LogMemory {
         let proven_size = self.compare().await;
         let saved = read.and_then(|()| self.save());
         let histories = self.record.histories.iter();
-        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parsed()?.size)));
+        let lost = histories.filter_map(|it| Some((it.lost_since?, it.parse_checkpoint()?.size)));
         match (lost.min(), saved, proven_size) {
             (Some((since, size)), ..) => Comparison::Differs(format!(
                 "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
@@ -140,14 +140,14 @@ impl LogMemory {
         let mut published: Vec<_> = logs.iter().filter_map(|it| it.published.as_ref()).collect();
         published.sort_by_key(|it| std::cmp::Reverse(it.checkpoint().size));
         let newest = *published.get(majority.saturating_sub(1))?;
-        let is_new = |log: &NodeLog| !record.directories.contains(&log.directory);
+        let is_new = |log: &NodeLog| !record.directories.contains(&log.incarnation);
         if election.latest().manifest().kind == ElectionKind::Rehearsal && logs.iter().all(is_new) {
             *record = Record::default();
         }
-        let directories = logs.iter().map(|log| log.directory.clone());
+        let directories = logs.iter().map(|log| log.incarnation.clone());
         record.directories.extend(directories);
-        let majority_has = async |tree: &Checkpoint| {
-            let answers = logs.iter().map(|log| log.has(tree));
+        let majority_proves = async |tree: &Checkpoint| {
+            let answers = logs.iter().map(|log| log.proves(tree));
             let answers = join_all(answers).await;
             let is_common = |it: &bool| {
                 answers
@@ -159,19 +159,19 @@ impl LogMemory {
             [true, false].into_iter().find(is_common)
         };
         let current = newest.checkpoint();
-        if majority_has(current).await != Some(true) {
+        if majority_proves(current).await != Some(true) {
             return None;
         }
         let (mut histories, mut size, mut is_decided) = (Vec::new(), current.size, true);
         let now = SystemClock::start().unix().get();
         for mut history in std::mem::take(&mut record.histories) {
-            let Some(tree) = history.parsed() else {
+            let Some(tree) = history.parse_checkpoint() else {
                 continue;
             };
             if tree.origin != current.origin && election.recovery_of(&tree.origin).is_some() {
                 continue;
             }
-            let verdict = majority_has(&tree).await;
+            let verdict = majority_proves(&tree).await;
             match verdict {
                 Some(true) => (history.lost_since, size) = (None, size.max(tree.size)),
                 Some(false) => history.lost_since = history.lost_since.or(Some(now)),
@@ -201,8 +201,8 @@ impl LogMemory {
         let mut logs: Vec<NodeLog> = join_all(logs).await.into_iter().flatten().collect();
         logs.retain(|log| log.published.is_some());
         let is_valid = |log: &NodeLog, election: Option<&Election>| {
-            let both = log.published.as_ref().zip(election);
-            both.is_some_and(|(signed, election)| judge(signed, election).is_ok())
+            let pair = log.published.as_ref().zip(election);
+            pair.is_some_and(|(signed, election)| judge(signed, election).is_ok())
         };
         if !logs.iter().all(|log| is_valid(log, self.election.as_ref())) {
             self.election = Some(bundle::fetch(&self.connections, self.pin).await.ok()?.1);
@@ -241,7 +241,7 @@ impl LogMemory {
 }
 
 impl History {
-    fn parsed(&self) -> Option<Checkpoint> {
+    fn parse_checkpoint(&self) -> Option<Checkpoint> {
         let signed = SignedCheckpoint::parse(self.checkpoint.as_bytes()).ok()?;
         Some(signed.checkpoint().clone())
     }
@@ -252,17 +252,17 @@ impl NodeLog {
         connections: &Connections,
         node: RespondingNode<'_>,
     ) -> Result<Self, Trouble> {
-        let (published, size, root) = fetch_checkpoint(connections, node.index).await?;
+        let (checkpoint, size, root) = fetch_checkpoint(connections, node.index).await?;
         Ok(Self {
             source: Source::Node {
                 connections: connections.clone(),
                 node: node.index,
             },
             is_ready: node.status().ready,
-            directory: node.status().incarnation.clone(),
+            incarnation: node.status().incarnation.clone(),
             size,
             root,
-            published: SignedCheckpoint::parse(&published).ok(),
+            published: SignedCheckpoint::parse(&checkpoint).ok(),
         })
     }
 
@@ -278,7 +278,7 @@ impl NodeLog {
     }
 
     /// `None` if the node may only lag, or sends no proof.
-    async fn has(&self, tree: &Checkpoint) -> Option<bool> {
+    async fn proves(&self, tree: &Checkpoint) -> Option<bool> {
         if self.size < tree.size && !self.is_ready {
             return None;
         }

@@ -19,15 +19,15 @@ pub(crate) type NewFile = (&'static str, Vec<u8>);
 
 /// The folder `/etc/tally` of this machine, or below another root folder.
 #[derive(Debug)]
-pub(crate) struct Etc {
+pub(crate) struct EtcFolder {
     folder: PathBuf,
     user: u32,
     group: u32,
 }
 
-impl Etc {
+impl EtcFolder {
     /// Finds the folder, which the package creates.
-    pub(crate) fn below(root: &Path) -> Outcome<Self> {
+    pub(crate) fn open(root: &Path) -> Outcome<Self> {
         let folder = root.join("etc/tally");
         let path = folder.display();
         let metadata = std::fs::metadata(&folder)
@@ -72,14 +72,14 @@ impl Etc {
     pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> Outcome<PathBuf> {
         self.expect_free(name)?;
         let path = self.path(name);
-        let unfinished = self.path(&format!(".{name}.unfinished"));
-        let written = self.write_folder(&unfinished, files);
+        let temporary = self.path(&format!(".{name}.unfinished"));
+        let written = self.write_folder(&temporary, files);
         let added = written.and_then(|()| {
-            std::fs::rename(&unfinished, &path)?;
+            std::fs::rename(&temporary, &path)?;
             File::open(&self.folder)?.sync_all()
         });
         added.map(|()| path.clone()).map_err(|error| {
-            let _ = std::fs::remove_dir_all(&unfinished);
+            let _ = std::fs::remove_dir_all(&temporary);
             cannot_write(&path, &error)
         })
     }
@@ -94,10 +94,10 @@ impl Etc {
 
     /// Replaces a file atomically.
     pub(crate) fn replace(&self, path: &Path, bytes: &[u8]) -> Outcome<()> {
-        let unfinished = path.with_added_extension("unfinished");
-        let _ = std::fs::remove_file(&unfinished);
-        let written = self.write(&unfinished, bytes);
-        let replaced = written.and_then(|()| std::fs::rename(&unfinished, path));
+        let temporary = path.with_added_extension("unfinished");
+        let _ = std::fs::remove_file(&temporary);
+        let written = self.write(&temporary, bytes);
+        let replaced = written.and_then(|()| std::fs::rename(&temporary, path));
         replaced.map_err(|error| cannot_write(path, &error))
     }
 

@@ -52,15 +52,15 @@ impl ExportPages {
             .map(|node| format!("https://{node}"))
             .collect();
         let target = EmptyFolder::at(&self.folder)?;
-        let mut written = 0_usize;
+        let mut file_count = 0_usize;
         for (name, file) in uncompressed_files() {
             if let Err(failure) = write(&self.folder, &name, &exported(&name, &file, &nodes)) {
                 target.clear();
                 return Err(failure);
             }
-            written = written.saturating_add(1);
+            file_count = file_count.saturating_add(1);
         }
-        if written == 0 {
+        if file_count == 0 {
             return Err(
                 Failure::new(Exit::Failed, "this program was built without the pages")
                     .advise("run `./ops/pages` in the checkout, then build `tally` again"),
@@ -68,10 +68,10 @@ impl ExportPages {
         }
         files::write_new(&self.folder.join("README.txt"), readme(&nodes).as_bytes())?;
         let folder = self.folder.display().to_string();
-        let result = json!({ "folder": folder, "files": written, "nodes": nodes });
+        let result = json!({ "folder": folder, "files": file_count, "nodes": nodes });
         output.result("tally.pages-exported/v1", &result, || {
             format!(
-                "{written} files in {folder}\n  next  {folder}/README.txt explains how to serve them"
+                "{file_count} files in {folder}\n  next  {folder}/README.txt explains how to serve them"
             )
         })
     }

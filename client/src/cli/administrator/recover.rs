@@ -138,7 +138,7 @@ impl Start {
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let (origin, leaves, nodes) = (&manifest.origin, leaves.len(), manifest.nodes.len());
-        let started = json!({
+        let json = json!({
             "origin": origin.to_string(),
             "leaves": leaves,
             "nodes": nodes,
@@ -146,14 +146,14 @@ impl Start {
             "amendments": amendments,
             "refill": refilled,
         });
-        output.result("tally.recovered/v1", &started, || {
+        output.result("tally.recovered/v1", &json, || {
             let headquarters = HEADQUARTERS_ADVICE.replace("{photographs}", &photographs.to_string());
-            let restored = (amendments > 0)
+            let amendments_line = (amendments > 0)
                 .then(|| format!("lost amendments that are in force again: {amendments}\n"));
-            let restored = restored.unwrap_or_default();
+            let amendments_line = amendments_line.unwrap_or_default();
             let next = "send lost reports again with `tally recover refill`";
             let next = refilled.as_ref().map_or_else(|| next.to_owned(), Refilled::text);
-            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{restored}{headquarters}")
+            format!("{origin} continues from {leaves} leaves on {nodes} nodes; {next}\n{amendments_line}{headquarters}")
         })?;
         Ok(refilled.as_ref().map_or(Exit::Done, Refilled::exit))
     }
@@ -211,8 +211,8 @@ people without a card";
 /// The newest version that recovers a log.
 fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> {
     let versions = opened.election.versions().iter().rev();
-    let mut recovering = versions.map(receipt::Version::manifest);
-    recovering
+    let mut manifests = versions.map(receipt::Version::manifest);
+    manifests
         .find(|manifest| manifest.recovered.is_some())
         .ok_or_else(|| {
             Failure::new(Exit::Usage, "the bundle has no version that recovers a log").advise(
@@ -225,13 +225,13 @@ fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> 
 fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
-            let (signed, size) = (recovered.size, leaves.len());
+            let (signed_size, size) = (recovered.size, leaves.len());
             Err(Failure::new(
                 Exit::Invalid,
                 "this is not the copy that the authority has signed",
             )
             .why(format!(
-                "that copy has {signed} leaves; this one has {size}, and another root"
+                "that copy has {signed_size} leaves; this one has {size}, and another root"
             ))
             .advise("nothing was sent; give --from the folder that `tally recover manifest` got"))
         }
@@ -288,16 +288,16 @@ pub(crate) fn open_copy(
             opened.bundle.manifests.push(bundled);
         }
     }
-    let mut indexed = opened.bundle.clone();
-    for bundled in &mut indexed.manifests {
+    let mut with_indexes = opened.bundle.clone();
+    for bundled in &mut with_indexes.manifests {
         let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
         if let Some(index) = index.and_then(|index| u64::try_from(index).ok()) {
             bundled.leaf = Some(LeafIndex::new(index));
             bundled.receipt = None;
         }
     }
-    let pin = Fingerprint::of(*opened.election.genesis());
-    let election = Election::open(&indexed, pin)
+    let fingerprint = Fingerprint::of(*opened.election.genesis());
+    let election = Election::open(&with_indexes, fingerprint)
         .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
         .advise("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
     opened.election = Arc::new(election);

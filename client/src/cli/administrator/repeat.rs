@@ -17,68 +17,68 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// The results so far.
 #[derive(Debug, Default)]
-pub(super) struct Record {
+pub(super) struct RunStats {
     pub(super) succeeded: u64,
     pub(super) failed: u64,
     /// Failures since the last success.
-    pub(super) failed_since: u64,
+    pub(super) failure_streak: u64,
     /// The time of the last success and its measure, such as a duration or a number of leaves.
-    pub(super) last: Option<(UnixSeconds, u64)>,
+    pub(super) last_success: Option<(UnixSeconds, u64)>,
 }
 
-impl Record {
+impl RunStats {
     /// Records a success with its measure, or a failure.
     pub(super) fn add(&mut self, success: Option<u64>, now: UnixSeconds) {
         if let Some(measure) = success {
             self.succeeded = self.succeeded.saturating_add(1);
-            self.failed_since = 0;
-            self.last = Some((now, measure));
+            self.failure_streak = 0;
+            self.last_success = Some((now, measure));
         } else {
             self.failed = self.failed.saturating_add(1);
-            self.failed_since = self.failed_since.saturating_add(1);
+            self.failure_streak = self.failure_streak.saturating_add(1);
         }
     }
 }
 
 /// A record that a listener reads while the command writes it.
 #[derive(Debug, Clone, Default)]
-pub(super) struct SharedRecord(Arc<Mutex<Record>>);
+pub(super) struct SharedStats(Arc<Mutex<RunStats>>);
 
-impl SharedRecord {
-    pub(super) fn lock(&self) -> MutexGuard<'_, Record> {
+impl SharedStats {
+    pub(super) fn lock(&self) -> MutexGuard<'_, RunStats> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// The route `GET /metrics`, whose text `encode_metrics` writes.
     pub(super) fn metrics(
         &self,
-        encode_metrics: impl Fn(&Record) -> String + Clone + Send + Sync + 'static,
+        encode_metrics: impl Fn(&RunStats) -> String + Clone + Send + Sync + 'static,
     ) -> Router {
-        let record = self.clone();
+        let stats = self.clone();
         let metrics = async move || {
             (
                 [(header::CONTENT_TYPE, METRICS_TYPE)],
-                encode_metrics(&record.lock()),
+                encode_metrics(&stats.lock()),
             )
         };
         Router::new().route("/metrics", get(metrics))
     }
 }
 
-/// Calls `work` every `every` seconds, even after failures, until it was called `max_runs` times or Ctrl-C is pressed.
+/// Calls `work` every `interval` seconds, even after failures, until it was called `max_runs` times or Ctrl-C is pressed.
 /// `work` returns the measure of a success.
 pub(super) async fn repeat(
     output: Output,
-    (every, max_runs): (u64, Option<u64>),
-    record: &SharedRecord,
+    (interval, max_runs): (u64, Option<u64>),
+    stats: &SharedStats,
     mut work: impl AsyncFnMut() -> Outcome<u64>,
 ) -> Outcome {
     let clock = SystemClock::start();
-    let repeated = async {
+    let run_loop = async {
         let mut runs = 0_u64;
         loop {
             let result = work().await;
-            record
+            stats
                 .lock()
                 .add(result.as_ref().ok().copied(), clock.unix());
             let exit = match result {
@@ -94,11 +94,11 @@ pub(super) async fn repeat(
             if max_runs.is_some_and(|max_runs| runs >= max_runs) {
                 return Ok(exit);
             }
-            clock.sleep(Duration::from_secs(every)).await;
+            clock.sleep(Duration::from_secs(interval)).await;
         }
     };
     tokio::select! {
-        outcome = repeated => outcome,
+        outcome = run_loop => outcome,
         _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
     }
 }

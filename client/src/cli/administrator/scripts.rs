@@ -12,10 +12,10 @@ use health::{Comparison, Download, FileResponse, Site};
 
 use crate::cli::shared::page_files::{self, exported, exported_nodes};
 
-pub(super) const SCRIPTS: &str = "scripts";
+pub(super) const SCRIPTS_CHECK: &str = "scripts";
 
 /// The pause between two comparisons of the canary. Each downloads all files from every machine.
-const PERIOD: Duration = Duration::from_secs(30);
+const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 
 const CHANGED_ADVICE: &str = "if the pages were exported by another version, export them again; otherwise take that server \
                        out of use and replace the cards that were opened there, as docs/SECURITY.md says";
@@ -32,36 +32,37 @@ enum Difference {
 }
 
 /// Compares every machine behind these addresses. `None` without addresses.
-pub(super) async fn check(pages: &[NodeAddress], authority: &[u8], view: &View) -> Option<Check> {
+pub(super) async fn check(pages: &[NodeAddress], ca_pem: &[u8], view: &View) -> Option<Check> {
     if pages.is_empty() {
         return None;
     }
     let sites = pages
         .iter()
         .map(|page| (format!("https://{page}"), page.as_str().parse()));
-    let differences = differences(sites.collect(), authority).await;
+    let differences = differences(sites.collect(), ca_pem).await;
     // One node cannot turn a failure into a warning by naming another version.
     let mut versions = view.statuses().map(|it| it.version.as_str());
-    let is_in_use = versions.any(|version| version == client_core::VERSION);
-    Some(to_check(&differences, is_in_use))
+    let must_match = versions.any(|version| version == client_core::VERSION);
+    Some(to_check(&differences, must_match))
 }
 
 /// Compares these sites until it is dropped, and tells each result. Other scripts are expected during an upgrade.
 pub(super) async fn watch(
     sites: Vec<Site>,
-    authority: Vec<u8>,
+    ca_pem: Vec<u8>,
     connections: Connections,
     on_result: impl Fn(Comparison),
 ) -> Infallible {
     loop {
         let before = View::fetch(&connections).await;
-        let named = sites
+        let named_sites = sites
             .iter()
             .map(|site| (site.to_string(), Ok(site.clone())));
-        let differences = differences(named.collect(), &authority).await;
-        let is_settled = is_settled(&before) && is_settled(&View::fetch(&connections).await);
-        let check = to_check(&differences, is_settled);
-        let has_files = differences
+        let differences = differences(named_sites.collect(), &ca_pem).await;
+        let must_match =
+            runs_our_version(&before) && runs_our_version(&View::fetch(&connections).await);
+        let check = to_check(&differences, must_match);
+        let files_differ = differences
             .iter()
             .any(|(_, it)| matches!(it, Difference::Files(_)));
         on_result(match check.verdict {
@@ -69,17 +70,17 @@ pub(super) async fn watch(
                 Comparison::Same(format!("those of version {}", client_core::VERSION))
             }
             Verdict::Failed => Comparison::Differs(check.message().to_owned()),
-            Verdict::Warning if has_files => Comparison::Unknown(
+            Verdict::Warning if files_differ => Comparison::Unknown(
                 "the canary and the nodes do not all run one version".to_owned(),
             ),
             Verdict::Warning => Comparison::Unknown("not every machine has sent them".to_owned()),
         });
-        tokio::time::sleep(PERIOD).await;
+        tokio::time::sleep(CHECK_INTERVAL).await;
     }
 }
 
 /// Whether all nodes must serve this program's scripts. Under a freeze, one node that names another version is no excuse.
-fn is_settled(view: &View) -> bool {
+fn runs_our_version(view: &View) -> bool {
     let statuses = || view.statuses();
     let frozen = statuses().filter(|it| it.allowed_builds == [client_core::VERSION]);
     let is_own_version =
@@ -90,15 +91,15 @@ fn is_settled(view: &View) -> bool {
 /// The machines behind these named sites whose files differ or could not be compared.
 async fn differences(
     sites: Vec<(String, Result<Site, &'static str>)>,
-    authority: &[u8],
+    ca_pem: &[u8],
 ) -> Vec<(String, Difference)> {
     let expected: BTreeMap<String, Vec<u8>> = page_files::uncompressed_files().collect();
-    let paths: Vec<String> = expected.keys().map(|name| path_of(name)).collect();
+    let paths: Vec<String> = expected.keys().map(|name| url_path(name)).collect();
     let mut differences = Vec::new();
     for (name, site) in sites {
         let machines = match site {
             Ok(_) if expected.is_empty() => Err("this program was built without pages".to_owned()),
-            Ok(site) => health::download(&site, authority, &paths).await,
+            Ok(site) => health::download(&site, ca_pem, &paths).await,
             Err(cause) => Err(cause.to_owned()),
         };
         match machines {
@@ -114,7 +115,7 @@ async fn differences(
     differences
 }
 
-fn path_of(name: &str) -> String {
+fn url_path(name: &str) -> String {
     match name {
         "board.html" => "/".to_owned(),
         _ => format!("/{}", name.trim_end_matches(".html")),
@@ -130,7 +131,7 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
         Some(FileResponse::File(html)) => exported_nodes(&String::from_utf8_lossy(html)),
         Some(FileResponse::Missing | FileResponse::Forbidden) | None => None,
     };
-    let differs = |name: &str, file: &[u8]| match (responses.get(&path_of(name)), &nodes) {
+    let differs = |name: &str, file: &[u8]| match (responses.get(&url_path(name)), &nodes) {
         (Some(FileResponse::File(bytes)), None) => bytes != file,
         (Some(FileResponse::File(bytes)), Some(nodes)) => *bytes != exported(name, file, nodes),
         // Nodes may show the desks only to the networks of headquarters.
@@ -138,12 +139,12 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
         (Some(FileResponse::Missing) | None, _) => true,
     };
     let changed = expected.iter().filter(|(name, file)| differs(name, file));
-    let changed: Vec<String> = changed.map(|(name, _)| path_of(name)).collect();
+    let changed: Vec<String> = changed.map(|(name, _)| url_path(name)).collect();
     (!changed.is_empty()).then_some(Difference::Files(changed))
 }
 
 /// Other files are a failure if a node runs the version of this program.
-fn to_check(differences: &[(String, Difference)], is_in_use: bool) -> Check {
+fn to_check(differences: &[(String, Difference)], must_match: bool) -> Check {
     let version = client_core::VERSION;
     let mut sentences = Vec::new();
     let (mut verdict, mut remedy) = (Verdict::Warning, Some(NOT_COMPARED_ADVICE));
@@ -152,17 +153,17 @@ fn to_check(differences: &[(String, Difference)], is_in_use: bool) -> Check {
             Difference::Unknown(cause) => {
                 format!("the scripts of {server} were not compared: {cause}")
             }
-            Difference::Files(_) if !is_in_use => format!(
+            Difference::Files(_) if !must_match => format!(
                 "{server} serves other scripts than version {version}, which no node that responds runs"
             ),
             Difference::Files(paths) => {
                 (verdict, remedy) = (Verdict::Failed, Some(CHANGED_ADVICE));
-                let first = paths.first().map_or("", String::as_str);
+                let first_path = paths.first().map_or("", String::as_str);
                 let more = match paths.len().saturating_sub(1) {
                     0 => String::new(),
                     more => format!(" and {more} more"),
                 };
-                format!("{server} serves other files than version {version}: {first}{more}")
+                format!("{server} serves other files than version {version}: {first_path}{more}")
             }
         });
     }
@@ -171,7 +172,7 @@ fn to_check(differences: &[(String, Difference)], is_in_use: bool) -> Check {
         sentences.push(format!("pages and scripts are those of version {version}"));
     }
     Check {
-        check: SCRIPTS,
+        check: SCRIPTS_CHECK,
         verdict,
         says: sentences.join("; "),
         mend: remedy,
@@ -202,7 +203,7 @@ mod tests {
             if !nodes.is_empty() {
                 file = exported(&name, &file, &nodes);
             }
-            responses.insert(path_of(&name), FileResponse::File(file));
+            responses.insert(url_path(&name), FileResponse::File(file));
         }
         responses.extend(change.map(|(path, file)| (path.to_owned(), file)));
         match compare(&expected(), Ok(responses)) {
@@ -243,7 +244,7 @@ mod tests {
                 ..Default::default()
             };
             let nodes = versions.map(|it| ("h:1".parse().unwrap(), Ok(node(it))));
-            is_settled(&View {
+            runs_our_version(&View {
                 nodes: nodes.into(),
             })
         };

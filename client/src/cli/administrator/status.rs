@@ -31,7 +31,7 @@ pub(crate) struct ShowStatus {
 }
 
 /// The status of every node, and the problems.
-pub(super) struct Cluster {
+pub(super) struct StatusReport {
     view: View,
     problems: Vec<String>,
     /// The nodes that may be stopped now, one at a time.
@@ -41,13 +41,13 @@ pub(super) struct Cluster {
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let connections = self.network.connect()?;
-        let cluster = Cluster::new(View::tested(&connections).await);
+        let cluster = StatusReport::new(View::tested(&connections).await);
         output.result("tally.status/v1", &cluster.json(), || cluster.text())?;
         Ok(health_exit(cluster.problems.is_empty(), &cluster.view))
     }
 }
 
-impl Cluster {
+impl StatusReport {
     pub(super) fn new(view: View) -> Self {
         Self {
             problems: problems(&view),
@@ -105,7 +105,7 @@ impl Cluster {
             [
                 name.unwrap_or(&status.node).to_owned(),
                 address.to_string(),
-                role(status).to_owned(),
+                role_text(status).to_owned(),
                 cell(status.term),
                 cell(status.applied_index),
                 cell(status.flushed_index),
@@ -160,7 +160,7 @@ pub(super) fn not_checked_line(nodes: &[impl Borrow<str>]) -> Option<String> {
 }
 
 /// The node's role. A leader that has lost its majority still reports that it leads.
-fn role(status: &NodeStatus) -> &str {
+fn role_text(status: &NodeStatus) -> &str {
     match (status.role.as_str(), status.has_leader) {
         ("leader", Some(false)) => "was leader",
         (role, _) => role,
@@ -210,7 +210,7 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
     let leaderless = health::leaderless(view);
     for (address, answer) in &view.nodes {
         match answer {
-            Ok(status) => problems.extend(problems_of(status, leaderless.is_some())),
+            Ok(status) => problems.extend(node_problems(status, leaderless.is_some())),
             Err(why) => problems.push(health::not_responding(view, address, why)),
         }
     }
@@ -221,7 +221,7 @@ pub(crate) fn problems(view: &View) -> Vec<String> {
 }
 
 /// The problems that a node reports about itself.
-fn problems_of(status: &NodeStatus, leaderless: bool) -> Vec<String> {
+fn node_problems(status: &NodeStatus, leaderless: bool) -> Vec<String> {
     let node = &status.node;
     if matches!(status.role.as_str(), "uninitialized" | "stopped") {
         return vec![format!("{node} is {}", status.role)];
@@ -254,10 +254,10 @@ mod tests {
         }
     }
 
-    fn cluster(statuses: [Result<NodeStatus, Trouble>; 3]) -> Cluster {
+    fn cluster(statuses: [Result<NodeStatus, Trouble>; 3]) -> StatusReport {
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let nodes = statuses.map(|status| (address.clone(), status));
-        Cluster::new(View {
+        StatusReport::new(View {
             nodes: nodes.into(),
         })
     }

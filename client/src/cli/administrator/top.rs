@@ -8,7 +8,7 @@ use clap::Args;
 use serde_json::{Value, json};
 
 use super::doctor::with_doc_paths;
-use super::status::Cluster;
+use super::status::StatusReport;
 use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::Network;
 use crate::cli::shared::{Exit, Outcome, Output};
@@ -63,7 +63,7 @@ impl Top {
             let health = observer.poll(None).await;
             let mut status = Value::Null;
             if output.json {
-                status = Cluster::new(View::tested(&connections).await).json();
+                status = StatusReport::new(View::tested(&connections).await).json();
             } else if std::io::stdout().is_terminal() {
                 anstream::print!("{CLEAR_SCREEN}");
             }

@@ -53,7 +53,7 @@ impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
     pub(super) async fn observer(&self, output: Output, network: &Network) -> Outcome<Observer> {
         let observer = Observer::new(Targets {
-            authority: files::read(network.authority()?)?,
+            ca_pem: files::read(network.authority()?)?,
             nodes: network.nodes.clone(),
             addresses: [self.pages.clone(), self.second_pages.clone()],
             readers: self.readers.clone(),
@@ -77,7 +77,7 @@ impl WatchFlags {
     }
 
     /// The given flags as lines for a service's file of settings.
-    pub(super) fn settings(&self) -> String {
+    pub(super) fn env_lines(&self) -> String {
         let text = |site: &Option<Site>| site.as_ref().map(Site::to_string);
         let variables = [
             ("PAGES", text(&self.pages)),

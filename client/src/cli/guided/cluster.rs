@@ -16,7 +16,7 @@ use crate::cli::shared::{Exit, Network, OrFail, Outcome, Output};
 
 /// How long nodes that have just started may take to become healthy.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// What a command needs to reach the nodes and to verify their answers.
 #[derive(Debug, Clone)]
@@ -32,18 +32,18 @@ pub(super) struct Cluster {
 impl Cluster {
     /// Begins a step that talks to the nodes.
     pub(super) fn step(&self, command: &'static str) -> Step {
-        self.pinned_step(command)
+        self.network_step(command)
             .option("--bundle", self.folder.path("bundle"))
     }
 
     /// Brings the saved bundle up to date.
     pub(super) fn fetch_bundle(&self, output: Output) -> Outcome<()> {
-        self.pinned_step("election bundle")
+        self.network_step("election bundle")
             .operand(self.folder.path("bundle"))
             .run(output)
     }
 
-    fn pinned_step(&self, command: &'static str) -> Step {
+    fn network_step(&self, command: &'static str) -> Step {
         Step::new(command)
             .option("--nodes", self.nodes.join(","))
             .option("--ca", &self.ca)
@@ -62,13 +62,13 @@ impl Cluster {
     pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
         on_network(async {
             let connections = self.network()?.connect()?;
-            let started = Instant::now();
+            let started_at = Instant::now();
             loop {
                 let view = View::fetch(&connections).await;
-                if is_expected(&view) || started.elapsed() > SETTLE_TIMEOUT {
+                if is_expected(&view) || started_at.elapsed() > SETTLE_TIMEOUT {
                     return Ok(view);
                 }
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
         })
     }

@@ -118,36 +118,36 @@ impl Folder {
         }
         self.list(name)
             .iter()
-            .try_for_each(|inner| self.copy(&format!("{name}/{inner}"), to))
+            .try_for_each(|child| self.copy(&format!("{name}/{child}"), to))
     }
 
     /// Does the work, unless it was finished before with the same inputs. The work may find the remains of an
     /// interrupted run.
-    pub(super) fn once(
+    pub(super) fn run_once(
         &self,
         step: &str,
         inputs: &str,
         work: impl FnOnce() -> Outcome<()>,
     ) -> Outcome<()> {
-        let record = format!("{DONE_FOLDER}/{step}");
+        let marker = format!("{DONE_FOLDER}/{step}");
         let hash = merkle::sha256(inputs.as_bytes()).to_hex();
         if self
-            .read(&record)
+            .read(&marker)
             .is_ok_and(|saved_hash| saved_hash == hash)
         {
             return Ok(());
         }
-        self.undo(step)?;
+        self.mark_undone(step)?;
         work()?;
-        self.write(&record, hash)
+        self.write(&marker, hash)
     }
 
     pub(super) fn is_done(&self, step: &str) -> bool {
         self.has(&format!("{DONE_FOLDER}/{step}"))
     }
 
-    /// Lets [`Folder::once`] do a step again.
-    pub(super) fn undo(&self, step: &str) -> Outcome<()> {
+    /// Lets [`Folder::run_once`] do a step again.
+    pub(super) fn mark_undone(&self, step: &str) -> Outcome<()> {
         self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
 }
@@ -162,7 +162,7 @@ mod tests {
         let folder = Folder::at(temporary.path());
         let mut ran = Vec::new();
         for (run, inputs) in ["a", "a", "fails", "a", "b", "b"].into_iter().enumerate() {
-            let _ = folder.once("step", inputs, || {
+            let _ = folder.run_once("step", inputs, || {
                 ran.push(run);
                 if inputs == "fails" {
                     Err(Failure::new(Exit::Failed, "stopped"))

@@ -14,7 +14,7 @@ use crate::cli::shared::{OrFail, Outcome, Output, files};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
-pub(super) const SHEETS: &str = "print/sheets.pdf";
+pub(super) const SHEETS_PDF: &str = "print/sheets.pdf";
 
 /// Writes cards and guides into the inner folder `print`. The inner folder `keys` has the chairs' keys.
 pub(super) fn cards_and_guides(
@@ -68,7 +68,7 @@ pub(super) fn sheets(
         Some(cluster) => cluster.step(COMMAND),
         None => Step::new(COMMAND).option("--bundle", folder.path("bundle")),
     };
-    for (blank, file) in [(None, SHEETS), (Some("1"), "print/sheet-spare.pdf")] {
+    for (blank, file) in [(None, SHEETS_PDF), (Some("1"), "print/sheet-spare.pdf")] {
         folder.remove(file)?;
         step()
             .options("--blank", blank)

@@ -50,10 +50,10 @@ impl Step {
     }
 
     pub(super) fn has_option(&self, name: &str) -> bool {
-        let start = format!("{name}=");
+        let prefix = format!("{name}=");
         self.options
             .iter()
-            .any(|it| it.as_encoded_bytes().starts_with(start.as_bytes()))
+            .any(|it| it.as_encoded_bytes().starts_with(prefix.as_bytes()))
     }
 
     /// Adds the option once for each value.
@@ -108,18 +108,18 @@ impl Step {
 
     fn parse(self) -> Outcome<TallyCommand> {
         let failure_text = self.failure_text();
-        let fixed = std::iter::once("tally").chain(self.command.split(' '));
-        let arguments = fixed.map(OsString::from).chain(self.options);
+        let words = std::iter::once("tally").chain(self.command.split(' '));
+        let arguments = words.map(OsString::from).chain(self.options);
         let arguments = arguments.chain(["--".into()]).chain(self.operands);
-        let cli = without_variables(Cli::command())
+        let cli = without_env(Cli::command())
             .try_get_matches_from(arguments)
             .and_then(|matches| Cli::from_arg_matches(&matches));
         Ok(cli.or_fail(Exit::Usage, &failure_text)?.verb)
     }
 }
 
-fn without_variables(command: Command) -> Command {
+fn without_env(command: Command) -> Command {
     command
         .mut_args(|argument| argument.env(None))
-        .mut_subcommands(without_variables)
+        .mut_subcommands(without_env)
 }

@@ -38,32 +38,32 @@ impl Controls<'_> {
     /// is under way.
     pub async fn freeze(&self) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
-        let running = running_builds(&view)?;
-        if running.len() > 1 {
-            let names: Vec<&str> = running.iter().map(BuildName::as_str).collect();
+        let builds = running_builds(&view)?;
+        if builds.len() > 1 {
+            let names: Vec<&str> = builds.iter().map(BuildName::as_str).collect();
             return Err(Error::SeveralBuilds(names.join(", ")));
         }
-        self.allow(&view, AllowedBuilds::Only(running)).await
+        self.set_allowed(&view, AllowedBuilds::Only(builds)).await
     }
 
     /// Allows nodes of this build too, in addition to those that are allowed now.
     pub async fn upgrade(&self, build: BuildName) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
         let mut builds = running_builds(&view)?;
-        let allowed = view.statuses().flat_map(|it| &it.allowed_builds);
-        builds.extend(allowed.filter_map(|name| BuildName::parse(name)));
+        let allowed_names = view.statuses().flat_map(|it| &it.allowed_builds);
+        builds.extend(allowed_names.filter_map(|name| BuildName::parse(name)));
         builds.insert(build);
-        self.allow(&view, AllowedBuilds::Only(builds)).await
+        self.set_allowed(&view, AllowedBuilds::Only(builds)).await
     }
 
     /// Allows any build.
     pub async fn unfreeze(&self) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
-        self.allow(&view, AllowedBuilds::Any).await
+        self.set_allowed(&view, AllowedBuilds::Any).await
     }
 
     /// Informs every node that answers. One is enough, because the nodes inform each other.
-    async fn allow(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
+    async fn set_allowed(&self, view: &View, builds: AllowedBuilds) -> Result<FreezeResult, Error> {
         let send = async || match self.send_to_all(view, &builds).await {
             // A freeze must be later than the last one, by whole seconds. Wait and sign again.
             Err(Error::Refused(refused)) if refused.code == "overtaken" => Err(refused),

@@ -20,7 +20,7 @@ const MAX_SKEW_SECONDS: u64 = 60;
 const MIN_FREE_BYTES: u64 = 1 << 30;
 /// Certificates are renewed by people, who need some time for it.
 const MIN_CERTIFICATE_DAYS: u64 = 14;
-const DAY: u64 = 86_400;
+const DAY_SECONDS: u64 = 86_400;
 
 /// One check with its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -72,37 +72,37 @@ pub fn run(view: &View, now: UnixSeconds) -> Vec<Check> {
 /// The same as [`run`], for an election that closes at this time: certificates must be valid until then.
 pub fn run_until(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Vec<Check> {
     if view.responding().next().is_none() {
-        return vec![nodes(view)];
+        return vec![check_nodes(view)];
     }
     let outage = Outage::detect(view);
-    let mut checks: Vec<Check> = outage.iter().map(receipts).collect();
-    checks.push(nodes(view));
-    checks.extend(broken_links(view));
-    checks.extend(drained(view));
+    let mut checks: Vec<Check> = outage.iter().map(check_receipts).collect();
+    checks.push(check_nodes(view));
+    checks.extend(check_links(view));
+    checks.extend(check_drained(view));
     // These two would advise against the verdict.
     if outage.as_ref().and_then(Outage::node_to_stop).is_none() {
-        checks.extend([leader(view), margin(view)]);
+        checks.extend([check_leader(view), check_margin(view)]);
     }
     checks.extend([
-        agreement(view),
-        reported_faults(view),
-        clocks(view, now),
-        disk_space(view),
-        certificates(view, now, closes),
-        versions(view),
-        installed(view),
+        check_agreement(view),
+        check_faults(view),
+        check_clocks(view, now),
+        check_disks(view),
+        check_certificates(view, now, closes),
+        check_versions(view),
+        check_upgrades(view),
     ]);
-    checks.extend(embargo(view));
+    checks.extend(check_embargo(view));
     checks
 }
 
-fn receipts(outage: &Outage) -> Check {
+fn check_receipts(outage: &Outage) -> Check {
     let problems = (Verdict::Failed, vec![outage.to_string()]);
     let remedy = "ops/runbooks/TallyReceiptsPending.md has the commands";
     check("receipts", "", problems, remedy)
 }
 
-fn drained(view: &View) -> Option<Check> {
+fn check_drained(view: &View) -> Option<Check> {
     let drained = view.statuses().filter(|it| it.draining);
     let sentences = drained.map(|it| format!("{} is drained, and takes no reports", it.node));
     let problems = (Verdict::Warning, sentences.collect::<Vec<_>>());
@@ -111,7 +111,7 @@ fn drained(view: &View) -> Option<Check> {
 }
 
 /// While an embargo lasts: whether backups can be made, and whether the release is late.
-fn embargo(view: &View) -> Option<Check> {
+fn check_embargo(view: &View) -> Option<Check> {
     let newest = view.statuses().max_by_key(|it| it.tree_size)?;
     let embargo = newest.embargo.as_ref()?;
     let message = format!(
@@ -149,8 +149,9 @@ pub fn restartable(view: &View) -> Vec<String> {
     };
     let voters = || leader.status().members.iter().filter(|member| member.voter);
     let is_near = |member: &&_| view::is_near(leader.status(), member);
-    let (all, near) = (voters().count(), voters().filter(is_near).count());
-    let keeps_majority = |member: &&_| near.saturating_sub(usize::from(is_near(member))) > all / 2;
+    let (total, synced) = (voters().count(), voters().filter(is_near).count());
+    let keeps_majority =
+        |member: &&_| synced.saturating_sub(usize::from(is_near(member))) > total / 2;
     let mut stoppable: Vec<_> = voters().filter(keeps_majority).collect();
     if let Some(working) = Voters::of(view) {
         stoppable.retain(|member| !working.is_endangered_by(Loss::Stop, &member.name));
@@ -198,7 +199,7 @@ pub(super) fn check(
     }
 }
 
-fn nodes(view: &View) -> Check {
+fn check_nodes(view: &View) -> Check {
     check(
         "nodes",
         format!("all {} nodes answer", view.nodes.len()),
@@ -209,12 +210,12 @@ fn nodes(view: &View) -> Check {
 }
 
 /// Listed only if it fails, because nodes of earlier releases do not test their links.
-fn broken_links(view: &View) -> Option<Check> {
+fn check_links(view: &View) -> Option<Check> {
     let problems = (Verdict::Failed, links::faults(view));
     Some(check("links", "", problems, links::REMEDY)).filter(|it| it.verdict != Verdict::Passed)
 }
 
-fn leader(view: &View) -> Check {
+fn check_leader(view: &View) -> Check {
     let leader_id = view.leader().map(|leader| leader.status().node.as_str());
     let leader_id = leader_id.unwrap_or("a node that was not asked");
     let fault = health::blackout(view).or_else(|| health::leads_silently(view));
@@ -239,7 +240,7 @@ fn leader(view: &View) -> Check {
 }
 
 /// Whether one more node may fail.
-fn margin(view: &View) -> Check {
+fn check_margin(view: &View) -> Check {
     let Ok(leader) = view.leader() else {
         let problems =
             vec!["no leader answers, so it is unknown whether one more node may fail".to_owned()];
@@ -257,7 +258,7 @@ fn margin(view: &View) -> Check {
         answering.len(),
         links::largest_linked(view, &answering).len(),
     );
-    let (all, needed) = (voters().count(), voters().count() / 2 + 1);
+    let (total, needed) = (voters().count(), voters().count() / 2 + 1);
     let impact = if responding < needed || health::blackout(view).is_some() {
         "reporting has stopped"
     } else if linked < responding {
@@ -265,17 +266,18 @@ fn margin(view: &View) -> Check {
     } else {
         "one more failure stops reporting"
     };
-    let problems = (linked <= needed)
-        .then(|| format!("{responding} of {all} voters answer, and {needed} are needed: {impact}"));
+    let problems = (linked <= needed).then(|| {
+        format!("{responding} of {total} voters answer, and {needed} are needed: {impact}")
+    });
     check(
         "margin",
-        format!("{responding} of {all} voters answer, and {needed} are needed"),
+        format!("{responding} of {total} voters answer, and {needed} are needed"),
         (Verdict::Failed, problems.into_iter().collect()),
         "fix the node or link that is named above, or use `tally cluster replace`; restart no other node until then",
     )
 }
 
-fn agreement(view: &View) -> Check {
+fn check_agreement(view: &View) -> Check {
     check(
         "agreement",
         "nodes with as many leaves have the same root",
@@ -284,7 +286,7 @@ fn agreement(view: &View) -> Check {
     )
 }
 
-fn reported_faults(view: &View) -> Check {
+fn check_faults(view: &View) -> Check {
     let leaderless = health::leaderless(view).is_some();
     let faults = view.statuses().flat_map(|status| {
         let faults = health::own_causes(status, leaderless);
@@ -298,17 +300,17 @@ fn reported_faults(view: &View) -> Check {
     )
 }
 
-fn clocks(view: &View, now: UnixSeconds) -> Check {
+fn check_clocks(view: &View, now: UnixSeconds) -> Check {
     let problems = view.statuses().filter_map(|status| {
         let time = status.time?;
-        let side = if time > now.get() {
+        let direction = if time > now.get() {
             "ahead of"
         } else {
             "behind"
         };
         let skew = time.abs_diff(now.get());
         (skew > MAX_SKEW_SECONDS)
-            .then(|| format!("{} is {skew} s {side} this machine", status.node))
+            .then(|| format!("{} is {skew} s {direction} this machine", status.node))
     });
     check(
         "clocks",
@@ -318,7 +320,7 @@ fn clocks(view: &View, now: UnixSeconds) -> Check {
     )
 }
 
-fn disk_space(view: &View) -> Check {
+fn check_disks(view: &View) -> Check {
     let problems = view.statuses().filter_map(|status| {
         let free = status.free_bytes?;
         (free < MIN_FREE_BYTES)
@@ -333,9 +335,9 @@ fn disk_space(view: &View) -> Check {
 }
 
 /// Certificates must be valid for two more weeks, and until the election has closed.
-fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
+fn check_certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> Check {
     let closes = closes.map_or(0, UnixSeconds::get);
-    let soon = now.get().saturating_add(MIN_CERTIFICATE_DAYS * DAY);
+    let min_expiry = now.get().saturating_add(MIN_CERTIFICATE_DAYS * DAY_SECONDS);
     let problems = view.statuses().filter_map(|status| {
         let expiry = status.certificate_expires?;
         let (node, day) = (&status.node, format_day(expiry));
@@ -348,11 +350,11 @@ fn certificates(view: &View, now: UnixSeconds, closes: Option<UnixSeconds>) -> C
                 format_day(closes)
             ));
         }
-        (expiry < soon).then(|| format!("a certificate of {node} ends on {day}"))
+        (expiry < min_expiry).then(|| format!("a certificate of {node} ends on {day}"))
     });
     let problems = problems.collect();
-    let first = view.statuses().filter_map(|it| it.certificate_expires);
-    let passed_text = match first.min() {
+    let expiries = view.statuses().filter_map(|it| it.certificate_expires);
+    let passed_text = match expiries.min() {
         Some(expiry) => format!("the first certificate ends on {}", format_day(expiry)),
         None => "the nodes do not report when their certificates end".to_owned(),
     };
@@ -369,21 +371,22 @@ fn format_day(seconds: u64) -> String {
     time.strftime("%Y-%m-%d").to_string()
 }
 
-fn versions(view: &View) -> Check {
+fn check_versions(view: &View) -> Check {
     let versions: BTreeSet<&str> = view.statuses().map(|it| it.version.as_str()).collect();
-    let all = versions.iter().copied().collect::<Vec<_>>().join(", ");
-    let problems = (versions.len() > 1).then(|| format!("the nodes run different versions: {all}"));
+    let names = versions.iter().copied().collect::<Vec<_>>().join(", ");
+    let problems =
+        (versions.len() > 1).then(|| format!("the nodes run different versions: {names}"));
     check(
         "versions",
-        format!("{} runs version {all}", scope_text(view)),
+        format!("{} runs version {names}", scope_text(view)),
         (Verdict::Warning, problems.into_iter().collect()),
         "finish the upgrade, or undo it, before the night: `tally cluster restart`",
     )
 }
 
 /// Whether an installed build waits for a restart, or for the end of a freeze.
-fn installed(view: &View) -> Check {
-    let waiting = view.responding().filter_map(|node| {
+fn check_upgrades(view: &View) -> Check {
+    let problems = view.responding().filter_map(|node| {
         let status = node.status();
         let (id, running, installed) = (&status.node, &status.version, &status.installed_build);
         if installed.is_empty() {
@@ -399,7 +402,7 @@ fn installed(view: &View) -> Check {
     check(
         "installed",
         "no node waits for an installed upgrade",
-        (Verdict::Warning, waiting.collect()),
+        (Verdict::Warning, problems.collect()),
         "to upgrade a frozen cluster, first run `tally cluster upgrade --to BUILD`; then `tally cluster restart`",
     )
 }
@@ -435,7 +438,7 @@ mod tests {
             version: "1.0.0".to_owned(),
             time: Some(NOW.get()),
             free_bytes: Some(MIN_FREE_BYTES),
-            certificate_expires: Some(NOW.get() + 90 * DAY),
+            certificate_expires: Some(NOW.get() + 90 * DAY_SECONDS),
             ..NodeStatus::default()
         };
         (1..=3).map(node).collect()
@@ -490,7 +493,7 @@ mod tests {
             ),
             (|node| node.free_bytes = Some(5), ("room", Verdict::Failed)),
             (
-                |node| node.certificate_expires = Some(NOW.get() + DAY),
+                |node| node.certificate_expires = Some(NOW.get() + DAY_SECONDS),
                 ("certificates", Verdict::Warning),
             ),
             (
@@ -513,7 +516,7 @@ mod tests {
     #[test]
     fn certificates_have_to_outlast_the_election() {
         let view = view(three(&[]));
-        let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY));
+        let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY_SECONDS));
         let found = |closes| {
             let checks = run_until(&view, NOW, closes).into_iter();
             let mut problems = checks.filter(|check| check.verdict != Verdict::Passed);
@@ -531,7 +534,7 @@ mod tests {
         let mut nodes = three(&[]);
         nodes[0].installed_build = "1.0.1".to_owned();
         nodes[0].allowed_builds = vec!["1.0.0".to_owned()];
-        let said = installed(&view(nodes)).says;
+        let said = check_upgrades(&view(nodes)).says;
         assert_eq!(said, "n1 runs the frozen build 1.0.0; 1.0.1 is installed");
     }
 

@@ -26,8 +26,8 @@ pub struct Fault<'a> {
 impl<'a> Fault<'a> {
     /// The sentence without the check's name.
     pub fn reason(&self) -> &'a str {
-        let rest = self.sentence.strip_prefix(self.name);
-        let reason = rest.and_then(|rest| rest.strip_prefix(": "));
+        let suffix = self.sentence.strip_prefix(self.name);
+        let reason = suffix.and_then(|suffix| suffix.strip_prefix(": "));
         reason.unwrap_or(self.sentence)
     }
 }
@@ -38,8 +38,8 @@ pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
         let problems = status.problems.iter().map(|it| (it, Severity::Failed));
         let warnings = status.warnings.iter().map(|it| (it, Severity::Warning));
         let faults = problems.chain(warnings).map(|(sentence, severity)| Fault {
-            name: sentences::name(sentence),
-            cause: sentences::cause(sentence),
+            name: sentences::check_name(sentence),
+            cause: sentences::parse_cause(sentence),
             severity,
             node: &status.node,
             sentence,

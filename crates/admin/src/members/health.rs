@@ -16,7 +16,7 @@ pub use super::wait::named_leader;
 use super::{links, sentences};
 
 /// The faults that follow on a node that has no leader or no link to it.
-const WITHOUT_LEADER: [Cause; 5] = [
+const NO_LEADER_CAUSES: [Cause; 5] = [
     Cause::NoMajority,
     Cause::NoLeader,
     Cause::Unconfirmed,
@@ -36,8 +36,8 @@ pub fn headlines(view: &View) -> Vec<String> {
 /// The ids of the voters that did not test the path of a report when they were asked to, as earlier releases do not.
 pub fn not_tested(view: &View) -> Vec<&str> {
     let statuses = view.statuses();
-    let votes = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
-    let untested = statuses.filter(|it| it.path_works.is_none() && votes(it));
+    let is_voter = |it: &NodeStatus| view::voters(it).contains(&it.ordinal);
+    let untested = statuses.filter(|it| it.path_works.is_none() && is_voter(it));
     untested.map(|it| it.node.as_str()).collect()
 }
 
@@ -157,7 +157,7 @@ pub fn causes(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
         faults.retain(|fault| fault.cause != Cause::ReceiptsPending);
     }
     if leaderless || is_unlinked {
-        faults.retain(|fault| !WITHOUT_LEADER.contains(&fault.cause));
+        faults.retain(|fault| !NO_LEADER_CAUSES.contains(&fault.cause));
     } else if faults.len() > 1 {
         faults.retain(|fault| fault.cause != Cause::Unconfirmed);
     }
@@ -220,13 +220,13 @@ pub fn faults_of(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = 
 /// Whether a node's sentence is about its links.
 #[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_about_links(sentence: &str) -> bool {
-    sentences::cause(sentence) == Cause::LinkBroken
+    sentences::parse_cause(sentence) == Cause::LinkBroken
 }
 
 /// Whether a node's sentence says only that an administrator has drained it.
 #[deprecated(note = "compare the cause of a `faults::Fault`")]
 pub fn is_drained(sentence: &str) -> bool {
-    sentences::cause(sentence) == Cause::Drained
+    sentences::parse_cause(sentence) == Cause::Drained
 }
 
 #[cfg(test)]

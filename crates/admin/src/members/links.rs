@@ -16,7 +16,7 @@ pub const REMEDY: &str = "check the firewall for the peer port (usually 7101), a
 
 /// The broken links, one sentence for each node that is cut off and for each node that reports one.
 pub fn faults(view: &View) -> Vec<String> {
-    let cut_off = cut_off(view);
+    let cut_off = cut_off_ids(view);
     let mut faults: Vec<String> = cut_off
         .iter()
         .map(|name| format!("{name} runs, but is cut off from the other nodes"))
@@ -49,16 +49,16 @@ pub fn connection_faults(view: &View) -> Vec<String> {
 
 /// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
 pub(super) fn largest_linked<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
-    let starting_with = |first: &&'n str| {
-        let mut chosen = vec![*first];
+    let set_from = |first: &&'n str| {
+        let mut linked = vec![*first];
         for node in nodes.iter().filter(|node| *node != first) {
-            if !chosen.iter().any(|other| is_broken(view, node, other)) {
-                chosen.push(node);
+            if !linked.iter().any(|other| is_broken(view, node, other)) {
+                linked.push(node);
             }
         }
-        chosen
+        linked
     };
-    let sets = nodes.iter().rev().map(starting_with);
+    let sets = nodes.iter().rev().map(set_from);
     sets.max_by_key(Vec::len).unwrap_or_default()
 }
 
@@ -70,7 +70,7 @@ pub fn name_at<'v>(view: &'v View, address: &NodeAddress) -> Option<&'v str> {
 }
 
 /// The ids of the nodes that run and are cut off, while a majority of the others works.
-fn cut_off(view: &View) -> BTreeSet<&str> {
+fn cut_off_ids(view: &View) -> BTreeSet<&str> {
     let cut_off = members(view).filter(|member| member.cut_off);
     cut_off.map(|member| member.name.as_str()).collect()
 }

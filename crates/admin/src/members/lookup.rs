@@ -32,9 +32,9 @@ impl Controls<'_> {
             return Ok(ordinal);
         }
         // The nodes may have a newer version than the local bundle.
-        let newer = bundle::fetch_newer(self.connections, self.election).await;
-        let newer = newer.ok().flatten();
-        let ordinal = newer.and_then(|(_, election)| ordinal_of(&election, id));
+        let fetched = bundle::fetch_newer(self.connections, self.election).await;
+        let fetched = fetched.ok().flatten();
+        let ordinal = fetched.and_then(|(_, election)| ordinal_of(&election, id));
         ordinal.ok_or_else(|| Error::NotInManifest(id.to_owned()))
     }
 }

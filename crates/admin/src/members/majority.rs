@@ -36,9 +36,9 @@ impl Voters {
     /// `None` if no node leads.
     pub fn of(view: &View) -> Option<Self> {
         let wait = Wait::detect(view).filter(|wait| wait.leader.is_some());
-        let others = wait.map(|wait| Self::without_leader(view, &wait));
-        if others.as_ref().is_some_and(Self::are_majority) {
-            return others;
+        let without_leader = wait.map(|wait| Self::without_leader(view, &wait));
+        if without_leader.as_ref().is_some_and(Self::are_majority) {
+            return without_leader;
         }
         let leader = view.leader().ok()?.status();
         Some(Self::classify(view, leader, |it| problem(view, leader, it)))
@@ -88,17 +88,17 @@ impl Voters {
     /// sick node still votes until it stops. A healthy node is not replaced while another is missing, because the
     /// majority would depend on the new node alone.
     pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
-        let (remaining, all) = (self.healthy.len().saturating_sub(1), self.count());
+        let (remaining, total) = (self.healthy.len().saturating_sub(1), self.count());
         let mut others = self.others.iter();
         if others.any(|(other, problem)| {
             other == id && ![NOT_RESPONDING, NO_ANSWER_TO_LEADER].contains(problem)
         }) {
-            return loss == Loss::Stop && self.healthy.len() <= all / 2;
+            return loss == Loss::Stop && self.healthy.len() <= total / 2;
         }
         self.healthy.iter().any(|healthy| healthy == id)
             && match loss {
-                Loss::Stop | Loss::Replacement => remaining <= all / 2,
-                Loss::Removal => remaining <= all.saturating_sub(1) / 2,
+                Loss::Stop | Loss::Replacement => remaining <= total / 2,
+                Loss::Removal => remaining <= total.saturating_sub(1) / 2,
             }
     }
 
@@ -117,11 +117,11 @@ impl Voters {
 
     /// The same with another word for the voters. On a caucus night, voters are people.
     pub fn describe_as(&self, voters: &str) -> String {
-        let spare = self.healthy.len().checked_sub(self.count() / 2 + 1);
-        let margin = match spare {
+        let surplus = self.healthy.len().checked_sub(self.count() / 2 + 1);
+        let margin = match surplus {
             None => "they are no majority".to_owned(),
             Some(0) => "one more failure stops reporting".to_owned(),
-            Some(spare) => format!("{spare} more may fail"),
+            Some(surplus) => format!("{surplus} more may fail"),
         };
         let healthy = format!("healthy {voters}: {}", self.healthy.join(", "));
         let parts = [healthy].into_iter().chain(self.problems()).chain([margin]);
@@ -161,12 +161,12 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
 
 /// The problems of a voter that no fault of the leader causes.
 fn own_problem(status: &NodeStatus) -> Option<&'static str> {
-    let has = |causes: &[Cause]| faults::find(status, causes).is_some();
+    let has_cause = |causes: &[Cause]| faults::find(status, causes).is_some();
     if !status.cosigning_stopped.is_empty() {
         Some("has stopped cosigning")
-    } else if has(&[Cause::ClockAhead, Cause::DirectoryLost, Cause::AwaitsInit]) {
+    } else if has_cause(&[Cause::ClockAhead, Cause::DirectoryLost, Cause::AwaitsInit]) {
         Some("does not cosign")
-    } else if has(&[
+    } else if has_cause(&[
         Cause::DiskFull,
         Cause::DiskSlow,
         Cause::DiskStalled,
@@ -174,7 +174,7 @@ fn own_problem(status: &NodeStatus) -> Option<&'static str> {
     ]) {
         Some("has a full, slow or stalled disk")
     } else {
-        has(&[Cause::CertificateExpired]).then_some("has an expired certificate")
+        has_cause(&[Cause::CertificateExpired]).then_some("has an expired certificate")
     }
 }
 
@@ -182,17 +182,19 @@ fn own_problem(status: &NodeStatus) -> Option<&'static str> {
 mod tests {
     use super::*;
 
-    fn voters(healthy: usize, all: usize) -> Voters {
+    fn voters(healthy: usize, total: usize) -> Voters {
         let id = |number| format!("n{number}");
         Voters {
             healthy: (1..=healthy).map(id).collect(),
-            others: (healthy + 1..=all).map(|n| (id(n), "is drained")).collect(),
+            others: (healthy + 1..=total)
+                .map(|n| (id(n), "is drained"))
+                .collect(),
         }
     }
 
     #[test]
     fn is_endangered_by_counts_the_voters_that_remain() {
-        for (healthy, all, loss, id, endangered) in [
+        for (healthy, total, loss, id, endangered) in [
             (3, 3, Loss::Stop, "n1", false),
             (2, 3, Loss::Stop, "n1", true),
             (2, 3, Loss::Stop, "n3", false),
@@ -207,8 +209,8 @@ mod tests {
             (2, 3, Loss::Replacement, "n1", true),
             (2, 3, Loss::Replacement, "n3", false),
         ] {
-            let found = voters(healthy, all).is_endangered_by(loss, id);
-            assert_eq!(found, endangered, "{loss:?} of {id}, {healthy} of {all}");
+            let found = voters(healthy, total).is_endangered_by(loss, id);
+            assert_eq!(found, endangered, "{loss:?} of {id}, {healthy} of {total}");
         }
     }
 }

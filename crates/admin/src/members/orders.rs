@@ -95,12 +95,12 @@ impl Controls<'_> {
             let Some(verb) = next_order(&view)? else {
                 return Ok(Ok(None));
             };
-            let expects = if matches!(verb, OrderVerb::Transfer(_)) {
+            let expected_state = if matches!(verb, OrderVerb::Transfer(_)) {
                 leader.status().term
             } else {
                 leader.status().membership_index
             };
-            match self.order(leader, expects, verb).await {
+            match self.order(leader, expected_state, verb).await {
                 Err(error) if error.is_overtaken() => Err(error),
                 result => Ok(result.map(Some)),
             }
@@ -154,8 +154,8 @@ impl Controls<'_> {
 
     /// The versions and files that are in the log now.
     pub(super) async fn fetch_bundle(&self) -> Result<(Bundle, Election), Error> {
-        let pin = receipt::Fingerprint::of(*self.election.genesis());
-        let fetched = bundle::fetch(self.connections, pin).await;
+        let fingerprint = receipt::Fingerprint::of(*self.election.genesis());
+        let fetched = bundle::fetch(self.connections, fingerprint).await;
         fetched.map_err(|error| match error {
             bundle::FetchError::NoAnswer(error) => error.into(),
             bundle::FetchError::Malformed | bundle::FetchError::Untrusted(_) => Error::Empty,
@@ -174,15 +174,15 @@ impl Controls<'_> {
 
     /// Gives a vote to members without one, to all of them in one step.
     pub async fn promote(&self, ids: &[String]) -> Result<(), Error> {
-        let mut promoted = Vec::new();
+        let mut ordinals = Vec::new();
         for id in ids {
-            promoted.push(self.ordinal(id).await?);
+            ordinals.push(self.ordinal(id).await?);
         }
         let answer = self.order_leader(|view| {
             let leader = view.leader()?.status();
             let mut voters = view::voters(leader);
-            let votes = promoted.iter().filter(|ordinal| !voters.insert(**ordinal));
-            let is_due = votes.count() < promoted.len() || leader.joint;
+            let old_voters = ordinals.iter().filter(|ordinal| !voters.insert(**ordinal));
+            let is_due = old_voters.count() < ordinals.len() || leader.joint;
             Ok(is_due.then_some(OrderVerb::Voters(voters)))
         });
         answer.await.map(drop)
@@ -263,14 +263,14 @@ impl Controls<'_> {
         View::led(self.connections, ELECTION_TIMEOUT, &self.clock).await
     }
 
-    /// Looks at the cluster until `predicate` returns a value.
+    /// Looks at the cluster until `extract` returns a value.
     pub(super) async fn wait_for_view<T>(
         &self,
         what: &str,
         patience: Duration,
-        predicate: impl Fn(&View) -> Option<T>,
+        extract: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
-        let poll = async || predicate(&View::fetch(self.connections).await);
+        let poll = async || extract(&View::fetch(self.connections).await);
         self.wait_for(what, patience, poll).await
     }
 

@@ -33,12 +33,12 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
     if servers.is_empty() {
         return None;
     }
-    let refused = match as_browsers() {
+    let problems = match as_browsers() {
         Ok(trust) => {
             let trust = Arc::new(trust);
             let checks = servers.iter().map(|server| check_machines(server, &trust));
             let results = join_all(checks).await;
-            let shared = shared_machines(&results).filter(|_| is_explicit);
+            let shared = shared_machine_faults(&results).filter(|_| is_explicit);
             let machines = servers.iter().zip(&results).flat_map(|(server, machines)| {
                 machines.iter().map(move |(address, result)| match address {
                     Some(it) if machines.len() > 1 => {
@@ -57,7 +57,7 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
     Some(super::checkup::check(
         "phones",
         "phones accept the certificates of the pages",
-        (Verdict::Warning, refused),
+        (Verdict::Warning, problems),
         "get a certificate of a public authority for the names that phones open, and lead each name to running machines of its own; docs/install.md says how",
     ))
 }
@@ -67,13 +67,9 @@ pub async fn phones(servers: &[NodeAddress], is_explicit: bool) -> Option<Check>
 pub struct CertificateReader(Option<Arc<ClientConfig>>);
 
 impl CertificateReader {
-    /// It trusts `authority`, in PEM, beside this machine's authorities.
-    pub fn new(authority: &[u8]) -> Self {
-        Self(
-            certificate::platform_config_with(authority)
-                .ok()
-                .map(Arc::new),
-        )
+    /// It trusts `ca_pem`, in PEM, beside this machine's authorities.
+    pub fn new(ca_pem: &[u8]) -> Self {
+        Self(certificate::platform_config_with(ca_pem).ok().map(Arc::new))
     }
 
     /// The last second in which the chain that a machine shows for `host` is valid. `None` without a valid chain.
@@ -101,8 +97,8 @@ fn refusals<'s>(
         let servers = by_reason.entry(why).or_default();
         servers.push(server);
     }
-    let groups = by_reason.into_iter();
-    groups
+    let reasons = by_reason.into_iter();
+    reasons
         .map(|(why, servers)| format!("phones do not open {}: {why}", servers.join(", ")))
         .collect()
 }
@@ -111,16 +107,16 @@ fn refusals<'s>(
 type MachineChecks = Vec<(Option<SocketAddr>, PhoneCheck)>;
 
 /// A sentence for each machine that is behind all of several names.
-fn shared_machines(names: &[MachineChecks]) -> impl Iterator<Item = String> {
-    let first = names
+fn shared_machine_faults(names: &[MachineChecks]) -> impl Iterator<Item = String> {
+    let first_machines = names
         .first()
         .filter(|_| names.len() > 1)
         .into_iter()
         .flatten();
-    let has = |name: &MachineChecks, address| name.iter().any(|(it, _)| *it == Some(address));
-    first
+    let leads_to = |name: &MachineChecks, address| name.iter().any(|(it, _)| *it == Some(address));
+    first_machines
         .filter_map(|(address, _)| *address)
-        .filter(move |address| names.iter().all(|name| has(name, *address)))
+        .filter(move |address| names.iter().all(|name| leads_to(name, *address)))
         .map(|it| {
             format!(
                 "every address leads to {}, so its failure would block them all",
@@ -187,14 +183,14 @@ pub async fn machines_behind(server: &str) -> Vec<SocketAddr> {
 async fn check_certificate(
     host: &str,
     machine: SocketAddr,
-    trust: Arc<ClientConfig>,
+    tls_config: Arc<ClientConfig>,
 ) -> PhoneCheck {
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
         return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));
     };
     let handshake = async {
         let stream = TcpStream::connect(machine).await?;
-        TlsConnector::from(trust).connect(name, stream).await
+        TlsConnector::from(tls_config).connect(name, stream).await
     };
     match timeout(HANDSHAKE_TIMEOUT, handshake).await {
         Ok(Ok(stream)) => {

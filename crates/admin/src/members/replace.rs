@@ -89,14 +89,14 @@ impl Successor {
     /// Reads the signed versions below a folder. `tally election successors` and `sign` put each into a
     /// folder of its own. Versions that are not signed yet are left out.
     pub fn read_all(folder: &Path) -> io::Result<Vec<Successor>> {
-        let mut all = Vec::new();
+        let mut successors = Vec::new();
         for entry in std::fs::read_dir(folder)? {
             let path = entry?.path();
             if path.join(NOTE_FILE).exists() {
-                all.push(Self::read(&path)?);
+                successors.push(Self::read(&path)?);
             }
         }
-        Ok(all)
+        Ok(successors)
     }
 
     /// Reads one version: `manifest.note`, and the other files in its folder.
@@ -131,17 +131,17 @@ impl Controls<'_> {
         signers: &[SignerKey],
         mut on_step: impl FnMut(ReplaceStep),
     ) -> Result<(), Error> {
-        let by = &replacement.by;
+        let spare = &replacement.by;
         on_step(ReplaceStep::Joining);
-        self.add(by).await?;
-        self.caught_up(by, REPLAY_TIMEOUT).await?;
+        self.add(spare).await?;
+        self.caught_up(spare, REPLAY_TIMEOUT).await?;
         on_step(ReplaceStep::CaughtUp);
         let manifest = self.put_in_force(replacement, signers).await?;
         on_step(ReplaceStep::InForce(manifest.version));
         self.wait_for_vote(&manifest, replacement).await?;
         on_step(ReplaceStep::Voting);
-        self.wait_for_view(&format!("`{by}` to be ready"), READY_TIMEOUT, |view| {
-            view.node(by).ok()?.status().ready.then_some(())
+        self.wait_for_view(&format!("`{spare}` to be ready"), READY_TIMEOUT, |view| {
+            view.node(spare).ok()?.status().ready.then_some(())
         })
         .await?;
         self.wait_until_provable(manifest.version).await?;
@@ -156,13 +156,13 @@ impl Controls<'_> {
         manifest: &Manifest,
         replacement: &Replacement,
     ) -> Result<(), Error> {
-        let Replacement { out, by, .. } = replacement;
+        let (old_node, spare) = (&replacement.out, &replacement.by);
         let nodes: BTreeSet<u64> = manifest.nodes.iter().map(|line| line.ordinal).collect();
         let poll = async || {
             let view = self.led().await?;
             let leader = view.leader()?;
-            let votes = |id| view::member_named(leader.status(), id).is_some_and(|it| it.voter);
-            if votes(by) && !votes(out) && !leader.status().joint {
+            let is_voter = |id| view::member_named(leader.status(), id).is_some_and(|it| it.voter);
+            if is_voter(spare) && !is_voter(old_node) && !leader.status().joint {
                 return Ok(());
             }
             let next =
@@ -172,7 +172,7 @@ impl Controls<'_> {
                 self.order(leader, expects, next).await?;
             }
             Err(Error::NotInTime {
-                what: format!("`{by}` to vote instead of `{out}`"),
+                what: format!("`{spare}` to vote instead of `{old_node}`"),
                 patience: READY_TIMEOUT,
             })
         };
@@ -201,24 +201,26 @@ impl Controls<'_> {
         replacement: &Replacement,
         signers: &[SignerKey],
     ) -> Result<Manifest, Error> {
-        let Replacement { out, by, .. } = replacement;
-        let counts = |manifest: &Manifest, id: &str| {
+        let (old_node, spare) = (&replacement.out, &replacement.by);
+        let has_node = |manifest: &Manifest, id: &str| {
             let has_id = |line: &NodeLine| line.id.as_str() == id;
             manifest.nodes.iter().any(has_id)
         };
-        let swaps = |manifest: &Manifest| counts(manifest, by) && !counts(manifest, out);
+        let is_swap =
+            |manifest: &Manifest| has_node(manifest, spare) && !has_node(manifest, old_node);
         let (_, election) = self.fetch_bundle().await?;
-        let in_force = election.latest();
-        if swaps(in_force.manifest()) {
-            return Ok(in_force.manifest().clone());
+        let current = election.latest();
+        if is_swap(current.manifest()) {
+            return Ok(current.manifest().clone());
         }
         let mut successors = replacement.successors.iter();
-        let successor = successors
-            .find(|next| next.manifest.previous == Some(*in_force.hash()) && swaps(&next.manifest));
+        let successor = successors.find(|next| {
+            next.manifest.previous == Some(*current.hash()) && is_swap(&next.manifest)
+        });
         let successor = successor.ok_or_else(|| Error::NoSuccessor {
-            out: out.clone(),
-            by: by.clone(),
-            version: in_force.manifest().version,
+            out: old_node.clone(),
+            by: spare.clone(),
+            version: current.manifest().version,
         })?;
         // A version that was activated earlier needs no second activation.
         match succeed(self.connections, successor, &self.clock).await {

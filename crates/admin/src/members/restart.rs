@@ -82,11 +82,11 @@ impl Controls<'_> {
     pub async fn restart_with(
         &self,
         restart: &Restart,
-        others: OtherNodes,
+        other_nodes: OtherNodes,
         mut on_step: impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let what = "every node to be healthy before the first is restarted";
-        if others == OtherNodes::Healthy {
+        if other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::tested(self.connections).await;
                 (restart.cures(view) || all_healthy(view)).then_some(())
@@ -113,7 +113,7 @@ impl Controls<'_> {
                 .find(|id| **id != leader)
                 .or_else(|| remaining.first());
             let Some(next) = next.cloned() else { break };
-            self.restart_one(&view, &next, restart, others, &mut on_step)
+            self.restart_one(&view, &next, restart, other_nodes, &mut on_step)
                 .await?;
             remaining.remove(&next);
         }
@@ -125,11 +125,11 @@ impl Controls<'_> {
         view: &View,
         id: &str,
         restart: &Restart,
-        others: OtherNodes,
+        other_nodes: OtherNodes,
         on_step: &mut impl FnMut(&RestartStep),
     ) -> Result<(), Error> {
         let node = self.unique_node(view, id).await?;
-        let run = node.status().run;
+        let old_run = node.status().run;
         let command = command_for(&restart.command, node);
         let started_at = self.clock.monotonic();
         self.drain(id).await?;
@@ -147,10 +147,10 @@ impl Controls<'_> {
                 let view = View::fetch(self.connections).await;
                 view.node(id)
                     .ok()
-                    .filter(|it| it.status().run != run && it.status().ready)?;
+                    .filter(|it| it.status().run != old_run && it.status().ready)?;
                 let view = &View::tested(self.connections).await;
                 let node = view.node(id).ok()?.status();
-                let is_healthy = match others {
+                let is_healthy = match other_nodes {
                     OtherNodes::Healthy => all_healthy(view),
                     OtherNodes::Ignored => node.ready,
                 };
@@ -180,9 +180,9 @@ impl Controls<'_> {
         let Some(other) = others.find(|it| it.status().node == id) else {
             return Ok(node);
         };
-        let (one, two) = (node.address, other.address);
+        let (address, duplicate) = (node.address, other.address);
         Err(Error::FalseNode(format!(
-            "{one} and {two} both answer as node `{id}`"
+            "{address} and {duplicate} both answer as node `{id}`"
         )))
     }
 }
@@ -220,7 +220,7 @@ fn all_healthy(view: &View) -> bool {
 }
 
 async fn run_command(node: &str, command: &str) -> Result<(), Error> {
-    let failed = |how: String| Error::Command {
+    let failure = |how: String| Error::Command {
         node: node.to_owned(),
         command: command.to_owned(),
         how,
@@ -229,11 +229,11 @@ async fn run_command(node: &str, command: &str) -> Result<(), Error> {
     let run = shell.arg("-c").arg(command).status();
     let status = run
         .await
-        .map_err(|error| failed(format!("did not start ({error})")))?;
+        .map_err(|error| failure(format!("did not start ({error})")))?;
     if status.success() {
         Ok(())
     } else {
-        Err(failed(format!("ended with {status}")))
+        Err(failure(format!("ended with {status}")))
     }
 }
 

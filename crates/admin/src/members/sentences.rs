@@ -34,20 +34,21 @@ const CAUSES: [(&str, &str, Cause); 27] = [
     ("linearizable_read", "", Cause::Unconfirmed),
 ];
 
-pub(super) fn cause(sentence: &str) -> Cause {
-    let mut known = CAUSES.iter();
-    let found = known.find(|(check, part, _)| *check == name(sentence) && sentence.contains(part));
+pub(super) fn parse_cause(sentence: &str) -> Cause {
+    let mut entries = CAUSES.iter();
+    let found =
+        entries.find(|(check, part, _)| *check == check_name(sentence) && sentence.contains(part));
     found.map_or(Cause::Unknown, |(.., cause)| *cause)
 }
 
 /// For how many seconds recorded reports have waited. Such a node says so only after ten.
 pub(super) fn waited_seconds(status: &NodeStatus) -> Option<u64> {
     let mut warnings = status.warnings.iter();
-    let pending = warnings.find(|it| cause(it) == Cause::ReceiptsPending)?;
-    let (_, rest) = pending.split_once("have waited ")?;
-    rest.split(' ').next()?.parse().ok()
+    let pending = warnings.find(|it| parse_cause(it) == Cause::ReceiptsPending)?;
+    let (_, tail) = pending.split_once("have waited ")?;
+    tail.split(' ').next()?.parse().ok()
 }
 
-pub(super) fn name(sentence: &str) -> &str {
+pub(super) fn check_name(sentence: &str) -> &str {
     sentence.split_once(": ").map_or("", |(name, _)| name)
 }

@@ -7,7 +7,7 @@ use proto::v1::NodeStatus;
 use super::faults::{self, Fault};
 
 /// The name of the check that says whether a node signs.
-const COSIGNING: &str = "cosigning";
+const COSIGNING_CHECK: &str = "cosigning";
 
 /// The faults with which a node signs nothing new, each with what to do. The first match counts, so causes stand before
 /// their effects.
@@ -23,9 +23,9 @@ const REASONS: [(Cause, &str); 13] = [
         Cause::DiskStalled,
         "follow ops/runbooks/TallyDiskStalled.md",
     ),
-    (Cause::ClockAhead, SET_CLOCK),
-    (Cause::Unreachable, CHECK_NETWORK),
-    (Cause::NoMajority, CHECK_NETWORK),
+    (Cause::ClockAhead, CLOCK_ADVICE),
+    (Cause::Unreachable, NETWORK_ADVICE),
+    (Cause::NoMajority, NETWORK_ADVICE),
     (Cause::Behind, "check its network, disk and processor"),
     (
         Cause::StateDisputed,
@@ -37,8 +37,8 @@ const REASONS: [(Cause, &str); 13] = [
 ];
 const START_ADVICE: &str = "start the cluster, or add the node to it";
 const PENDING_ADVICE: &str = "follow ops/runbooks/TallyReceiptsPending.md";
-const SET_CLOCK: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
-const CHECK_NETWORK: &str = "start all nodes, and check the network between their peer addresses";
+const CLOCK_ADVICE: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
+const NETWORK_ADVICE: &str = "start all nodes, and check the network between their peer addresses";
 
 /// Why a node does not sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -62,7 +62,7 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
     }
     REASONS.iter().find_map(|&(cause, advice)| {
         let fault = faults::find(status, &[cause])?;
-        let is_own_check = fault.name == COSIGNING;
+        let is_own_check = fault.name == COSIGNING_CHECK;
         Some(NotSigning {
             reason: if is_own_check {
                 fault.reason()
@@ -77,7 +77,7 @@ pub fn not_signing(status: &NodeStatus) -> Option<NotSigning<'_>> {
 
 /// Whether a node refuses every request to sign. A node that is only slow does not.
 pub fn refuses(status: &NodeStatus) -> bool {
-    let is_refusal = |it: &Fault<'_>| it.name == COSIGNING && it.severity == Severity::Failed;
+    let is_refusal = |it: &Fault<'_>| it.name == COSIGNING_CHECK && it.severity == Severity::Failed;
     faults::list(status).iter().any(is_refusal)
 }
 

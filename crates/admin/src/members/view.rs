@@ -124,14 +124,14 @@ impl View {
         let leaders = self
             .responding()
             .filter(|node| node.status().role == "leader");
-        let followers = |leader: &RespondingNode<'_>| {
+        let follower_count = |leader: &RespondingNode<'_>| {
             let ordinals = self.statuses().map(|status| status.leader);
             ordinals
                 .filter(|ordinal| *ordinal == leader.status().ordinal)
                 .count()
         };
-        let first = leaders.max_by_key(|node| (followers(node), node.status().term));
-        first.ok_or_else(|| {
+        let leader = leaders.max_by_key(|node| (follower_count(node), node.status().term));
+        leader.ok_or_else(|| {
             let silent = self.nodes.iter().filter_map(|(address, answer)| {
                 let trouble = answer.as_ref().err()?;
                 Some((address.clone(), trouble.clone()))

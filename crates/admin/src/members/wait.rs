@@ -20,16 +20,16 @@ impl<'v> Wait<'v> {
     /// `None` if no reports wait, and if only a minority says that they do.
     pub(super) fn detect(view: &'v View) -> Option<Self> {
         let statuses = || view.statuses();
-        let waits = |status: &&NodeStatus| waited_seconds(status) >= LONG_WAIT_SECONDS;
-        if statuses().any(|it| it.path_works == Some(true) && !waits(&it)) {
+        let is_waiting = |status: &&NodeStatus| waited_seconds(status) >= LONG_WAIT_SECONDS;
+        if statuses().any(|it| it.path_works == Some(true) && !is_waiting(&it)) {
             return None;
         }
-        let status = statuses().filter(waits).max_by_key(|it| it.term)?;
-        let seconds = statuses().filter(waits).map(waited_seconds).min()?;
+        let status = statuses().filter(is_waiting).max_by_key(|it| it.term)?;
+        let seconds = statuses().filter(is_waiting).map(waited_seconds).min()?;
         let leader = named_leader(view);
         let has_silent_node = view.nodes.iter().any(|(_, answer)| answer.is_err());
         let is_silent = has_silent_node && leader.is_some_and(|id| view.node(id).is_err());
-        let waiting = statuses().filter(waits).count() + usize::from(is_silent);
+        let waiting = statuses().filter(is_waiting).count() + usize::from(is_silent);
         (waiting > view::voters(status).len() / 2).then_some(Self {
             seconds,
             leader,
@@ -41,11 +41,11 @@ impl<'v> Wait<'v> {
 /// The id of the node that most nodes name as their leader. It may not answer the caller, or have lost its majority.
 pub fn named_leader(view: &View) -> Option<&str> {
     let statuses = || view.statuses();
-    let named = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
+    let votes = statuses().filter_map(|it| Some((it, view::member(it, it.leader)?)));
     // A node still names a dead leader until another one is elected.
-    let named = named.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
-    let followers = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
-    let (_, leader) = named.max_by_key(|(it, _)| (followers(it.leader), it.term))?;
+    let votes = votes.filter(|(_, it)| !it.unreached || view.node(&it.name).is_ok());
+    let follower_count = |ordinal| statuses().filter(|it| it.leader == ordinal).count();
+    let (_, leader) = votes.max_by_key(|(it, _)| (follower_count(it.leader), it.term))?;
     Some(&leader.name)
 }
 

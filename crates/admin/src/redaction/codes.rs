@@ -14,27 +14,27 @@ const SPACED_LENGTHS: [usize; 5] = [4, 4, 4, 4, 2];
 /// The line without codes.
 pub(super) fn redact(line: &str) -> Cow<'_, str> {
     let words: Vec<&str> = line.split_inclusive(|c: char| !is_word_char(c)).collect();
-    let mut secret = vec![false; words.len()];
+    let mut is_secret = vec![false; words.len()];
     for (index, tail) in (0..words.len()).map(|index| (index, words.get(index..))) {
-        let rest = tail.unwrap_or_default();
-        let length = match rest.first().map(|word| trim_word(word)) {
-            Some(word) if is_code(word) || is_group(word) => 1,
-            Some(_) if is_spaced(rest) => SPACED_LENGTHS.len(),
+        let remaining = tail.unwrap_or_default();
+        let length = match remaining.first().map(|word| trim_word(word)) {
+            Some(word) if is_code(word) || is_key_chunk(word) => 1,
+            Some(_) if is_spaced_code(remaining) => SPACED_LENGTHS.len(),
             Some(_) | None => 0,
         };
-        secret
+        is_secret
             .iter_mut()
             .skip(index)
             .take(length)
             .for_each(|mark| *mark = true);
     }
-    if !secret.contains(&true) {
+    if !is_secret.contains(&true) {
         return Cow::Borrowed(line);
     }
     let mut output = String::with_capacity(line.len());
-    for (word, secret) in words.into_iter().zip(secret) {
+    for (word, is_secret) in words.into_iter().zip(is_secret) {
         let text = trim_word(word);
-        output.push_str(if secret { PLACEHOLDER } else { text });
+        output.push_str(if is_secret { PLACEHOLDER } else { text });
         output.push_str(word.get(text.len()..).unwrap_or_default());
     }
     Cow::Owned(output)
@@ -52,7 +52,7 @@ fn is_code(word: &str) -> bool {
     word.len() >= 18 && ShortCode::parse(word).is_ok()
 }
 
-fn is_spaced(words: &[&str]) -> bool {
+fn is_spaced_code(words: &[&str]) -> bool {
     let Some(words) = words.get(..SPACED_LENGTHS.len()) else {
         return false;
     };
@@ -70,7 +70,7 @@ fn is_spaced(words: &[&str]) -> bool {
 }
 
 /// A group of a typed key: four symbols and their check symbol, as they are printed.
-fn is_group(word: &str) -> bool {
+fn is_key_chunk(word: &str) -> bool {
     let is_symbol = |c: char| !c.is_ascii_lowercase() && crockford::value(c).is_some();
     word.split_once('-').is_some_and(|(four, check)| {
         four.len() == 4 && check.len() == 1 && four.chars().chain(check.chars()).all(is_symbol)

@@ -6,9 +6,9 @@ use std::borrow::Cow;
 const PLACEHOLDER: &str = "[a private key was here]";
 
 /// The first and the last line of a key in PEM form.
-const BEGIN: &str = "-----BEGIN";
-const END: &str = "-----END";
-const PRIVATE: &str = "PRIVATE KEY-----";
+const PEM_BEGIN: &str = "-----BEGIN";
+const PEM_END: &str = "-----END";
+const PEM_LABEL: &str = "PRIVATE KEY-----";
 
 /// How a key on one line begins: plain, in a link, and in base64, as Kubernetes stores secrets. The last
 /// is the beginning of any PEM file, which may also be a certificate.
@@ -20,11 +20,11 @@ const PREFIXES: [&str; 4] = [
 ];
 
 /// The text without keys in PEM form. A key whose beginning is missing counts too.
-pub(super) fn without_blocks(text: &str) -> String {
+pub(super) fn redact_pem(text: &str) -> String {
     let mut output = String::with_capacity(text.len());
     let mut in_block = false;
     for line in text.split_inclusive('\n') {
-        let (begins, ends) = (is_boundary(line, BEGIN), is_boundary(line, END));
+        let (begins, ends) = (is_boundary(line, PEM_BEGIN), is_boundary(line, PEM_END));
         if ends && !begins && !in_block {
             output.clear();
         }
@@ -39,7 +39,7 @@ pub(super) fn without_blocks(text: &str) -> String {
 }
 
 fn is_boundary(line: &str, marker: &str) -> bool {
-    line.contains(marker) && line.contains(PRIVATE)
+    line.contains(marker) && line.contains(PEM_LABEL)
 }
 
 /// The line without keys that are on one line. Their names contain slashes, so a key ends only at a

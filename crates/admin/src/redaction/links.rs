@@ -22,18 +22,18 @@ pub(super) fn redact(line: &str) -> Cow<'_, str> {
         return Cow::Owned([before, "://", link, &after].concat());
     }
     let host_end = link.find(['/', '?', '#']).unwrap_or(link.len());
-    let (authority, rest) = link.split_at_checked(host_end).unwrap_or_default();
-    let host = authority
+    let (user_and_host, path) = link.split_at_checked(host_end).unwrap_or_default();
+    let host = user_and_host
         .rsplit_once('@')
-        .map_or(authority, |(_, host)| host);
-    let user = if host.len() < authority.len() {
+        .map_or(user_and_host, |(_, host)| host);
+    let user = if host.len() < user_and_host.len() {
         [PLACEHOLDER, "@"].concat()
     } else {
         String::new()
     };
-    let rest = match rest {
-        "" | "/" => rest.to_owned(),
+    let path = match path {
+        "" | "/" => path.to_owned(),
         _ => ["/", PLACEHOLDER].concat(),
     };
-    Cow::Owned([before, "://", &user, host, &rest, &after].concat())
+    Cow::Owned([before, "://", &user, host, &path, &after].concat())
 }

@@ -38,14 +38,14 @@ const SCHEMES: [&str; 2] = ["Bearer", "Basic"];
 
 /// Lines that belong to a secret value because they are indented further than its name.
 #[derive(Debug, Default)]
-pub(super) struct Block(Option<usize>);
+pub(super) struct SecretBlock(Option<usize>);
 
-impl Block {
+impl SecretBlock {
     /// Whether this line is one of them.
     pub(super) fn continues(&mut self, line: &str) -> bool {
         let is_inside = self
             .0
-            .is_some_and(|name| line.trim().is_empty() || indentation(line) > name);
+            .is_some_and(|indent| line.trim().is_empty() || indentation(line) > indent);
         if !is_inside {
             self.0 = None;
         }
@@ -78,12 +78,12 @@ pub fn is_secret(name: &str) -> bool {
 }
 
 /// The line without such values. A value that continues on the next lines begins the block.
-pub(super) fn redact<'l>(line: &'l str, block: &mut Block) -> Cow<'l, str> {
+pub(super) fn redact<'l>(line: &'l str, block: &mut SecretBlock) -> Cow<'l, str> {
     let mut output = String::new();
     let mut rest = line;
     while let Some((before, name, after)) = next_name(rest) {
         let quote = opening_quote(before);
-        let Some((between, value)) = value_of(name, quote, after) else {
+        let Some((separator, value)) = find_secret(name, quote, after) else {
             output.extend([before, name]);
             rest = after;
             continue;
@@ -96,7 +96,7 @@ pub(super) fn redact<'l>(line: &'l str, block: &mut Block) -> Cow<'l, str> {
         if secret.is_empty() || secret.starts_with(['|', '>', '[', '{']) {
             block.0 = Some(indentation(line));
         }
-        output.extend([before, name, between]);
+        output.extend([before, name, separator]);
         if !secret.is_empty() {
             output.push_str(PLACEHOLDER);
         }
@@ -121,11 +121,11 @@ fn next_name(text: &str) -> Option<(&str, &str, &str)> {
 
 /// The quotation mark at the end of a text, with the backslashes of JSON within JSON.
 fn opening_quote(text: &str) -> &str {
-    let bare = text.strip_suffix(['"', '\'']).unwrap_or(text);
-    if bare.len() == text.len() {
+    let prefix = text.strip_suffix(['"', '\'']).unwrap_or(text);
+    if prefix.len() == text.len() {
         return "";
     }
-    text.get(bare.trim_end_matches('\\').len()..)
+    text.get(prefix.trim_end_matches('\\').len()..)
         .unwrap_or_default()
 }
 
@@ -149,7 +149,7 @@ enum Terminator {
 
 /// The text between a name and its secret, and the secret; `None` if the name has no value, or no secret
 /// one.
-fn value_of<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Value<'t>)> {
+fn find_secret<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Value<'t>)> {
     let split = |value: &'t str, terminator| {
         let between = after.get(..after.len().saturating_sub(value.len()))?;
         Some((
@@ -167,8 +167,8 @@ fn value_of<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Val
     if !is_secret(name) {
         return None;
     }
-    let closed = after.strip_prefix(quote).filter(|_| !quote.is_empty());
-    let separator = closed.unwrap_or(after).trim_start_matches([' ', '\t']);
+    let unquoted = after.strip_prefix(quote).filter(|_| !quote.is_empty());
+    let separator = unquoted.unwrap_or(after).trim_start_matches([' ', '\t']);
     let value = separator
         .strip_prefix(['=', ':'])
         .filter(|value| !value.starts_with([':', '=']));
@@ -179,18 +179,18 @@ fn value_of<'t>(name: &str, quote: &str, after: &'t str) -> Option<(&'t str, Val
         return has_value.then(|| split(spaced, Terminator::Word)).flatten();
     };
     let value = value.trim_start_matches([' ', '\t']);
-    let opened = value.trim_start_matches('\\');
-    let mark = opened.chars().next().filter(|c| matches!(c, '"' | '\''));
-    if let Some(mark) = mark {
-        let text = opened.strip_prefix(mark).unwrap_or_default();
+    let unescaped = value.trim_start_matches('\\');
+    let quote_char = unescaped.chars().next().filter(|c| matches!(c, '"' | '\''));
+    if let Some(quote_char) = quote_char {
+        let text = unescaped.strip_prefix(quote_char).unwrap_or_default();
         return split(
             text,
-            Terminator::Quote(mark, value.len().saturating_sub(opened.len())),
+            Terminator::Quote(quote_char, value.len().saturating_sub(unescaped.len())),
         );
     }
     split(
         value,
-        if closed.is_some() {
+        if unquoted.is_some() {
             Terminator::Element
         } else {
             Terminator::Line
@@ -216,8 +216,8 @@ impl Value<'_> {
 fn end_of_quoted(text: &str, mark: char, escapes: usize) -> Option<usize> {
     text.match_indices(mark).find_map(|(at, _)| {
         let before = text.get(..at)?;
-        let bare = before.trim_end_matches('\\').len();
-        (before.len().saturating_sub(bare) == escapes).then_some(bare)
+        let end = before.trim_end_matches('\\').len();
+        (before.len().saturating_sub(end) == escapes).then_some(end)
     })
 }
 

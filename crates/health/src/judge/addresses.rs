@@ -1,6 +1,6 @@
 //! Judges the two addresses on the cards.
 
-use super::{Findings, Impact};
+use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
 use crate::snapshot::{AddressProbe, ExternalChecks, MachineProbe, Snapshot};
 use crate::wording::duration_text;
@@ -8,21 +8,21 @@ use crate::wording::duration_text;
 const RUNBOOK: &str = "TallyAddressUnreachable";
 
 /// The limit of `TallyAddressCertificateExpiring`.
-const MIN_CERTIFICATE_SECONDS: u64 = 7 * 86_400;
+const MIN_VALID_SECONDS: u64 = 7 * 86_400;
 
-pub(super) fn judge(external: &ExternalChecks, findings: &mut Findings) -> Vec<Row> {
+pub(super) fn judge(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let rows = ["first", "second"].into_iter().zip(&external.addresses);
-    let rows = rows.map(|(ordinal, address)| {
-        let name = format!("Cards' {ordinal} address");
+    let rows = rows.map(|(position, address)| {
+        let name = format!("Cards' {position} address");
         match address {
-            Some(address) => row(name, ordinal, address, findings),
+            Some(address) => row(name, position, address, diagnosis),
             None => Badge::NOT_CHECKED.row(name, "none was given"),
         }
     });
     let rows = rows.collect();
     let configured = || external.addresses.iter().flatten();
     if configured().count() > 0 && !configured().any(AddressProbe::opens) {
-        findings.worsen(Impact::NoPage);
+        diagnosis.worsen(Impact::NoPage);
     }
     if let [Some(first), Some(second)] = &external.addresses {
         let is_shared =
@@ -32,21 +32,17 @@ pub(super) fn judge(external: &ExternalChecks, findings: &mut Findings) -> Vec<R
                 "both addresses of the cards lead to {}, so its failure would block both",
                 machine_name(shared)
             );
-            findings.add(RUNBOOK, &message);
+            diagnosis.add(RUNBOOK, &message);
         }
     }
     rows
 }
 
-pub(super) fn certificates(snapshot: &Snapshot, findings: &mut Findings) {
-    for address in snapshot.external.with_certificates() {
+pub(super) fn check_expiry(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
+    for address in snapshot.external.watched_addresses() {
         for machine in machines(address) {
-            let remaining = machine
-                .certificate_expiry
-                .map(|it| it.saturating_sub(snapshot.now));
-            if let Some(remaining) =
-                remaining.filter(|remaining| *remaining < MIN_CERTIFICATE_SECONDS)
-            {
+            let remaining = machine.expiry.map(|it| it.saturating_sub(snapshot.now));
+            if let Some(remaining) = remaining.filter(|remaining| *remaining < MIN_VALID_SECONDS) {
                 let (site, machine, remaining) = (
                     &address.site,
                     machine_name(machine),
@@ -54,29 +50,29 @@ pub(super) fn certificates(snapshot: &Snapshot, findings: &mut Findings) {
                 );
                 let message =
                     format!("the certificate of {site} on {machine} expires in {remaining}");
-                findings.add("TallyAddressCertificateExpiring", &message);
+                diagnosis.add("TallyAddressCertificateExpiring", &message);
             }
         }
     }
 }
 
-fn row(name: String, ordinal: &str, address: &AddressProbe, findings: &mut Findings) -> Row {
-    let subject = format!("the cards' {ordinal} address, {},", address.site);
+fn row(name: String, position: &str, address: &AddressProbe, diagnosis: &mut Diagnosis) -> Row {
+    let subject = format!("the cards' {position} address, {},", address.site);
     if let Err(cause) = &address.machines {
-        findings.worsen(Impact::SomeCannotOpen);
-        findings.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
+        diagnosis.worsen(Impact::SomeCannotOpen);
+        diagnosis.add(RUNBOOK, &format!("{subject} does not open: {cause}"));
         return State::Failed
             .badge("Fix the DNS")
             .row(name, "leads to no machine");
     }
-    let (all, mut good) = (machines(address).count(), 0);
+    let (total, mut up_count) = (machines(address).count(), 0);
     for machine in machines(address) {
         let Some(fault) = &machine.fault else {
-            good += 1;
+            up_count += 1;
             continue;
         };
-        findings.worsen(Impact::SomeCannotOpen);
-        findings.add(
+        diagnosis.worsen(Impact::SomeCannotOpen);
+        diagnosis.add(
             RUNBOOK,
             &format!(
                 "{subject} does not open on {}: {fault}",
@@ -84,15 +80,17 @@ fn row(name: String, ordinal: &str, address: &AddressProbe, findings: &mut Findi
             ),
         );
     }
-    match good {
+    match up_count {
         0 => State::Failed
             .badge("Does not open")
             .row(name, "no machine serves the page"),
-        1 if all == 1 => Badge::GOOD.row(name, "answers"),
-        _ if good == all => Badge::GOOD.row(name, format!("{good} of {all} machines answer")),
+        1 if total == 1 => Badge::GOOD.row(name, "answers"),
+        _ if up_count == total => {
+            Badge::GOOD.row(name, format!("{up_count} of {total} machines answer"))
+        }
         _ => State::Warning
             .badge("Partly down")
-            .row(name, format!("answers on {good} of {all} machines")),
+            .row(name, format!("answers on {up_count} of {total} machines")),
     }
 }
 

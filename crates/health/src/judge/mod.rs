@@ -11,13 +11,13 @@ mod tests;
 use admin::members::health::awaits_init;
 
 use crate::health::{ChartData, Health, Problem, Progress, State};
-use crate::history::{History, MINUTES};
+use crate::history::{CHART_MINUTES, History};
 use crate::snapshot::Snapshot;
 use crate::wording;
 
 /// The problems so far, and the worst effect on chairs.
 #[derive(Debug, Default)]
-struct Findings {
+struct Diagnosis {
     problems: Vec<Problem>,
     impact: Impact,
 }
@@ -40,7 +40,7 @@ enum Impact {
     LogLost,
 }
 
-impl Findings {
+impl Diagnosis {
     fn add(&mut self, runbook: &'static str, message: &str) {
         self.add_for_node(None, runbook, message);
     }
@@ -94,35 +94,35 @@ impl Findings {
 }
 
 pub(crate) fn health(snapshot: &Snapshot, history: &History) -> Health {
-    let findings = &mut Findings::default();
-    let [log, scripts] = services::comparisons(&snapshot.comparisons, findings);
-    let nodes = nodes::judge(snapshot, history, findings);
-    let mut around = addresses::judge(&snapshot.external, findings);
-    addresses::certificates(snapshot, findings);
+    let diagnosis = &mut Diagnosis::default();
+    let [log, scripts] = services::comparison_rows(&snapshot.comparisons, diagnosis);
+    let nodes = nodes::judge(snapshot, history, diagnosis);
+    let mut around = addresses::judge(&snapshot.external, diagnosis);
+    addresses::check_expiry(snapshot, diagnosis);
     around.extend([
         scripts,
         log,
-        nodes::path(&snapshot.view),
-        night::refusals(snapshot, findings),
-        services::test_report(snapshot, findings),
-        services::readers(&snapshot.external, findings),
-        services::backup(&snapshot.external, findings),
+        nodes::path_row(&snapshot.view),
+        night::refusals_row(snapshot, diagnosis),
+        services::test_report_row(snapshot, diagnosis),
+        services::readers_row(&snapshot.external, diagnosis),
+        services::backup_row(&snapshot.external, diagnosis),
     ]);
-    around.extend(services::witnesses(snapshot, findings));
-    night::stall(snapshot, findings);
-    let headquarters = night::headquarters(snapshot, findings);
-    let (state, headline) = findings.headline(snapshot);
+    around.extend(services::witness_rows(snapshot, diagnosis));
+    night::check_stall(snapshot, diagnosis);
+    let headquarters = night::queue_rows(snapshot, diagnosis);
+    let (state, headline) = diagnosis.headline(snapshot);
     let zone = history.zone();
-    let ago =
+    let time_ago =
         |minutes: u64| wording::time(snapshot.now.saturating_sub(minutes * 60), &zone, "%-I:%M");
     Health {
         state,
         headline: headline.to_owned(),
-        problems: std::mem::take(&mut findings.problems),
+        problems: std::mem::take(&mut diagnosis.problems),
         title: history.title.clone(),
         is_rehearsal: history.is_rehearsal,
         time: wording::time(snapshot.now, &zone, "%-I:%M:%S %p %Z"),
-        leader: nodes::leader(&snapshot.view),
+        leader: nodes::leader_text(&snapshot.view),
         nodes,
         progress: snapshot.newest_activity().map(|it| Progress {
             reported: it.reported,
@@ -132,7 +132,7 @@ pub(crate) fn health(snapshot: &Snapshot, history: &History) -> Health {
         headquarters,
         charts: ChartData {
             minutes: history.minutes.iter().cloned().collect(),
-            labels: [MINUTES, MINUTES / 2].map(ago),
+            labels: [CHART_MINUTES, CHART_MINUTES / 2].map(time_ago),
         },
     }
 }

@@ -3,7 +3,7 @@
 use caucus::with_commas;
 use proto::v1::node_activity::{Desks, Queue};
 
-use super::{Findings, Impact};
+use super::{Diagnosis, Impact};
 use crate::health::{Badge, Row, State};
 use crate::snapshot::Snapshot;
 use crate::wording::{counted, duration_text};
@@ -15,7 +15,7 @@ const CALL_SECONDS: u64 = 900;
 const SHEET_SECONDS: u64 = 600;
 const MAILBOX_SECONDS: u64 = 120;
 
-pub(super) fn refusals(snapshot: &Snapshot, findings: &mut Findings) -> Row {
+pub(super) fn refusals_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Refusals";
     let Some(answers) = snapshot.last_minute() else {
         return Badge::NOT_CHECKED.row(NAME, "no node has sent its counts");
@@ -24,29 +24,29 @@ pub(super) fn refusals(snapshot: &Snapshot, findings: &mut Findings) -> Row {
         .refusals
         .values()
         .fold(0_u64, |sum, it| sum.saturating_add(*it));
-    let all = refused.saturating_add(answers.receipts);
+    let total = refused.saturating_add(answers.receipts);
     // A change of leader leaves some calls without an answer, and their pages get a receipt at the next attempt.
     if answers.unanswered >= MIN_REFUSALS
-        && answers.unanswered > all
-        && findings.impact < Impact::NoReceipts
+        && answers.unanswered > total
+        && diagnosis.impact < Impact::NoReceipts
     {
-        findings.worsen(Impact::SomeUnanswered);
+        diagnosis.worsen(Impact::SomeUnanswered);
         let message = format!(
             "in the last minute the nodes could not take a report {}",
             counted(answers.unanswered, "time")
         );
-        findings.add("TallySubmissionsFailing", &message);
+        diagnosis.add("TallySubmissionsFailing", &message);
     }
     let message = format!(
         "{} of {} in the last minute",
         with_commas(&refused),
-        counted(all, "answer")
+        counted(total, "answer")
     );
     let commonest = answers.refusals.iter().max_by_key(|(_, count)| **count);
     match commonest {
         Some((code, _)) if refused >= MIN_REFUSALS && refused > answers.receipts => {
-            findings.worsen(Impact::Refused);
-            findings.add(
+            diagnosis.worsen(Impact::Refused);
+            diagnosis.add(
                 "TallyReportsRefused",
                 &format!("{message} were refusals, most with the code \"{code}\""),
             );
@@ -57,9 +57,9 @@ pub(super) fn refusals(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     }
 }
 
-pub(super) fn stall(snapshot: &Snapshot, findings: &mut Findings) {
-    let current = snapshot.activities().filter(|(status, _)| status.ready);
-    let longest = current
+pub(super) fn check_stall(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
+    let ready_nodes = snapshot.activities().filter(|(status, _)| status.ready);
+    let longest = ready_nodes
         .map(|(_, it)| it)
         .max_by_key(|it| it.stalled_seconds);
     if let Some(activity) = longest.filter(|it| it.stalled_seconds > STALLED_SECONDS) {
@@ -71,37 +71,37 @@ pub(super) fn stall(snapshot: &Snapshot, findings: &mut Findings) {
             "reports are overdue: {missing} are missing, and none has come for at least {}",
             duration_text(activity.stalled_seconds)
         );
-        findings.worsen(Impact::Stalled);
-        findings.add("TallyReportsStopped", &message);
+        diagnosis.worsen(Impact::Stalled);
+        diagnosis.add("TallyReportsStopped", &message);
     }
 }
 
-pub(super) fn headquarters(snapshot: &Snapshot, findings: &mut Findings) -> Vec<Row> {
-    let unknown = |why| vec![Badge::NOT_CHECKED.row("Calls, photographs, reviews", why)];
-    let current = snapshot.activities().filter(|(status, _)| status.ready);
-    let Some((_, activity)) = current.max_by_key(|(status, _)| status.applied_index) else {
-        return unknown("no node has the current state");
+pub(super) fn queue_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<Row> {
+    let unchecked_rows = |why| vec![Badge::NOT_CHECKED.row("Calls, photographs, reviews", why)];
+    let ready_nodes = snapshot.activities().filter(|(status, _)| status.ready);
+    let Some((_, activity)) = ready_nodes.max_by_key(|(status, _)| status.applied_index) else {
+        return unchecked_rows("no node has the current state");
     };
     let Some(desks) = &activity.desks else {
-        return unknown("this machine is outside the nodes' `desks.networks`");
+        return unchecked_rows("this machine is outside the nodes' `desks.networks`");
     };
     let mut rows = vec![
-        queue("call", desks.calls, CALL_SECONDS, findings),
-        queue("photograph", desks.photographs, SHEET_SECONDS, findings),
-        queue("review", desks.reviews, SHEET_SECONDS, findings),
+        queue_row("call", desks.calls, CALL_SECONDS, diagnosis),
+        queue_row("photograph", desks.photographs, SHEET_SECONDS, diagnosis),
+        queue_row("review", desks.reviews, SHEET_SECONDS, diagnosis),
     ];
-    rows.extend(mailbox(desks, findings));
+    rows.extend(mailbox_row(desks, diagnosis));
     rows
 }
 
-fn queue(noun: &str, queue: Option<Queue>, max_seconds: u64, findings: &mut Findings) -> Row {
+fn queue_row(noun: &str, queue: Option<Queue>, max_seconds: u64, diagnosis: &mut Diagnosis) -> Row {
     let queue = queue.unwrap_or_default();
     let (name, oldest) = (
         counted(queue.waiting, noun),
         duration_text(queue.oldest_seconds),
     );
     if queue.oldest_seconds > max_seconds {
-        findings.add(
+        diagnosis.add(
             "TallyQueueUnattended",
             &format!("a {noun} has waited at headquarters for {oldest}"),
         );
@@ -115,13 +115,13 @@ fn queue(noun: &str, queue: Option<Queue>, max_seconds: u64, findings: &mut Find
     }
 }
 
-fn mailbox(desks: &Desks, findings: &mut Findings) -> Option<Row> {
+fn mailbox_row(desks: &Desks, diagnosis: &mut Diagnosis) -> Option<Row> {
     let unread_seconds = desks.mailbox_silent_seconds?;
     let message = format!("unread for {}", duration_text(unread_seconds));
     if unread_seconds <= MAILBOX_SECONDS {
         return Some(Badge::GOOD.row("Mailbox", message));
     }
-    findings.add(
+    diagnosis.add(
         "TallyMailboxUnread",
         &format!("the mailbox of photographs has been {message}"),
     );

@@ -11,7 +11,7 @@ use note::UnixSeconds;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 
-use super::{Findings, Impact};
+use super::{Diagnosis, Impact};
 use crate::health::{Badge, NodeCard, Row, State};
 use crate::history::History;
 use crate::snapshot::{NodeSnapshot, Snapshot};
@@ -44,16 +44,16 @@ const RUNBOOKS: [(Cause, &str); 9] = [
 pub(super) fn judge(
     snapshot: &Snapshot,
     history: &History,
-    findings: &mut Findings,
+    diagnosis: &mut Diagnosis,
 ) -> Vec<NodeCard> {
     let (view, outage) = (&snapshot.view, Outage::detect(&snapshot.view));
     let culprit = outage.as_ref().and_then(Outage::node_to_stop);
     if let Some(outage) = &outage {
-        findings.worsen(Impact::NoReceipts);
-        findings.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
+        diagnosis.worsen(Impact::NoReceipts);
+        diagnosis.add_for_node(culprit, outage::RUNBOOK, &outage.to_string());
     }
     for contradiction in health::contradictions(view) {
-        findings.add("TallyRootMismatch", &contradiction);
+        diagnosis.add("TallyRootMismatch", &contradiction);
     }
     if let Some(culprit) = culprit {
         // The other faults of the nodes follow from this one, and their runbooks would lead elsewhere.
@@ -70,17 +70,17 @@ pub(super) fn judge(
             Ok(status) => responding_card(node, status, snapshot, history),
             Err(_) if works_for_peers(node, snapshot, history) => {
                 peer_only += 1;
-                closed_port_card(node, findings)
+                closed_port_card(node, diagnosis)
             }
-            Err(failure) => unreachable_card(node, failure, snapshot, history, findings),
+            Err(failure) => unreachable_card(node, failure, snapshot, history, diagnosis),
         });
     }
-    add_node_faults(view, findings);
+    add_node_faults(view, diagnosis);
     for fault in links::faults(view) {
-        findings.add("TallyLinkBroken", &fault);
+        diagnosis.add("TallyLinkBroken", &fault);
     }
-    add_early_warnings(snapshot, findings);
-    judge_majority(view, peer_only, findings);
+    add_early_warnings(snapshot, diagnosis);
+    judge_majority(view, peer_only, diagnosis);
     cards
 }
 
@@ -104,7 +104,7 @@ fn outage_card(node: &NodeSnapshot, culprit: &str) -> NodeCard {
 }
 
 /// Which node leads. A leader that has lost its majority does not count, unless it is the cause of an outage.
-pub(super) fn leader(view: &View) -> String {
+pub(super) fn leader_text(view: &View) -> String {
     let is_blamed = Outage::detect(view).is_some_and(|it| it.node_to_stop().is_some());
     match health::named_leader(view) {
         _ if view.responding().next().is_none() => "It is not known which node leads.".to_owned(),
@@ -114,7 +114,7 @@ pub(super) fn leader(view: &View) -> String {
 }
 
 /// The result of the nodes' own test. A node that fails it is among the problems already.
-pub(super) fn path(view: &View) -> Row {
+pub(super) fn path_row(view: &View) -> Row {
     const NAME: &str = "Path of a report";
     let nodes_with = |result: bool| {
         // A test may be some seconds old, so it is no proof for a node that has failed since.
@@ -169,7 +169,7 @@ fn responding_card(
             gibibytes => format!("{gibibytes} GiB free"),
         }),
     ];
-    let software = [
+    let versions = [
         status
             .certificate_expires
             .map(|expiry| match expiry.checked_sub(snapshot.now) {
@@ -183,7 +183,7 @@ fn responding_card(
     NodeCard {
         name: node.name.clone(),
         badge,
-        lines: [disk, software].map(line).into(),
+        lines: [disk, versions].map(line).into(),
     }
 }
 
@@ -207,11 +207,11 @@ fn works_for_peers(node: &NodeSnapshot, snapshot: &Snapshot, history: &History) 
     })
 }
 
-fn closed_port_card(node: &NodeSnapshot, findings: &mut Findings) -> NodeCard {
+fn closed_port_card(node: &NodeSnapshot, diagnosis: &mut Diagnosis) -> NodeCard {
     let name = node.name.clone();
     let message =
         format!("{name} runs and works with the other nodes, but its public port does not answer");
-    findings.add_for_node(Some(&name), "TallyAddressUnreachable", &message);
+    diagnosis.add_for_node(Some(&name), "TallyAddressUnreachable", &message);
     NodeCard {
         name,
         badge: State::Failed.badge("Port unreachable"),
@@ -224,10 +224,10 @@ fn unreachable_card(
     failure: &Trouble,
     snapshot: &Snapshot,
     history: &History,
-    findings: &mut Findings,
+    diagnosis: &mut Diagnosis,
 ) -> NodeCard {
     let (name, last_answer) = (node.name.clone(), history.last_answers.get(&node.name));
-    let since = last_answer.map_or_else(
+    let silence = last_answer.map_or_else(
         || "does not answer".to_owned(),
         |it| {
             format!(
@@ -245,12 +245,12 @@ fn unreachable_card(
         _ if has_just_stopped(node, history) => "the cause is not known yet".to_owned(),
         _ => "the node is frozen, or its machine is off or cut off".to_owned(),
     };
-    findings.add_for_node(
+    diagnosis.add_for_node(
         Some(&name),
         "TallyNodeDown",
-        &format!("{name} {since}: {cause}"),
+        &format!("{name} {silence}: {cause}"),
     );
-    let last = last_answer.map(|it| {
+    let last_heard = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
         format!(
             "Last heard at {}{role}",
@@ -260,28 +260,28 @@ fn unreachable_card(
     let leader = snapshot.view.leader().ok().filter(|it| it.status().ready);
     let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
     let successor = successor.map(|it| format!("{} leads now", it.status().node));
-    let last = last.unwrap_or_else(|| "Not heard since the checks began".to_owned());
+    let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
     NodeCard {
         name,
         badge: State::Failed.badge("Not responding"),
-        lines: [last].into_iter().chain(successor).collect(),
+        lines: [last_heard].into_iter().chain(successor).collect(),
     }
 }
 
 /// The nodes' one list of checks.
-fn add_node_faults(view: &View, findings: &mut Findings) {
+fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     let is_shared = |cause| {
-        let has = |it: &view::RespondingNode<'_>| faults::find(it.status(), &[cause]).is_some();
-        SHARED_CAUSES.contains(&cause) && view.responding().filter(has).count() > 1
+        let reports = |it: &view::RespondingNode<'_>| faults::find(it.status(), &[cause]).is_some();
+        SHARED_CAUSES.contains(&cause) && view.responding().filter(reports).count() > 1
     };
     let is_leaderless = health::leaderless(view).is_some();
-    let mut listed = BTreeSet::new();
+    let mut listed_causes = BTreeSet::new();
     for status in view.statuses() {
         let node = &status.node;
         if status.draining {
             let drained =
                 format!("{node} takes no reports, because an administrator has drained it");
-            findings.add_for_node(Some(node), "TallyNodeUnwell", &drained);
+            diagnosis.add_for_node(Some(node), "TallyNodeUnwell", &drained);
         }
         for fault in health::own_causes(status, is_leaderless) {
             let (check, why) = (fault.name, fault.reason());
@@ -290,19 +290,19 @@ fn add_node_faults(view: &View, findings: &mut Findings) {
             if LEADER_LOST.contains(&fault.cause) {
                 let message =
                     format!("{node} has lost contact with the leader or with the other nodes");
-                findings.add_for_node(Some(node), "TallyLinkBroken", &message);
+                diagnosis.add_for_node(Some(node), "TallyLinkBroken", &message);
             } else if !is_shared(fault.cause) {
                 let sentence = format!("{node} fails its check \"{check}\": {why}");
-                findings.add_for_node(Some(node), runbook, &sentence);
-            } else if listed.insert(fault.cause) {
-                findings.add(runbook, &format!("the check \"{check}\" fails: {why}"));
+                diagnosis.add_for_node(Some(node), runbook, &sentence);
+            } else if listed_causes.insert(fault.cause) {
+                diagnosis.add(runbook, &format!("the check \"{check}\" fails: {why}"));
             }
         }
     }
 }
 
 /// The checks of `tally doctor` that warn before a node fails.
-fn add_early_warnings(snapshot: &Snapshot, findings: &mut Findings) {
+fn add_early_warnings(snapshot: &Snapshot, diagnosis: &mut Diagnosis) {
     let is_listed = |cause| {
         snapshot
             .view
@@ -320,42 +320,42 @@ fn add_early_warnings(snapshot: &Snapshot, findings: &mut Findings) {
             ("embargo", Verdict::Warning) => "TallyEmbargoOverdue",
             _ => continue,
         };
-        findings.add(runbook, &check.message());
+        diagnosis.add(runbook, &check.message());
     }
 }
 
 /// `peer_only` nodes do not answer here, but vote and sign.
-fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
+fn judge_majority(view: &View, peer_only: usize, diagnosis: &mut Diagnosis) {
     let statuses = || view.statuses();
-    let (all, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
+    let (total, needed) = (view.nodes.len(), view.nodes.len() / 2 + 1);
     let responding = statuses().count();
     let signing = statuses().filter(|it| !signing::refuses(it)).count() + peer_only;
     let is_waiting =
         |it: &NodeStatus| it.ready && faults::find(it, &[Cause::ReceiptsPending]).is_some();
     let nodes = |count: usize| counted(count.try_into().unwrap_or(u64::MAX), "node");
     if responding == 0 {
-        findings.worsen(Impact::NoAnswer);
-        findings.add(
+        diagnosis.worsen(Impact::NoAnswer);
+        diagnosis.add(
             "TallyNoLeader",
             "if the nodes run, the machine that checks them has lost its network",
         );
     } else if !statuses().any(|it| it.ready) {
-        findings.worsen(Impact::NoReceipts);
+        diagnosis.worsen(Impact::NoReceipts);
         let (runbook, message) = match health::leaderless(view) {
             Some(_) if responding < needed => (
                 "TallyNoLeader",
                 format!(
-                    "a receipt needs {needed} of the {all} nodes, and this page reaches {}",
+                    "a receipt needs {needed} of the {total} nodes, and this page reaches {}",
                     nodes(responding)
                 ),
             ),
             Some(why) => ("TallyNoLeader", why),
             None => ("TallyNoNodeReady", "no node can record reports".to_owned()),
         };
-        findings.add(runbook, &message);
+        diagnosis.add(runbook, &message);
     } else if signing < needed || statuses().any(is_waiting) {
-        findings.worsen(Impact::NoReceipts);
-        findings.add(
+        diagnosis.worsen(Impact::NoReceipts);
+        diagnosis.add(
             "TallyReceiptsPending",
             "reports are recorded, but too few nodes sign their receipts",
         );
@@ -363,10 +363,10 @@ fn judge_majority(view: &View, peer_only: usize, findings: &mut Findings) {
         let ready = || statuses().filter(|it| it.ready).count();
         let healthy =
             Voters::of(view).map_or_else(ready, |it| it.healthy.len().min(ready())) + peer_only;
-        if healthy <= needed && healthy < all {
-            findings.worsen(Impact::NoMargin);
-            if findings.problems.is_empty() {
-                findings.add("TallyQuorumAtRisk", "a node lags behind the leader");
+        if healthy <= needed && healthy < total {
+            diagnosis.worsen(Impact::NoMargin);
+            if diagnosis.problems.is_empty() {
+                diagnosis.add("TallyQuorumAtRisk", "a node lags behind the leader");
             }
         }
     }

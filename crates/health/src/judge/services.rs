@@ -1,6 +1,6 @@
 //! Judges the programs around the nodes: the canary, the readers' cache, the backups and the witnesses.
 
-use super::{Findings, Impact};
+use super::{Diagnosis, Impact};
 use crate::browser::STALE_SECONDS;
 use crate::health::{Badge, Row, State};
 use crate::snapshot::{Backup, Comparison, Comparisons, ExternalChecks, Snapshot};
@@ -14,7 +14,7 @@ const BACKUP_SECONDS: u64 = 3_600;
 const WITNESS_SECONDS: u64 = 120;
 
 /// The rows for the log and for the scripts.
-pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2] {
+pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 2] {
     let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
     let scripts = (
         "Pages' scripts",
@@ -22,15 +22,15 @@ pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2
         Impact::ChangedScripts,
         "Changed",
     );
-    let both = [(&all.log, log), (&all.scripts, scripts)];
-    both.map(
+    let checks = [(&results.log, log), (&results.scripts, scripts)];
+    checks.map(
         |(comparison, (name, runbook, impact, label))| match comparison {
             None => Badge::NOT_CHECKED.row(name, "no canary checks this"),
             Some(Comparison::Same(sentence)) => Badge::GOOD.row(name, sentence),
             Some(Comparison::Unknown(cause)) => Badge::NOT_CHECKED.row(name, cause),
             Some(Comparison::Differs(sentence)) => {
-                findings.worsen(impact);
-                findings.add(runbook, sentence);
+                diagnosis.worsen(impact);
+                diagnosis.add(runbook, sentence);
                 State::Failed.badge(label).row(name, "see above")
             }
         },
@@ -38,7 +38,7 @@ pub(super) fn comparisons(all: &Comparisons, findings: &mut Findings) -> [Row; 2
 }
 
 /// Without a canary in this process, the nodes tell when the log got the last test report.
-pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
+pub(super) fn test_report_row(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Test report";
     const RUNBOOK: &str = "TallyCanaryFailing";
     let (age, interval, failed) = match snapshot.canary {
@@ -59,10 +59,10 @@ pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     };
     if failed > 0 {
         if failed >= MAX_FAILED_TESTS {
-            findings.worsen(Impact::TestsFail);
+            diagnosis.worsen(Impact::TestsFail);
         }
         let failures = counted(failed, "test report");
-        findings.add(
+        diagnosis.add(
             RUNBOOK,
             &format!(
                 "the canary's last {} got no receipt",
@@ -83,18 +83,18 @@ pub(super) fn test_report(snapshot: &Snapshot, findings: &mut Findings) -> Row {
     };
     let message = format!("receipt {} ago", duration_text(age));
     if age > interval.saturating_add(CANARY_LATE_SECONDS) {
-        findings.add(RUNBOOK, &format!("the canary got its last {message}"));
+        diagnosis.add(RUNBOOK, &format!("the canary got its last {message}"));
         return State::Warning.badge("Overdue").row(NAME, message);
     }
     // An earlier receipt says nothing about a cluster that has failed since.
-    let has_failed = findings.impact >= Impact::NoReceipts;
+    let has_failed = diagnosis.impact >= Impact::NoReceipts;
     if has_failed {
         return Badge::NOT_CHECKED.row(NAME, format!("last {message}"));
     }
     Badge::GOOD.row(NAME, message)
 }
 
-pub(super) fn readers(external: &ExternalChecks, findings: &mut Findings) -> Row {
+pub(super) fn readers_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "What readers see";
     const RUNBOOK: &str = "TallyResultsStale";
     let site = &external.readers;
@@ -104,7 +104,7 @@ pub(super) fn readers(external: &ExternalChecks, findings: &mut Findings) -> Row
             Badge::GOOD.row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Ok(age)) => {
-            findings.add(
+            diagnosis.add(
                 RUNBOOK,
                 &format!(
                     "readers at {site} see results that are {} old",
@@ -116,7 +116,7 @@ pub(super) fn readers(external: &ExternalChecks, findings: &mut Findings) -> Row
                 .row(NAME, format!("{} old", duration_text(*age)))
         }
         Some(Err(cause)) => {
-            findings.add(
+            diagnosis.add(
                 RUNBOOK,
                 &format!("the readers' address, {site}, gives no results: {cause}"),
             );
@@ -125,7 +125,7 @@ pub(super) fn readers(external: &ExternalChecks, findings: &mut Findings) -> Row
     }
 }
 
-pub(super) fn backup(external: &ExternalChecks, findings: &mut Findings) -> Row {
+pub(super) fn backup_row(external: &ExternalChecks, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Backup";
     let (message, problem) = match external.backup {
         None => return Badge::NOT_CHECKED.row(NAME, "no folder was given"),
@@ -144,11 +144,11 @@ pub(super) fn backup(external: &ExternalChecks, findings: &mut Findings) -> Row 
             "the folder of the backups has no backup".to_owned(),
         ),
     };
-    findings.add("TallyBackupStale", &problem);
+    diagnosis.add("TallyBackupStale", &problem);
     State::Warning.badge("Overdue").row(NAME, message)
 }
 
-pub(super) fn witnesses(snapshot: &Snapshot, findings: &mut Findings) -> Vec<Row> {
+pub(super) fn witness_rows(snapshot: &Snapshot, diagnosis: &mut Diagnosis) -> Vec<Row> {
     let leader = snapshot
         .activities()
         .find(|(it, _)| it.ready && it.role == "leader");
@@ -163,13 +163,13 @@ pub(super) fn witnesses(snapshot: &Snapshot, findings: &mut Findings) -> Vec<Row
             duration_text(witness.waiting_seconds),
         );
         if witness.conflict {
-            findings.add(
+            diagnosis.add(
                 "TallyWitnessConflict",
                 &format!("{name} may have signed another history of the log"),
             );
             State::Failed.badge("Conflict").row(name, "refuses the log")
         } else if witness.waiting_seconds > WITNESS_SECONDS {
-            findings.add(
+            diagnosis.add(
                 "TallyWitnessLagging",
                 &format!("{name} has signed nothing for {waited}"),
             );

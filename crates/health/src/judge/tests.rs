@@ -42,7 +42,7 @@ fn address(name: &str, machines: &[u8]) -> AddressProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
         fault: None,
-        certificate_expiry: Some(NOW + 8 * 86_400),
+        expiry: Some(NOW + 8 * 86_400),
     };
     AddressProbe {
         site: name.parse().unwrap(),
@@ -74,7 +74,7 @@ fn healthy() -> Snapshot {
                 Some(address("b.example", &[3])),
             ],
             readers: "https://results.example".to_owned(),
-            readers_certificates: None,
+            readers_probe: None,
             results: Some(Ok(2)),
             backup: Some(Backup::AgeSeconds(300)),
         },
@@ -327,11 +327,11 @@ fn health_names_a_certificate_in_its_last_week() {
     let mut snapshot = healthy();
     assert!(health(&snapshot, &History::default()).problems.is_empty());
     let second = snapshot.external.addresses[1].as_mut().unwrap();
-    second.machines.as_mut().unwrap()[0].certificate_expiry = Some(NOW + 3 * 86_400);
+    second.machines.as_mut().unwrap()[0].expiry = Some(NOW + 3 * 86_400);
     let problems = health(&snapshot, &History::default()).problems;
     let expected = "The certificate of https://b.example on n3 (192.0.2.3) expires in 3 days.";
     assert_eq!(problems[0].says, expected);
-    snapshot.external.readers_certificates = snapshot.external.addresses[1].take();
+    snapshot.external.readers_probe = snapshot.external.addresses[1].take();
     let problems = health(&snapshot, &History::default()).problems;
     assert_eq!(problems[0].says, expected);
 }

@@ -9,7 +9,9 @@ use caucus::with_commas;
 use maud::{DOCTYPE, Markup, html};
 
 use crate::health::{Badge, Health, NodeCard, Problem, Progress, Row, State};
-use crate::text::{HEADQUARTERS, PROGRESS, RECEIPTS, SERVICES, UNKNOWN, WAIT};
+use crate::text::{
+    NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
+};
 
 /// An older look is not shown. A look takes up to ten seconds if names and machines do not answer.
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
@@ -31,16 +33,16 @@ pub(crate) fn health(current: Option<(&Health, Duration)>) -> Markup {
         div #view data-valid-ms=(remaining.as_millis()) {
             @match current {
                 Some((health, _)) => (health_view(health)),
-                None => (unknown()),
+                None => (unknown_view()),
             }
         }
-        template #unknown { (unknown()) }
+        template #unknown { (unknown_view()) }
     };
-    let headline = current.map_or(NOT_KNOWN, |(health, _)| &health.headline);
+    let headline = current.map_or(UNKNOWN_HEADLINE, |(health, _)| &health.headline);
     document(headline, "", &head, &body)
 }
 
-const NOT_KNOWN: &str = "It is not known whether chairs get receipts";
+const UNKNOWN_HEADLINE: &str = "It is not known whether chairs get receipts";
 
 /// `root` leads from the page to the server's root.
 fn document(title: &str, root: &str, head: &Markup, body: &Markup) -> Markup {
@@ -73,7 +75,7 @@ fn frame(state: State, headline: &str, [heading, problems, details]: [Markup; 3]
     }
 }
 
-fn unknown() -> Markup {
+fn unknown_view() -> Markup {
     let problem = Problem {
         says: "This page has no current data. Its program has stopped or has just started, or this device has lost its \
                connection. The page keeps trying."
@@ -83,7 +85,7 @@ fn unknown() -> Markup {
     };
     frame(
         State::NotChecked,
-        NOT_KNOWN,
+        UNKNOWN_HEADLINE,
         [html! {}, problems(&[problem]), html! {}],
     )
 }
@@ -99,12 +101,12 @@ fn health_view(health: &Health) -> Markup {
         div.columns {
             div {
                 (progress(health.progress))
-                (chart::bars(RECEIPTS, &health.charts, |it| it.receipts))
-                (chart::line(WAIT, &health.charts, |it| it.longest_wait_ms))
+                (chart::bars(RECEIPTS_TITLE, &health.charts, |it| it.receipts))
+                (chart::line(WAIT_TITLE, &health.charts, |it| it.longest_wait_ms))
             }
             div {
-                (rows(SERVICES, &health.around))
-                (rows(HEADQUARTERS, &health.headquarters))
+                (rows(SERVICES_TITLE, &health.around))
+                (rows(QUEUES_TITLE, &health.headquarters))
                 p { a #runbooks href="runbooks/README.md" { "All runbooks" } }
             }
         }
@@ -146,10 +148,10 @@ fn card(node: &NodeCard) -> Markup {
 fn progress(progress: Option<Progress>) -> Markup {
     html! {
         div.title {
-            h2 #reported { (PROGRESS) }
+            h2 #reported { (PROGRESS_TITLE) }
             @match progress {
                 Some(it) => span { b { (with_commas(&it.reported)) } " of " (with_commas(&it.precincts)) },
-                None => b { (UNKNOWN) },
+                None => b { (NO_FIGURE) },
             }
         }
         @if let Some(it) = progress {

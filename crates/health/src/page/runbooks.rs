@@ -33,12 +33,12 @@ pub(crate) fn page(name: &str, node: Option<&str>) -> Option<Markup> {
     let (name, text) = RUNBOOKS.iter().find(|(it, _)| *it == name)?;
     let node = node.filter(|node| is_id(node)).unwrap_or("ID");
     let words = text.split_inclusive(|c: char| !c.is_alphanumeric());
-    let filled = words.map(|word| match word.strip_prefix("ID") {
+    let pieces = words.map(|word| match word.strip_prefix("ID") {
         Some(end) if !end.contains(char::is_alphanumeric) => format!("{node}{end}"),
         Some(_) | None => word.to_owned(),
     });
     let mut article = String::new();
-    pulldown_cmark::html::push_html(&mut article, events(&filled.collect::<String>()));
+    pulldown_cmark::html::push_html(&mut article, markdown_events(&pieces.collect::<String>()));
     let body = html! {
         header { a href="../" { "Back to the health page" } }
         main { article { (PreEscaped(article)) } }
@@ -53,16 +53,16 @@ fn is_id(text: &str) -> bool {
 }
 
 /// The manual is not served here, so a link to it becomes the name of its file.
-fn events(text: &str) -> impl Iterator<Item = Event<'_>> {
-    let mut document = None;
+fn markdown_events(text: &str) -> impl Iterator<Item = Event<'_>> {
+    let mut link_hint = None;
     Parser::new_ext(text, Options::ENABLE_TABLES).map(move |event| {
         if let Event::Start(Tag::Link { dest_url, .. }) = &event
             && let Some(path) = dest_url.strip_prefix("../../docs/")
         {
-            document = Some(format!(" (see {path} in the manual, /usr/share/doc/tally)"));
+            link_hint = Some(format!(" (see {path} in the manual, /usr/share/doc/tally)"));
             return Event::Text("".into());
         }
-        match document.take_if(|_| event == Event::End(TagEnd::Link)) {
+        match link_hint.take_if(|_| event == Event::End(TagEnd::Link)) {
             Some(hint) => Event::Text(hint.into()),
             None => event,
         }

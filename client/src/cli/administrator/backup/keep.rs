@@ -17,7 +17,7 @@ use tokio::sync::watch;
 use super::inventory_json;
 use super::save::save;
 use crate::cli::administrator::log_memory::LogMemory;
-use crate::cli::administrator::repeat::{Record, SharedRecord, gauge, repeat};
+use crate::cli::administrator::repeat::{RunStats, SharedStats, gauge, repeat};
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
 
@@ -62,7 +62,7 @@ impl Keep {
         )?;
         let mut saved_names = Vec::new();
         let save = async || self.save_once(output, &mut saved_names).await;
-        let record = SharedRecord::default();
+        let stats = SharedStats::default();
         let (sender, is_lost) = watch::channel(false);
         if let Some(pin) = trust::pin(&self.remote.trust)? {
             let memory = LogMemory::new(self.to.clone(), self.remote.network.connect()?, pin);
@@ -76,11 +76,11 @@ impl Keep {
             let lost = move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
             listener::serve(
                 address,
-                record.metrics(move |it| encode_metrics(it) + &lost()),
+                stats.metrics(move |it| encode_metrics(it) + &lost()),
             )
             .await?;
         }
-        repeat(output, (self.every, None), &record, save).await
+        repeat(output, (self.every, None), &stats, save).await
     }
 
     /// Saves a backup, removes the oldest ones, and returns the number of leaves. `saved_names` has the names of the backups
@@ -116,10 +116,10 @@ fn backup_name(now: UnixSeconds) -> String {
 
 /// The name for a new backup. If the clock was set back, the name may exist; then the next free second is used.
 fn free_name(folder: &Path, now: UnixSeconds) -> String {
-    let later =
+    let names =
         (0..3_600).map(|seconds| backup_name(UnixSeconds::new(now.get().saturating_add(seconds))));
-    let mut free = later.filter(|name| !folder.join(name).exists());
-    free.next().unwrap_or_else(|| backup_name(now))
+    let mut unused = names.filter(|name| !folder.join(name).exists());
+    unused.next().unwrap_or_else(|| backup_name(now))
 }
 
 /// Removes the oldest backups that the newest one covers, and keeps `copies`. Any other backup may have the last copy of
@@ -141,8 +141,8 @@ fn remove_oldest(
         });
     let mut ranked: Vec<_> = ranked.collect();
     ranked.sort_unstable();
-    let old = ranked.len().saturating_sub(copies);
-    for (_, _, name) in ranked.iter().take(old) {
+    let excess = ranked.len().saturating_sub(copies);
+    for (_, _, name) in ranked.iter().take(excess) {
         fs::remove_file(folder.join(name))?;
     }
     Ok(())
@@ -163,13 +163,13 @@ fn is_backup_name(name: &str) -> bool {
     })
 }
 
-fn encode_metrics(record: &Record) -> String {
-    let since = gauge(
+fn encode_metrics(stats: &RunStats) -> String {
+    let failures = gauge(
         "tally_backup_failed_since_success",
         "Backups that were not saved since the last that was.",
-        record.failed_since,
+        stats.failure_streak,
     );
-    let last = record.last.map(|(time, leaves)| {
+    let last_success = stats.last_success.map(|(time, leaves)| {
         let time = gauge(
             "tally_backup_last_success_timestamp_seconds",
             "When the newest backup was saved.",
@@ -178,7 +178,7 @@ fn encode_metrics(record: &Record) -> String {
         let help = "Leaves in the newest backup.";
         time + &gauge("tally_backup_leaves", help, leaves)
     });
-    since + &last.unwrap_or_default()
+    failures + &last_success.unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -284,12 +284,12 @@ mod tests {
 
     #[test]
     fn prometheus_sees_when_the_newest_was_saved() {
-        let mut record = Record::default();
-        record.add(None, UnixSeconds::new(10));
-        assert!(!encode_metrics(&record).contains("timestamp"));
-        record.add(Some(7), UnixSeconds::new(20));
-        record.add(None, UnixSeconds::new(30));
-        let text = encode_metrics(&record);
+        let mut stats = RunStats::default();
+        stats.add(None, UnixSeconds::new(10));
+        assert!(!encode_metrics(&stats).contains("timestamp"));
+        stats.add(Some(7), UnixSeconds::new(20));
+        stats.add(None, UnixSeconds::new(30));
+        let text = encode_metrics(&stats);
         for line in [
             "tally_backup_failed_since_success 1",
             "tally_backup_last_success_timestamp_seconds 20",

@@ -8,7 +8,7 @@ use client_core::shell;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::{describe, inventory_json, open, verify_unpacked};
+use super::{describe, inventory_json, read_backup, verify_unpacked};
 use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::{Outcome, Output, files};
@@ -71,7 +71,7 @@ impl RestoreBackup {
     }
 
     fn restore(&self, output: Output) -> Outcome<(Inventory, CopySummary)> {
-        let inventory = open(&self.file, Keep::Durably(&self.out))?;
+        let inventory = read_backup(&self.file, Keep::Durably(&self.out))?;
         verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
         let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
         let summary = self.evidence.list(&leaves, &opened.election, output)?;

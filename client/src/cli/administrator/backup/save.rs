@@ -83,14 +83,14 @@ impl Save {
 /// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
 async fn recorded_leaves(remote: &Remote) -> Outcome<u64> {
     let connections = remote.network.connect()?;
-    let largest = async |size: fn(&NodeStatus) -> u64| {
+    let max_size = async |size: fn(&NodeStatus) -> u64| {
         let view = View::fetch(&connections).await;
         view.statuses().map(size).max().unwrap_or(0)
     };
-    let recorded = largest(|node| node.tree_size).await;
+    let recorded = max_size(|node| node.tree_size).await;
     let is_covered = async || {
-        let published = largest(|node| node.checkpoint_size).await;
-        (published >= recorded).then_some(()).ok_or(())
+        let checkpointed = max_size(|node| node.checkpoint_size).await;
+        (checkpointed >= recorded).then_some(()).ok_or(())
     };
     // If none comes, the backup is saved without these leaves.
     let _ = poll_until(&SystemClock::start(), CHECKPOINT_TIMEOUT, is_covered).await;
@@ -117,14 +117,14 @@ pub(super) async fn save(
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
     let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(pin))
         .or_fail(Exit::Invalid, "the log is not valid")?;
-    let signed = log_copy
+    let checkpoint = log_copy
         .checkpoint()
         .ok_or_else(|| Failure::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
     let endorsed =
-        judge(signed, &election).or_fail(Exit::Invalid, "its checkpoint is not valid")?;
+        judge(checkpoint, &election).or_fail(Exit::Invalid, "its checkpoint is not valid")?;
     let facts = Facts {
         election: &election,
-        checkpoint: signed.checkpoint(),
+        checkpoint: checkpoint.checkpoint(),
         endorsed: &endorsed,
         taken: SystemClock::start().unix(),
     };
@@ -150,7 +150,7 @@ async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source>
 }
 
 fn save_failure(error: &WriteError) -> Failure {
-    let (exit, now) = match error {
+    let (exit, advice) = match error {
         WriteError::Exists(_) => (
             Exit::Usage,
             "backups are never overwritten: give another name",
@@ -162,5 +162,5 @@ fn save_failure(error: &WriteError) -> Failure {
     };
     Failure::new(exit, "the backup was not saved")
         .because(error)
-        .advise(now)
+        .advise(advice)
 }

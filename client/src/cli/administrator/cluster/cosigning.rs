@@ -59,9 +59,9 @@ impl Cosigning {
         let view = View::fetch(&connections).await;
         let summary = CosigningSummary::new(&view);
         output.result("tally.cluster-cosigning/v1", &summary, || summary.text())?;
-        let cosign = |node: &SigningNode| node.cosigns == Some(true);
+        let is_cosigning = |node: &SigningNode| node.cosigns == Some(true);
         Ok(health_exit(
-            summary.verdict.is_none() && summary.nodes.iter().all(cosign),
+            summary.verdict.is_none() && summary.nodes.iter().all(is_cosigning),
             &view,
         ))
     }

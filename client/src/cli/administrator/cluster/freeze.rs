@@ -38,7 +38,7 @@ Example:
   tally cluster upgrade --to 1.0.1 --key admin-1.key")]
 pub(crate) struct UpgradeCluster {
     /// The new build.
-    #[arg(long, value_name = "BUILD", value_parser = build_name)]
+    #[arg(long, value_name = "BUILD", value_parser = parse_build)]
     to: BuildName,
     #[command(flatten)]
     options: OrderOptions,
@@ -48,9 +48,9 @@ impl Freeze {
     pub(crate) async fn run(self, output: Output) -> Outcome {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
-        let silent = controls.silent_voters().await?;
-        if !silent.is_empty() {
-            let names = silent.join(" and ");
+        let silent_voters = controls.silent_voters().await?;
+        if !silent_voters.is_empty() {
+            let names = silent_voters.join(" and ");
             warn(&format!(
                 "{names} does not respond: if it runs another build, it cannot start again until you allow that build"
             ));
@@ -89,8 +89,8 @@ fn print_result(output: Output, result: &FreezeResult) -> Outcome {
         warn(&format!("{node} did not save this: {what}"));
     }
     let builds: Vec<&str> = result.builds.names().collect();
-    let frozen = json!({ "builds": builds, "nodes": result.nodes });
-    output.result("tally.cluster-frozen/v1", &frozen, || {
+    let json = json!({ "builds": builds, "nodes": result.nodes });
+    output.result("tally.cluster-frozen/v1", &json, || {
         let allowed = if builds.is_empty() {
             "any build may take part".to_owned()
         } else {
@@ -103,7 +103,7 @@ fn print_result(output: Output, result: &FreezeResult) -> Outcome {
     })
 }
 
-fn build_name(text: &str) -> Result<BuildName, String> {
+fn parse_build(text: &str) -> Result<BuildName, String> {
     BuildName::parse(text)
         .ok_or_else(|| "the name of a build has letters, digits and . _ - + ~".to_owned())
 }

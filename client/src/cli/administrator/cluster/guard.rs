@@ -35,8 +35,8 @@ impl Guard {
             let Some(voters) = Voters::of(&View::tested(connections).await) else {
                 return Err(None);
             };
-            let mut lost = if ids.is_empty() { &voters.healthy } else { ids }.iter();
-            match lost.find(|id| voters.is_endangered_by(loss, id)) {
+            let mut targets = if ids.is_empty() { &voters.healthy } else { ids }.iter();
+            match targets.find(|id| voters.is_endangered_by(loss, id)) {
                 Some(id) => Err(Some((id.clone(), voters.describe_as(voters_noun(output))))),
                 None => Ok(()),
             }

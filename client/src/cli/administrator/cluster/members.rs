@@ -106,8 +106,8 @@ impl AddMember {
         let session = self.options.open(output)?;
         let token = session.controls()?.add(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
-        let added = without_nulls(json!({ "node": self.node, "token": token }));
-        output.result("tally.node-added/v1", &added, || match &token {
+        let json = without_nulls(json!({ "node": self.node, "token": token }));
+        output.result("tally.node-added/v1", &json, || match &token {
             Some(token) => format!(
                 "{} follows without a vote; it was added with this token, which is valid only once\n  {token}",
                 self.node
@@ -142,7 +142,7 @@ impl PromoteMember {
             controls.caught_up(node, Duration::from_mins(10)).await?;
         }
         controls.promote(&self.nodes).await?;
-        print_order_result(output, &session, "promoted", &self.nodes, "now vote").await
+        print_result(output, &session, "promoted", &self.nodes, "now vote").await
     }
 }
 
@@ -205,7 +205,7 @@ impl NodeOrder {
             Order::Resume => ("resumed", "takes part again"),
             Order::ResumeCosigning => ("cosigning-resumed", "signs again"),
         };
-        print_order_result(output, session, action, &[self.node], phrase).await
+        print_result(output, session, action, &[self.node], phrase).await
     }
 }
 
@@ -290,18 +290,18 @@ impl ReplaceMember {
         });
         let outcome = replacing.await;
         outcome.map_err(|error| unfinished_failure(error, &replacement, version))?;
-        let Replacement { out, by, .. } = replacement;
-        let replaced = json!({
-            "out": out,
-            "by": by,
+        let (old_node, spare) = (replacement.out, replacement.by);
+        let json = json!({
+            "out": old_node,
+            "by": spare,
             "manifest_version": version,
             "took_ms": u64::try_from(clock.monotonic().as_millis()).unwrap_or(u64::MAX),
         });
         let voters = describe_voters(output, &session).await;
-        output.result("tally.node-replaced/v1", &replaced, || {
+        output.result("tally.node-replaced/v1", &json, || {
             format!(
-                "{by} has replaced {out}; manifest version {version} is in force\n  {voters}\n  next  stop \
-                 {out} if it still runs, and put {by}'s address in its place:\n        \
+                "{spare} has replaced {old_node}; manifest version {version} is in force\n  {voters}\n  next  stop \
+                 {old_node} if it still runs, and put {spare}'s address in its place:\n        \
                  in TALLY_NODES in tally.env, the firewall, monitoring, and the name that phones open\n        \
                  ask everybody to fetch the bundle again: `tally election bundle DIR`"
             )
@@ -310,34 +310,34 @@ impl ReplaceMember {
 }
 
 /// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
-fn unfinished_failure(
-    error: Error,
-    Replacement { out, by, .. }: &Replacement,
-    version: u64,
-) -> Failure {
+fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> Failure {
     if version == 0 {
         return error.into();
     }
-    let what = format!("{by} has taken the place of {out} in the manifest, but is not ready");
-    Failure::new(advice(&error).0, what)
+    let (old_node, spare) = (&replacement.out, &replacement.by);
+    let what =
+        format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
+    Failure::new(exit_and_advice(&error).0, what)
         .because(&error)
         .advise(format!(
-            "check that the other nodes' firewalls let {by} in; put its address into TALLY_NODES, \
+            "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
          read `tally doctor`, and run this command again"
         ))
 }
 
-fn describe_step(step: ReplaceStep, out: &str, by: &str) -> String {
+fn describe_step(step: ReplaceStep, old_node: &str, spare: &str) -> String {
     match step {
-        ReplaceStep::Joining => format!("{by} joins and receives the log"),
-        ReplaceStep::CaughtUp => format!("{by} has caught up"),
+        ReplaceStep::Joining => format!("{spare} joins and receives the log"),
+        ReplaceStep::CaughtUp => format!("{spare} has caught up"),
         ReplaceStep::InForce(version) => {
-            format!("manifest version {version} is in force: receipts count {by}, not {out}")
+            format!(
+                "manifest version {version} is in force: receipts count {spare}, not {old_node}"
+            )
         }
         ReplaceStep::Voting => {
-            format!("{by} is a full member of the cluster, and {out} is removed")
+            format!("{spare} is a full member of the cluster, and {old_node} is removed")
         }
-        ReplaceStep::Ready => format!("{by} is ready"),
+        ReplaceStep::Ready => format!("{spare} is ready"),
     }
 }
 
@@ -378,15 +378,15 @@ impl ActivateSuccessor {
         let clock = SystemClock::start();
         admin::members::replace::succeed(&connections, &version, &clock).await?;
         let version = version.manifest.version;
-        let succeeded = json!({ "manifest_version": version });
-        output.result("tally.version-in-force/v1", &succeeded, || {
+        let json = json!({ "manifest_version": version });
+        output.result("tally.version-in-force/v1", &json, || {
             format!("manifest version {version} is in force")
         })
     }
 }
 
 /// Prints what the nodes did, and the state of the voters.
-async fn print_order_result(
+async fn print_result(
     output: Output,
     session: &OrderSession,
     action: &str,
@@ -419,7 +419,7 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
 
 impl From<Error> for Failure {
     fn from(error: Error) -> Self {
-        let (exit, remedy) = advice(&error);
+        let (exit, remedy) = exit_and_advice(&error);
         let failure = Failure::new(exit, "the cluster did not do this").because(&error);
         if remedy.is_empty() {
             return failure;
@@ -429,7 +429,7 @@ impl From<Error> for Failure {
 }
 
 /// What to do next, and the exit code.
-fn advice(error: &Error) -> (Exit, &str) {
+fn exit_and_advice(error: &Error) -> (Exit, &str) {
     match error {
         Error::Refused(refused) => (Exit::Refused, &refused.advice),
         Error::NoLeader(_) | Error::NoAnswer { .. } | Error::AllSilent(_) => (

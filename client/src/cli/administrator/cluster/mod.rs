@@ -147,8 +147,8 @@ impl InitCluster {
         let election = opened.election.id().as_str();
         let fingerprint = Fingerprint::of(*opened.election.genesis()).to_string();
         let nodes: Vec<&str> = connections.addresses().map(NodeAddress::as_str).collect();
-        let started = json!({ "election": election, "fingerprint": fingerprint, "nodes": nodes });
-        output.result("tally.cluster-started/v1", &started, || {
+        let json = json!({ "election": election, "fingerprint": fingerprint, "nodes": nodes });
+        output.result("tally.cluster-started/v1", &json, || {
             let nodes = nodes.len();
             format!("{election} runs on {nodes} nodes; fingerprint {fingerprint}")
         })

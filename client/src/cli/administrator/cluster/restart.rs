@@ -51,7 +51,7 @@ impl Restart {
             .guard
             .check(output, &session.connections, Loss::Stop, &self.only);
         guard_check.await?;
-        let others = if self.guard.force {
+        let other_nodes = if self.guard.force {
             OtherNodes::Ignored
         } else {
             OtherNodes::Healthy
@@ -65,14 +65,14 @@ impl Restart {
             only: self.only,
             patience: Duration::from_secs(self.patience),
         };
-        if others == OtherNodes::Healthy && !problems.is_empty() && !plan.cures(&view) {
+        if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.cures(&view) {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));
         }
         let clock = SystemClock::start();
         let mut nodes = Vec::new();
         let controls = session.controls()?;
-        let restarting = controls.restart_with(&plan, others, |step| {
+        let restarting = controls.restart_with(&plan, other_nodes, |step| {
             output.say(&describe_step(step));
             if let RestartStep::Well {
                 node,
@@ -86,8 +86,8 @@ impl Restart {
             }
         });
         restarting.await?;
-        let restarted = json!({ "nodes": nodes, "took_ms": clock.monotonic().as_millis() });
-        output.result("tally.cluster-restarted/v1", &restarted, || {
+        let json = json!({ "nodes": nodes, "took_ms": clock.monotonic().as_millis() });
+        output.result("tally.cluster-restarted/v1", &json, || {
             let names = nodes.iter().filter_map(|node| node["node"].as_str());
             let names = names.collect::<Vec<_>>().join(", ");
             format!("restarted and healthy: {names}")

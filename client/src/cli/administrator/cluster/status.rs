@@ -39,14 +39,14 @@ struct ClusterSummary {
     joint: bool,
     /// Empty if any build may take part.
     allowed_builds: Vec<String>,
-    rules: Rules,
+    rules: RuleLevel,
     voters: Vec<String>,
-    members: Vec<Member>,
+    members: Vec<MemberRow>,
 }
 
 /// The rule level that the cluster applies to the log, as the leader reports it.
 #[derive(Serialize)]
-struct Rules {
+struct RuleLevel {
     level: u32,
     known: u32,
     /// For how long the previous release can still be installed again, if a higher level will start.
@@ -56,7 +56,7 @@ struct Rules {
 
 /// A node's own status, and what the leader reports about it.
 #[derive(Serialize)]
-struct Member {
+struct MemberRow {
     address: String,
     line: String,
     votes: bool,
@@ -80,8 +80,8 @@ impl ClusterStatus {
     }
 }
 
-impl Member {
-    fn new(address: &str, mut status: NodeStatus, leader: Option<&NodeStatus>) -> Member {
+impl MemberRow {
+    fn new(address: &str, mut status: NodeStatus, leader: Option<&NodeStatus>) -> MemberRow {
         let membership =
             leader.and_then(|leader| Some((leader, view::member(leader, status.ordinal)?)));
         let member = membership.map(|(_, member)| member);
@@ -90,7 +90,7 @@ impl Member {
         }
         let warnings = std::mem::take(&mut status.warnings);
         status.problems.extend(warnings);
-        Member {
+        MemberRow {
             address: address.to_owned(),
             line: member.map_or_else(String::new, |member| member.line.clone()),
             votes: member.is_some_and(|member| member.voter),
@@ -155,15 +155,15 @@ impl ClusterSummary {
             silent_leader.and_then(|_| view.responding().find(|node| node.status().ready));
         let leader = view.leader().ok().or(follower).map(RespondingNode::status);
         let nodes = view.responding();
-        let mut members: Vec<Member> = nodes
-            .map(|node| Member::new(node.address.as_str(), node.status().clone(), leader))
+        let mut members: Vec<MemberRow> = nodes
+            .map(|node| MemberRow::new(node.address.as_str(), node.status().clone(), leader))
             .collect();
         members.sort_by_key(|member| member.status.ordinal);
         let ordinals: BTreeSet<u64> = members.iter().map(|member| member.status.ordinal).collect();
         let others = leader.iter().flat_map(|leader| &leader.members);
         let others = others.filter(|other| !ordinals.contains(&other.ordinal));
         members.extend(
-            others.map(|other| Member::new(&other.api_address, silent_status(other), leader)),
+            others.map(|other| MemberRow::new(&other.api_address, silent_status(other), leader)),
         );
         let problems = problems(view, &members);
         let voters = members.iter().filter(|member| member.votes);
@@ -180,7 +180,7 @@ impl ClusterSummary {
             membership_index: status.membership_index,
             joint: status.joint,
             allowed_builds: status.allowed_builds.clone(),
-            rules: Rules {
+            rules: RuleLevel {
                 level: status.rule_level,
                 known: status.known_rule_level,
                 way_back_seconds: status.way_back_seconds,
@@ -195,7 +195,7 @@ impl ClusterSummary {
         let header = [
             "node", "address", "line", "role", "term", "log", "applied", "behind", "state",
         ];
-        let mut lines = vec![table(header, self.members.iter().map(Member::row))];
+        let mut lines = vec![table(header, self.members.iter().map(MemberRow::row))];
         let leader = self.leader.as_deref().unwrap_or("no node");
         lines.push(format!(
             "{leader} leads; full members: {}; manifest version {}{}",
@@ -207,14 +207,14 @@ impl ClusterSummary {
                 ""
             }
         ));
-        lines.push(self.builds());
+        lines.push(self.builds_text());
         lines.extend(self.rules.text());
         lines.extend(self.problems.iter().map(|problem| format!("! {problem}")));
         lines.join("\n")
     }
 
     /// The builds that the nodes run, and those that may take part.
-    fn builds(&self) -> String {
+    fn builds_text(&self) -> String {
         let versions = self
             .members
             .iter()
@@ -230,10 +230,10 @@ impl ClusterSummary {
     }
 }
 
-impl Rules {
+impl RuleLevel {
     /// Whether the previous release can be installed again. Leaders of releases without rule levels do not report it.
     fn text(&self) -> Option<String> {
-        let Rules { level, known, .. } = self;
+        let RuleLevel { level, known, .. } = self;
         if *known == 0 {
             return None;
         }
@@ -254,7 +254,7 @@ impl Rules {
     }
 }
 
-fn problems(view: &View, members: &[Member]) -> Vec<String> {
+fn problems(view: &View, members: &[MemberRow]) -> Vec<String> {
     let leaderless = health::leaderless(view);
     let mut problems = health::headlines(view);
     problems.extend(health::silent(view));
@@ -295,7 +295,7 @@ fn problems(view: &View, members: &[Member]) -> Vec<String> {
             _ => {}
         }
     }
-    let in_manifest = |member: &&Member| member.line == "node";
+    let in_manifest = |member: &&MemberRow| member.line == "node";
     if leader.status().joint
         || members
             .iter()

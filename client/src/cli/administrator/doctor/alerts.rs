@@ -10,7 +10,7 @@ use reqwest::Url;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::monitoring::{Server, address, watched_nodes};
+use super::monitoring::{Server, parse_url, watched_nodes};
 use crate::cli::shared::Outcome;
 
 const HOUR: u64 = 3_600;
@@ -21,17 +21,17 @@ const CODE_HOURS: u64 = 24;
 /// How long a test alert fires. It ends before the pager's route repeats it.
 const TEST_SECONDS: u64 = 180;
 
-const SEND_TEST: &str =
+const TEST_ADVICE: &str =
     "warn the person on call, and run `tally doctor --readiness --prometheus URL --test-alert`";
 
 /// The flags for the monitoring.
 #[derive(Debug, Args)]
 pub(super) struct AlertFlags {
     /// The address of Prometheus, to check alerts and the backup service.
-    #[arg(long, value_name = "URL", value_parser = address, requires = "readiness")]
+    #[arg(long, value_name = "URL", value_parser = parse_url, requires = "readiness")]
     prometheus: Option<Url>,
     /// The address of Alertmanager [default: the one that Prometheus uses].
-    #[arg(long, value_name = "URL", value_parser = address, requires = "prometheus")]
+    #[arg(long, value_name = "URL", value_parser = parse_url, requires = "prometheus")]
     alertmanager: Option<Url>,
     /// Page the person on call with a test alert that has a code.
     #[arg(long, requires = "prometheus", conflicts_with = "alert_codes")]
@@ -63,14 +63,14 @@ impl AlertFlags {
 
     /// Follows an alert's path, and stops at the first gap.
     async fn check_path(&self, prometheus: &Server, node: &NodeStatus) -> Result<Check, String> {
-        if let Some(gap) = prometheus_gap(prometheus, node).await? {
-            return Ok(gap);
+        if let Some(fault) = prometheus_fault(prometheus, node).await? {
+            return Ok(fault);
         }
         let Some(alertmanager) = prometheus.alertmanager(self.alertmanager.as_ref()).await? else {
             return Ok(not_set_up("Prometheus knows no Alertmanager"));
         };
-        if let Some(gap) = alertmanager_gap(&alertmanager).await? {
-            return Ok(gap);
+        if let Some(fault) = alertmanager_fault(&alertmanager).await? {
+            return Ok(fault);
         }
         let now = SystemClock::start().unix().get();
         let sender = self.alert_sender.as_deref();
@@ -94,7 +94,7 @@ fn not_set_up(message: &str) -> Check {
     Check::missing(Topic::Alerts, message, remedy)
 }
 
-async fn prometheus_gap(prometheus: &Server, node: &NodeStatus) -> Result<Option<Check>, String> {
+async fn prometheus_fault(prometheus: &Server, node: &NodeStatus) -> Result<Option<Check>, String> {
     let voters = node.members.iter().filter(|member| member.voter).count();
     let watched = watched_nodes(prometheus, node).await?;
     if usize::try_from(watched).is_ok_and(|watched| watched < voters) {
@@ -110,10 +110,10 @@ async fn prometheus_gap(prometheus: &Server, node: &NodeStatus) -> Result<Option
         .then(|| not_set_up("Prometheus lacks Tally's alert rules")))
 }
 
-async fn alertmanager_gap(alertmanager: &Server) -> Result<Option<Check>, String> {
+async fn alertmanager_fault(alertmanager: &Server) -> Result<Option<Check>, String> {
     let watchdog = [("filter", "alertname=\"Watchdog\"")];
-    let arrived: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
-    if arrived.is_empty() {
+    let alerts: Vec<Value> = alertmanager.json("api/v2/alerts", &watchdog).await?;
+    if alerts.is_empty() {
         return Ok(Some(not_set_up(
             "the alert `Watchdog`, which always fires, has not reached Alertmanager",
         )));
@@ -156,9 +156,10 @@ impl Silence {
     /// A silence is harmless if it has ended, or names one alert that is not about a fault of the cluster.
     fn may_hide_faults(&self) -> bool {
         let is_harmless = |it: &Matcher| {
-            let is_ours = it.value.starts_with("Tally") || it.value == "Watchdog";
-            let names_one = it.name == "alertname" && !it.is_regex && it.is_equal != Some(false);
-            names_one && (!is_ours || it.value == "TallyCardsUnopened")
+            let is_tally_alert = it.value.starts_with("Tally") || it.value == "Watchdog";
+            let names_one_alert =
+                it.name == "alertname" && !it.is_regex && it.is_equal != Some(false);
+            names_one_alert && (!is_tally_alert || it.value == "TallyCardsUnopened")
         };
         self.status.state != "expired" && !self.matchers.iter().any(is_harmless)
     }
@@ -166,7 +167,7 @@ impl Silence {
 
 fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
     let (code, sender_suffix) = (
-        code(&node.genesis, sender, now / HOUR),
+        alert_code(&node.genesis, sender, now / HOUR),
         sender_suffix(sender),
     );
     json!([{
@@ -187,7 +188,7 @@ fn sender_suffix(sender: Option<&str>) -> String {
 
 fn check_codes(codes: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) -> Check {
     let mut hours = (0..CODE_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
-    if hours.any(|hour| codes.contains(&code(genesis, sender, hour))) {
+    if hours.any(|hour| codes.contains(&alert_code(genesis, sender, hour))) {
         return Check::proven(
             Topic::Alerts,
             "alerts reach Alertmanager, and a person has read back a test alert of the last day",
@@ -200,16 +201,16 @@ fn check_codes(codes: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) ->
         [code] => format!("{code} is not the code of a test alert of the last day{sender_suffix}"),
         [..] => format!("none of the codes is that of a test alert of the last day{sender_suffix}"),
     };
-    Check::not_checked(Topic::Alerts, message, SEND_TEST)
+    Check::not_checked(Topic::Alerts, message, TEST_ADVICE)
 }
 
 /// Six digits that follow from the election, the sender and the hour, so that nothing is stored between two runs. They
 /// guard against mistakes, and are no secret.
-fn code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
+fn alert_code(genesis: &[u8], sender: Option<&str>, hour: u64) -> u32 {
     let sender = sender.unwrap_or_default().as_bytes();
     let hash = merkle::sha256(&[genesis, &hour.to_be_bytes(), sender].concat());
-    let first = hash.as_bytes().first_chunk().copied().unwrap_or_default();
-    100_000 + u32::from_be_bytes(first) % 900_000
+    let prefix = hash.as_bytes().first_chunk().copied().unwrap_or_default();
+    100_000 + u32::from_be_bytes(prefix) % 900_000
 }
 
 #[cfg(test)]
@@ -220,7 +221,7 @@ mod tests {
 
     #[test]
     fn confirmation_takes_a_code_of_this_election_for_a_day() {
-        let sent = [code(b"live", None, 100)];
+        let sent = [alert_code(b"live", None, 100)];
         let state = |codes, genesis, hour| check_codes(codes, genesis, None, hour * HOUR).state;
         assert_eq!(state(&sent, b"live", 123), State::Proven);
         assert_eq!(state(&sent, b"live", 124), State::NotChecked);
@@ -230,7 +231,7 @@ mod tests {
 
     #[test]
     fn confirmation_takes_no_code_of_another_sender() {
-        let [n2, n3] = ["n2", "n3"].map(|sender| code(b"live", Some(sender), 100));
+        let [n2, n3] = ["n2", "n3"].map(|sender| alert_code(b"live", Some(sender), 100));
         let state = |codes: &[u32]| check_codes(codes, b"live", Some("n2"), 100 * HOUR).state;
         assert_eq!(state(&[n3]), State::NotChecked);
         assert_eq!(state(&[n3, n2]), State::Proven);

@@ -38,7 +38,7 @@ impl<'l> Checklist<'l> {
             lines.push(headline(check, now));
             let mut details = vec![check.says.clone()];
             if check.topic == Topic::Chairs {
-                details.extend(counties(&self.list.counties));
+                details.extend(county_table(&self.list.counties));
             }
             details.extend(check.limit.clone());
             details.extend(check.remedy.iter().map(|remedy| format!("now: {remedy}")));
@@ -59,7 +59,7 @@ impl<'l> Checklist<'l> {
                 "the election has NO safeguards, and they cannot be added: {RISKS}"
             ));
         }
-        lines.push(verdict(self.list));
+        lines.push(verdict_line(self.list));
         lines.join("\n")
     }
 }
@@ -91,12 +91,12 @@ fn headline(check: &Check, now: u64) -> String {
 }
 
 /// A table of the counties that are furthest behind.
-fn counties(counties: &[CountyChairs]) -> Vec<String> {
-    let behind: Vec<_> = counties.iter().filter(|it| it.lacking > 0).collect();
-    if behind.is_empty() {
+fn county_table(counties: &[CountyChairs]) -> Vec<String> {
+    let lagging: Vec<_> = counties.iter().filter(|it| it.lacking > 0).collect();
+    if lagging.is_empty() {
         return Vec::new();
     }
-    let rows = behind.iter().take(MAX_COUNTIES).map(|it| {
+    let rows = lagging.iter().take(MAX_COUNTIES).map(|it| {
         let counts =
             [it.chairs, it.opened, it.practised, it.lacking].map(|count| count.to_string());
         [it.name.clone()]
@@ -108,13 +108,13 @@ fn counties(counties: &[CountyChairs]) -> Vec<String> {
         ["county", "chairs", "opened", "practised", "more needed"],
         rows,
     );
-    let more = behind.len().saturating_sub(MAX_COUNTIES);
+    let more = lagging.len().saturating_sub(MAX_COUNTIES);
     let more =
         (more > 0).then(|| format!("and {more} more; --json and the supervisor's page list all"));
     table.lines().map(str::to_owned).chain(more).collect()
 }
 
-fn verdict(list: &Readiness) -> String {
+fn verdict_line(list: &Readiness) -> String {
     let verdict = match list.verdict {
         Verdict::Ready => "READY",
         Verdict::NotProven => "NOT PROVEN READY",
@@ -136,10 +136,10 @@ mod tests {
             lacking,
             ..CountyChairs::default()
         };
-        let lines = counties(&(0..99).rev().map(county).collect::<Vec<_>>());
+        let lines = county_table(&(0..99).rev().map(county).collect::<Vec<_>>());
         assert_eq!(lines.len(), 12);
         assert!(lines[1].contains("County 98"), "{lines:?}");
         assert!(lines[11].contains("and 88 more"), "{lines:?}");
-        assert!(counties(&[county(0)]).is_empty());
+        assert!(county_table(&[county(0)]).is_empty());
     }
 }

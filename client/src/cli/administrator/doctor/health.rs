@@ -5,19 +5,19 @@ use admin::members::checkup::{self, Verdict};
 use client_core::connection::NodeAddress;
 use headquarters::readiness::{Check, Topic};
 
-use super::scripts::SCRIPTS;
+use super::scripts::SCRIPTS_CHECK;
 
-const PHONES: &str = "phones";
+const PHONES_CHECK: &str = "phones";
 
 fn is_page_check(check: &checkup::Check) -> bool {
-    [PHONES, SCRIPTS].contains(&check.check)
+    [PHONES_CHECK, SCRIPTS_CHECK].contains(&check.check)
 }
 
 /// Whether the cluster is healthy. The remedy is that of the first problem, because others may follow from it.
-pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
+pub(super) fn check_nodes(checks: &[checkup::Check], view: &View) -> Check {
     let has_failed = |it: &&checkup::Check| !is_page_check(it) && it.verdict != Verdict::Passed;
     let failed: Vec<_> = checks.iter().filter(has_failed).collect();
-    if let Some(first) = failed.first() {
+    if let Some(first_failed) = failed.first() {
         let messages: Vec<&str> = failed
             .iter()
             .copied()
@@ -26,7 +26,7 @@ pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
         return Check::missing(
             Topic::Nodes,
             messages.join("; "),
-            first.remedy().unwrap_or_default(),
+            first_failed.remedy().unwrap_or_default(),
         );
     }
     let members = view
@@ -60,7 +60,7 @@ pub(super) fn nodes(checks: &[checkup::Check], view: &View) -> Check {
 
 /// Whether phones accept the certificates, and get the release's scripts. The nodes' own names can show a fault, but
 /// cards may have another name.
-pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
+pub(super) fn check_phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option<Check> {
     let mut checks = checks.iter().filter(|it| is_page_check(it));
     if let Some(check) = checks.find(|it| it.verdict != Verdict::Passed) {
         return Some(Check::missing(
@@ -74,12 +74,12 @@ pub(super) fn phones(checks: &[checkup::Check], pages: &[NodeAddress]) -> Option
         "{} has a valid certificate of an authority that this machine trusts, and serves this version's scripts",
         names.join(", ")
     );
-    let limit = if pages.len() > 1 {
+    let caveat = if pages.len() > 1 {
         "that the cards have these addresses, or that mobile networks reach them"
     } else {
         "that the cards have this address and a second one (give --page twice), or that mobile networks reach it"
     };
-    (!pages.is_empty()).then(|| Check::proven(Topic::Phones, message, limit))
+    (!pages.is_empty()).then(|| Check::proven(Topic::Phones, message, caveat))
 }
 
 #[cfg(test)]
@@ -92,12 +92,12 @@ mod tests {
     fn phones_are_proven_only_for_a_named_page() {
         let state = |verdict, pages: &[NodeAddress]| {
             let check = checkup::Check {
-                check: PHONES,
+                check: PHONES_CHECK,
                 verdict,
                 says: String::new(),
                 mend: None,
             };
-            phones(&[check], pages).map(|check| check.state)
+            check_phones(&[check], pages).map(|check| check.state)
         };
         let page = [NodeAddress::parse("report.example:443").unwrap()];
         assert_eq!(state(Verdict::Passed, &page), Some(State::Proven));

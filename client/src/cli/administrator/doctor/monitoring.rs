@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::cli::shared::{Exit, OrFail, Outcome};
 
 /// How long one answer may take.
-const TIMEOUT: Duration = Duration::from_secs(5);
+const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.
 pub(super) struct Server {
@@ -21,7 +21,7 @@ pub(super) struct Server {
 }
 
 /// Parses `http://monitor:9090`, or the same without `http://`.
-pub(super) fn address(text: &str) -> Result<Url, &'static str> {
+pub(super) fn parse_url(text: &str) -> Result<Url, &'static str> {
     let scheme = if text.contains("://") { "" } else { "http://" };
     let address = Url::parse(&format!("{scheme}{text}")).ok();
     let address = address.filter(|it| matches!(it.scheme(), "http" | "https"));
@@ -40,7 +40,7 @@ pub(super) async fn watched_nodes(prometheus: &Server, node: &NodeStatus) -> Res
 
 impl Server {
     pub(super) fn prometheus(address: Url) -> Outcome<Self> {
-        let client = Client::builder().timeout(TIMEOUT).no_proxy().build();
+        let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {
             program: "Prometheus",
             address,
@@ -119,7 +119,7 @@ impl Server {
 /// The base of the address to which Prometheus posts alerts. A loopback address there means Prometheus's machine.
 fn reachable_base(posted_to: &str, prometheus: &Url) -> Option<Url> {
     let (base, _) = posted_to.rsplit_once("/api/")?;
-    let mut address = address(base).ok()?;
+    let mut address = parse_url(base).ok()?;
     if matches!(
         address.host_str(),
         Some("127.0.0.1" | "localhost" | "[::1]")
@@ -135,7 +135,7 @@ mod tests {
 
     #[test]
     fn seen_from_here_replaces_only_a_loopback_host() {
-        let prometheus = address("monitor.example:9090").unwrap();
+        let prometheus = parse_url("monitor.example:9090").unwrap();
         let seen = |url| reachable_base(url, &prometheus).unwrap().to_string();
         assert_eq!(
             seen("http://127.0.0.1:9093/api/v2/alerts"),

@@ -55,12 +55,12 @@ impl ReadinessFlags {
             .as_ref()
             .map(|file| self.passphrases.signer(output, file));
         let key = key.transpose()?;
-        let mut own_checks = vec![health::nodes(checks, view)];
-        own_checks.extend(health::phones(checks, pages));
+        let mut own_checks = vec![health::check_nodes(checks, view)];
+        own_checks.extend(health::check_phones(checks, pages));
 
-        let has_log = view.responding().find(|node| node.status().tree_size > 0);
-        let Some(node) = view.leader().ok().or(has_log) else {
-            return Ok(without_nodes().with(own_checks));
+        let node_with_log = view.responding().find(|node| node.status().tree_size > 0);
+        let Some(node) = view.leader().ok().or(node_with_log) else {
+            return Ok(unchecked_list().with(own_checks));
         };
         let prometheus = self.alerts.prometheus()?;
         own_checks.extend(match (&self.backups, &prometheus) {
@@ -75,12 +75,12 @@ impl ReadinessFlags {
         }
         // The first answer counts, and the leader has the newest state.
         let mut responding = network.clone();
-        let others = view
+        let other_nodes = view
             .responding()
             .filter(|other| other.status().tree_size > 0);
         responding.nodes = [node]
             .into_iter()
-            .chain(others)
+            .chain(other_nodes)
             .map(|it| it.address.clone())
             .collect();
         let desks = responding.desks()?;
@@ -92,7 +92,7 @@ impl ReadinessFlags {
 }
 
 /// The list if no node has the election. Backups and alerts cannot be matched with it either.
-fn without_nodes() -> Readiness {
+fn unchecked_list() -> Readiness {
     let (cause, remedy) = ("no node with the election responds", "fix the nodes first");
     let list = Readiness::unknown(cause, remedy);
     let topics: Vec<_> = list.checks.iter().map(|check| check.topic).collect();
@@ -131,7 +131,7 @@ async fn share(
     own_checks: Vec<Check>,
     key: &SignerKey,
 ) -> Outcome<Readiness> {
-    const FAILED: &str = "the findings were not shared";
+    const NOT_SHARED: &str = "the findings were not shared";
     let findings = Findings {
         election: node.election.clone(),
         genesis: b64::encode(&node.genesis),
@@ -139,19 +139,19 @@ async fn share(
         checks: own_checks.iter().cloned().map(truncate_evidence).collect(),
     };
     let answers = desks.share_findings(&findings, key).await;
-    let answers = answers.or_fail(Exit::Failed, FAILED)?;
-    let stored = answers.iter().flatten().count();
+    let answers = answers.or_fail(Exit::Failed, NOT_SHARED)?;
+    let stored_count = answers.iter().flatten().count();
     let list = first_list(answers).map_err(|error| {
-        desk_failure(FAILED, &error).advise("without --key the command only prints the list")
+        desk_failure(NOT_SHARED, &error).advise("without --key the command only prints the list")
     })?;
     let members = node.members.len();
-    if stored < members {
+    if stored_count < members {
         warn(&format!(
-            "only {stored} of {members} nodes have the findings; a supervisor's page may lack them"
+            "only {stored_count} of {members} nodes have the findings; a supervisor's page may lack them"
         ));
     } else {
         output.say(&format!(
-            "{stored} nodes show this list to supervisors, under Readiness at /desk"
+            "{stored_count} nodes show this list to supervisors, under Readiness at /desk"
         ));
     }
     // An earlier proof must not hide that this run could not repeat it.

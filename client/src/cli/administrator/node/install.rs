@@ -11,7 +11,7 @@ use serde_json::json;
 use super::material::Material;
 use super::node_id;
 use super::settings::{SLOWEST_ROUND_TRIP_MS, Settings, WitnessAddress};
-use crate::cli::administrator::package_settings::Etc;
+use crate::cli::administrator::package_settings::EtcFolder;
 use crate::cli::shared::args::Trust;
 use crate::cli::shared::calendar::Calendar;
 use crate::cli::shared::output::{self, Output};
@@ -52,7 +52,7 @@ pub(crate) struct Install {
     #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0")]
     listen: IpAddr,
     /// An address on the cards, such as `https://report.example`. Repeat it for each that the certificate may lack.
-    #[arg(long = "page", value_name = "URL", value_parser = page)]
+    #[arg(long = "page", value_name = "URL", value_parser = parse_page)]
     pages: Vec<String>,
     /// The slowest round trip between two machines. It chooses the timeouts, so give the same for every node.
     #[arg(long, value_name = "MILLISECONDS", default_value_t = 0, value_parser = clap::value_parser!(u64).range(..=SLOWEST_ROUND_TRIP_MS))]
@@ -79,16 +79,16 @@ pub(crate) struct Install {
 
 impl Install {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let etc = Etc::below(&self.root)?;
+        let etc = EtcFolder::open(&self.root)?;
         etc.expect_free(self.id.as_str())?;
         let opened = trust::open_folder(&self.trust)?;
         let election = &opened.election;
         let manifest = election.latest().manifest();
         let now = SystemClock::start().unix();
         let mut material = Material::find(&self.from, &self.id)?;
-        let typed = material.decrypt(output, &self.passphrases)?;
+        let entered = material.decrypt(output, &self.passphrases)?;
         material.check(&self.id, election, &self.host, now)?;
-        let passphrase = material.passphrase(output, &self.passphrases, typed)?;
+        let passphrase = material.passphrase(output, &self.passphrases, entered)?;
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
@@ -125,8 +125,8 @@ impl Install {
             ));
         }
         let folder = folder.display().to_string();
-        let installed = json!({ "folder": folder, "fingerprint": fingerprint });
-        output.result("tally.node-installed/v1", &installed, || {
+        let json = json!({ "folder": folder, "fingerprint": fingerprint });
+        output.result("tally.node-installed/v1", &json, || {
             let id = &self.id;
             format!("{folder} is ready. Start the node: systemctl enable --now tally-node@{id}")
         })
@@ -149,7 +149,7 @@ pub(crate) fn network(text: &str) -> Result<String, String> {
     }
 }
 
-fn page(text: &str) -> Result<String, String> {
+fn parse_page(text: &str) -> Result<String, String> {
     let address = reqwest::Url::parse(text)
         .ok()
         .filter(|it| it.scheme() == "https");

@@ -56,7 +56,7 @@ impl Problems {
     }
 
     /// Fails with all problems, if there are any.
-    fn into_result(&mut self, id: &NodeId) -> Outcome<()> {
+    fn fail_if_any(&mut self, id: &NodeId) -> Outcome<()> {
         if self.0.is_empty() {
             return Ok(());
         }
@@ -76,10 +76,10 @@ impl Material {
             files: Vec::new(),
             folders: folders.to_vec(),
         };
-        for (name, origin) in FILES {
+        for (name, hint) in FILES {
             let mut paths = folders.iter().map(|folder| folder.join(name));
             let Some(path) = paths.find(|path| path.exists()) else {
-                problems.add(&format!("`{name}` is missing"), origin);
+                problems.add(&format!("`{name}` is missing"), hint);
                 continue;
             };
             let text = if path.extension().is_some_and(|it| it == "key") {
@@ -95,7 +95,7 @@ impl Material {
                 &format!("searched in {}", searched.join(", ")),
                 "give other folders with --from DIR",
             );
-            problems.into_result(id)?;
+            problems.fail_if_any(id)?;
         }
         Ok(material)
     }
@@ -114,13 +114,13 @@ impl Material {
         {
             return Ok(None);
         }
-        let typed = self.ask_passphrase(output, passphrases)?;
+        let entered = self.ask_passphrase(output, passphrases)?;
         for file in &mut self.files {
             if keyfile::is_sealed_pem(&file.text) {
-                file.text = secrets::open_pem(&file.path, &file.text, &typed)?;
+                file.text = secrets::open_pem(&file.path, &file.text, &entered)?;
             }
         }
-        Ok(Some(typed))
+        Ok(Some(entered))
     }
 
     /// Checks the files against the manifest, the host and each other; the failure lists all problems.
@@ -134,7 +134,7 @@ impl Material {
         let mut problems = Problems::default();
         self.check_keys(id, election, &mut problems)?;
         self.check_certificates(id, election, host, now, &mut problems);
-        problems.into_result(id)?;
+        problems.fail_if_any(id)?;
         self.warn_of_expiry(election);
         Ok(())
     }
@@ -151,14 +151,14 @@ impl Material {
         &self,
         output: Output,
         passphrases: &Passphrases,
-        typed: Option<String>,
+        entered: Option<String>,
     ) -> Outcome<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
         let sealed: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
         if sealed.is_empty() {
             return Ok(None);
         }
-        let text = typed.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
+        let text = entered.map_or_else(|| self.ask_passphrase(output, passphrases), Ok)?;
         for key in sealed {
             let opened = Passphrase::parse(&text).and_then(|it| key.open(Some(&it)));
             opened
@@ -201,10 +201,10 @@ impl Material {
             return Ok(());
         };
         let (log, cosigner) = (self.key("log.key")?, self.key("cosigner.key")?);
-        let is_own = |line: &&&NodeLine| {
+        let has_our_keys = |line: &&&NodeLine| {
             line.log == *log.verifier() && line.cosigner == *cosigner.verifier()
         };
-        if lines.iter().any(|line| is_own(&line)) {
+        if lines.iter().any(|line| has_our_keys(&line)) {
             return Ok(());
         }
         let mut compare = |name: &str, key: &KeyFile, expected: &VerifierKey| {

@@ -8,11 +8,11 @@ use client_core::clock::{Clock as _, SystemClock};
 use receipt::NodeId;
 
 use super::node_id;
-use crate::cli::administrator::package_settings::Etc;
+use crate::cli::administrator::package_settings::EtcFolder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
-const PAIRS: [(&str, &str, &str); 3] = [
+const FILE_PAIRS: [(&str, &str, &str); 3] = [
     ("fullchain.pem", "privkey.pem", "api"),
     ("api.crt", "api.key", "api"),
     ("peer.crt", "peer.key", "peers"),
@@ -41,13 +41,13 @@ pub(crate) struct Renew {
 }
 
 /// The parts of node.toml with the paths of certificates.
-struct Node {
+struct NodeSettings {
     folder: PathBuf,
     settings: toml::Table,
 }
 
-impl Node {
-    fn read(etc: &Etc, id: &NodeId) -> Outcome<Self> {
+impl NodeSettings {
+    fn read(etc: &EtcFolder, id: &NodeId) -> Outcome<Self> {
         let folder = etc.path(id.as_str());
         let file = folder.join("node.toml");
         let settings = files::read_text(&file)?.parse().or_unreadable(&file)?;
@@ -66,11 +66,11 @@ impl Node {
 
 impl Renew {
     pub(super) fn run(self, output: Output) -> Outcome {
-        let etc = Etc::below(&self.root)?;
-        let node = Node::read(&etc, &self.id)?;
-        let new = self.checked_files(&node)?;
+        let etc = EtcFolder::open(&self.root)?;
+        let node = NodeSettings::read(&etc, &self.id)?;
+        let new_files = self.checked_files(&node)?;
         let mut renewed = Vec::new();
-        for (path, text) in new {
+        for (path, text) in new_files {
             etc.replace(&path, text.as_bytes())?;
             renewed.push(path.display().to_string());
         }
@@ -87,15 +87,15 @@ impl Renew {
     }
 
     /// The new files with their paths. If one is refused, none is installed.
-    fn checked_files(&self, node: &Node) -> Outcome<Vec<(PathBuf, String)>> {
+    fn checked_files(&self, node: &NodeSettings) -> Outcome<Vec<(PathBuf, String)>> {
         let mut accepted = Vec::new();
-        for (certificate, key, table) in PAIRS {
+        for (certificate, key, table) in FILE_PAIRS {
             let (certificate, key) = (self.from.join(certificate), self.from.join(key));
             if !certificate.exists() || !key.exists() {
                 continue;
             }
-            let new = [files::read_text(&certificate)?, secrets::read_text(&key)?];
-            self.check(node, table, &new).map_err(|error| {
+            let texts = [files::read_text(&certificate)?, secrets::read_text(&key)?];
+            self.check(node, table, &texts).map_err(|error| {
                 let remedy = if table == "peers" {
                     "issue it with the authority of this node's ca.crt: `tally cert issue`"
                 } else {
@@ -106,7 +106,7 @@ impl Renew {
                     .because(&error)
                     .advise(format!("{remedy}; nothing was changed"))
             })?;
-            for (field, text) in ["certificate", "key"].into_iter().zip(new) {
+            for (field, text) in ["certificate", "key"].into_iter().zip(texts) {
                 accepted.push((node.folder.join(node.field(table, field)?), text));
             }
         }
@@ -116,7 +116,7 @@ impl Renew {
     /// Checks that clients or the other nodes would accept the new certificate.
     fn check(
         &self,
-        node: &Node,
+        node: &NodeSettings,
         table: &str,
         [certificate, key]: &[String; 2],
     ) -> Result<(), Unfit> {

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::{Args, ValueEnum};
 use serde_json::json;
 
-use crate::cli::administrator::package_settings::Etc;
+use crate::cli::administrator::package_settings::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::Remote;
 use crate::cli::shared::{Exit, Failure, Outcome, Output, files, secrets, trust};
@@ -54,11 +54,11 @@ impl Service {
             Kind::Canary => "canary",
             Kind::Backup => "backup",
         };
-        let etc = Etc::below(&self.root)?;
-        let settings = format!("{name}.env");
-        etc.expect_free(&settings)?;
+        let etc = EtcFolder::open(&self.root)?;
+        let env_file = format!("{name}.env");
+        etc.expect_free(&env_file)?;
         let ca = self.remote.network.authority()?;
-        let pinned = trust::pin(&self.remote.trust)?.ok_or_else(|| {
+        let fingerprint = trust::pin(&self.remote.trust)?.ok_or_else(|| {
             Failure::new(Exit::Usage, "no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
@@ -72,7 +72,7 @@ impl Service {
             .map(ToString::to_string)
             .collect();
         let mut text = format!(
-            "TALLY_NODES={}\nTALLY_CA={ca}\nTALLY_FINGERPRINT={pinned}\n",
+            "TALLY_NODES={}\nTALLY_CA={ca}\nTALLY_FINGERPRINT={fingerprint}\n",
             nodes.join(",")
         );
         if let Some(key) = &self.key {
@@ -80,13 +80,13 @@ impl Service {
             etc.add("canary.key", secrets::read_text(key)?.as_bytes())?;
             // Writing to a string cannot fail.
             let _ = writeln!(text, "TALLY_KEY=/etc/tally/canary.key");
-            text.push_str(&self.watch_flags.settings());
+            text.push_str(&self.watch_flags.env_lines());
         }
         if let Some(key) = &self.read_key {
             etc.add("backup.key", secrets::read_text(key)?.as_bytes())?;
             text.push_str("TALLY_READ_KEY=/etc/tally/backup.key\n");
         }
-        let file = etc.add(&settings, text.as_bytes())?;
+        let file = etc.add(&env_file, text.as_bytes())?;
         let file = file.display().to_string();
         output.result("tally.service/v1", &json!({ "file": file }), || {
             format!("{file} is ready. Start it: systemctl enable --now tally-{name}")
@@ -115,14 +115,14 @@ impl Service {
 
 /// The path of the authority's certificate for the service. A file below /etc is used directly; any other file is
 /// copied.
-fn install_ca(etc: &Etc, ca: &Path) -> Outcome<String> {
-    const COPY: &str = "ca.crt";
+fn install_ca(etc: &EtcFolder, ca: &Path) -> Outcome<String> {
+    const CA_FILE: &str = "ca.crt";
     if ca.starts_with("/etc") {
         return Ok(ca.display().to_string());
     }
     let bytes = files::read(ca)?;
-    if !std::fs::read(etc.path(COPY)).is_ok_and(|existing| existing == bytes) {
-        etc.add(COPY, &bytes)?;
+    if !std::fs::read(etc.path(CA_FILE)).is_ok_and(|existing| existing == bytes) {
+        etc.add(CA_FILE, &bytes)?;
     }
-    Ok(format!("/etc/tally/{COPY}"))
+    Ok(format!("/etc/tally/{CA_FILE}"))
 }

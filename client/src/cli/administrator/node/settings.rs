@@ -77,7 +77,7 @@ impl Settings<'_> {
             public_port = self.public_port,
             listen = bracketed(&self.listen.to_string()),
             pages = toml::Value::from(self.pages.to_vec()),
-            desks = self.desks(),
+            desks = self.desks_section(),
             raft = ceremony::raft_timeouts(self.round_trip_ms),
             peers = self.port.saturating_add(1),
             operations = self.port.saturating_add(2),
@@ -85,12 +85,12 @@ impl Settings<'_> {
             passphrase = passphrase,
             fingerprint = b64::encode_hash(self.genesis),
             proxies = proxies.join(", "),
-            calendar = self.publisher(),
+            calendar = self.publisher_section(),
             witnesses = witnesses,
         )
     }
 
-    fn desks(&self) -> String {
+    fn desks_section(&self) -> String {
         if self.desk_networks.is_empty() {
             return "# [desks]\n# networks = [\"10.20.0.0/16\"]".to_owned();
         }
@@ -101,7 +101,7 @@ impl Settings<'_> {
     }
 
     /// The date and time zone for published files and pages, or a commented example if none were given.
-    fn publisher(&self) -> String {
+    fn publisher_section(&self) -> String {
         match &self.calendar {
             Some((day, zone)) => format!("[publisher]\nday = \"{day}\"\ntime_zone = \"{zone}\""),
             None => "# [publisher]\n# day = \"2028-01-31\"\n# time_zone = \"America/Chicago\""

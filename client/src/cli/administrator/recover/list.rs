@@ -129,38 +129,38 @@ impl EvidenceFlags {
             let by = "receipts".to_owned();
             seen.push(ObservedTree { by, leaves });
         }
-        let mut longer: Option<(u64, String)> = None;
+        let mut longest_copy: Option<(u64, String)> = None;
         for folder in &self.logs {
-            let other = log::read_leaves(folder)?;
-            check_same_prefix(leaves, &other, folder)?;
-            let end = u64::try_from(other.len()).unwrap_or(u64::MAX);
-            for (index, entry) in (0..).zip(&other).skip(leaves.len()) {
+            let other_leaves = log::read_leaves(folder)?;
+            check_same_prefix(leaves, &other_leaves, folder)?;
+            let end = u64::try_from(other_leaves.len()).unwrap_or(u64::MAX);
+            for (index, entry) in (0..).zip(&other_leaves).skip(leaves.len()) {
                 let leaf = || MissingNote::leaf(index, entry, "log");
                 missing
                     .entry((index, leaf_hash(entry)))
                     .or_insert_with(leaf);
             }
             let by = folder.display().to_string();
-            if end > longer.as_ref().map_or(size, |(end, _)| *end) {
-                longer = Some((end, by.clone()));
+            if end > longest_copy.as_ref().map_or(size, |(end, _)| *end) {
+                longest_copy = Some((end, by.clone()));
             }
             seen.push(ObservedTree { by, leaves: end });
         }
         for path in &self.witnesses {
             seen.extend(witnessed_tree(path, election, output)?);
         }
-        let highest = seen.iter().map(|seen| seen.leaves).max();
-        let lost = highest.unwrap_or(size).saturating_sub(size);
-        let known = u64::try_from(missing.len()).unwrap_or(u64::MAX);
+        let max_size = seen.iter().map(|seen| seen.leaves).max();
+        let lost = max_size.unwrap_or(size).saturating_sub(size);
+        let identified = u64::try_from(missing.len()).unwrap_or(u64::MAX);
         Ok(CopySummary {
             leaves: size,
             root: note::b64::encode_hash(&log::root_of(leaves)),
             receipts: receipts.len(),
-            unaccounted: lost.saturating_sub(known),
+            unaccounted: lost.saturating_sub(identified),
             waiting: unsent_notes(&self.receipts, leaves)?,
             missing: missing.into_values().collect(),
             seen,
-            longer: longer.map(|(_, folder)| folder),
+            longer: longest_copy.map(|(_, folder)| folder),
         })
     }
 }
@@ -327,10 +327,10 @@ pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNo
     let mut notes = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
         for file in files_below(path, &["note"])? {
-            let answered = ["receipt", "refused"]
+            let has_answer = ["receipt", "refused"]
                 .iter()
                 .any(|extension| file.with_extension(extension).is_file());
-            if answered {
+            if has_answer {
                 continue;
             }
             // The outbox has only signed notes, so a file that cannot be parsed was never sent.
@@ -351,15 +351,15 @@ pub(super) fn read_receipts(
 ) -> Outcome<Vec<Receipt>> {
     let mut receipts = BTreeMap::new();
     for path in paths {
-        let paths_found = if path.is_dir() {
+        let receipt_files = if path.is_dir() {
             files_below(path, &["receipt", "tlog-proof"])?
         } else {
             vec![path.clone()]
         };
-        if paths_found.is_empty() {
+        if receipt_files.is_empty() {
             warn(&format!("`{}` has no receipt", path.display()));
         }
-        for file in paths_found {
+        for file in receipt_files {
             let parsed = UnverifiedReceipt::parse(&as_written(&files::read(&file)?))
                 .map_err(|error| error.to_string())
                 .and_then(|receipt| verified(&receipt, election));

@@ -48,15 +48,15 @@ pub(super) struct LostNote {
 struct OtherLog<'p> {
     folder: &'p Path,
     leaves: Vec<Vec<u8>>,
-    cosigned: Option<UnixSeconds>,
+    cosigned_at: Option<UnixSeconds>,
 }
 
 impl Sources {
-    /// The notes in order, each once. `known` are the leaves of the log, of which `copied` come from the old one.
+    /// The notes in order, each once. `current` are the leaves of the log, of which `copy_size` come from the old one.
     pub(super) fn notes(
         &self,
         opened: &VerifiedElection,
-        (known, copied): (&[Vec<u8>], usize),
+        (current, copy_size): (&[Vec<u8>], usize),
         output: Output,
     ) -> Outcome<Vec<LostNote>> {
         let election = &*opened.election;
@@ -65,45 +65,49 @@ impl Sources {
             .iter()
             .map(|folder| OtherLog::read(folder, election));
         let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
-        logs.sort_by_key(|log| log.cosigned);
+        logs.sort_by_key(|log| log.cosigned_at);
         let mut receipts = list::read_receipts(&self.receipts, election, output)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));
-        let (in_log, in_copies) = (hashes(known), hashes(logs.iter().flat_map(|it| &it.leaves)));
+        let (in_log, in_copies) = (
+            hashes(current),
+            hashes(logs.iter().flat_map(|it| &it.leaves)),
+        );
         let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
         receipts.retain(|it| is_wanted(it) && !in_copies.contains(&it.leaf_hash()));
 
         // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
         let mut ranked = Vec::new();
-        let numbers: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
-        let ends = logs.iter().map(|log| log.leaves.len()).chain([copied]);
+        let indexes: BTreeSet<u64> = receipts.iter().map(|it| it.index().get()).collect();
+        let ends = logs.iter().map(|log| log.leaves.len()).chain([copy_size]);
         let ends: Vec<u64> = ends.filter_map(|end| u64::try_from(end).ok()).collect();
         for receipt in &receipts {
             let index = receipt.index().get();
-            let earlier = logs.iter().filter(|log| log.precedes(receipt)).count();
-            let first = ends.iter().filter(|end| **end <= index).max().unwrap_or(&0);
+            let earlier_logs = logs.iter().filter(|log| log.precedes(receipt)).count();
+            let gap_start = ends.iter().filter(|end| **end <= index).max().unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
             let lost = LostNote::new(name, receipt.entry(), Some(index)).map(|note| LostNote {
                 follows_copy: receipt.lost().is_some(),
-                follows_gap: (*first..index).rev().any(|it| !numbers.contains(&it)),
+                follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
                 ..note
             });
-            ranked.extend(lost.map(|note| (earlier.saturating_mul(2), note)));
+            ranked.extend(lost.map(|note| (earlier_logs.saturating_mul(2), note)));
         }
-        let first_receipt = numbers.first().copied().unwrap_or(u64::MAX);
+        let first_receipt = indexes.first().copied().unwrap_or(u64::MAX);
         for (rank, log) in (1..).step_by(2).zip(&logs) {
             // If it continues the recovered copy, its beginning is common to both histories.
-            let continues = copied > 0 && log.leaves.get(..copied) == known.get(..copied);
-            let lacking = (0..).zip(&log.leaves);
-            for (index, entry) in lacking.filter(|(_, it)| !in_log.contains(&leaf_hash(it))) {
+            let extends_copy =
+                copy_size > 0 && log.leaves.get(..copy_size) == current.get(..copy_size);
+            let leaves = (0..).zip(&log.leaves);
+            for (index, entry) in leaves.filter(|(_, it)| !in_log.contains(&leaf_hash(it))) {
                 let name = format!("leaf {index} of `{}`", log.folder.display());
-                let rank = if continues && rank == 1 && index < first_receipt {
+                let rank = if extends_copy && rank == 1 && index < first_receipt {
                     0
                 } else {
                     rank
                 };
                 let lost = LostNote::new(name, entry, Some(index));
-                let lost = lost.filter(|it| !is_test(&it.leaf, election));
+                let lost = lost.filter(|it| !is_canary(&it.leaf, election));
                 ranked.extend(lost.map(|note| (rank, note)));
             }
         }
@@ -145,22 +149,22 @@ impl<'p> OtherLog<'p> {
                 Failure::new(Exit::Invalid, what)
                     .advise("`tally log verify --from DIR` names the cause")
             })?;
-        let cosigned = endorsed.signers.into_iter().map(|(_, time)| time).min();
+        let cosigned_at = endorsed.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {
             folder,
             leaves,
-            cosigned,
+            cosigned_at,
         })
     }
 
     fn precedes(&self, receipt: &Receipt) -> bool {
         let index = usize::try_from(receipt.index().get()).unwrap_or(usize::MAX);
-        self.leaves.len() <= index && self.cosigned <= receipt.earliest()
+        self.leaves.len() <= index && self.cosigned_at <= receipt.earliest()
     }
 }
 
 /// Whether a leaf is about the canary's test line.
-pub(super) fn is_test(leaf: &Leaf, election: &Election) -> bool {
+pub(super) fn is_canary(leaf: &Leaf, election: &Election) -> bool {
     let roster = election.latest().roster();
     let unit = leaf.unit().and_then(|id| roster.unit(id));
     unit.is_some_and(|unit| roster.is_test_line(unit))

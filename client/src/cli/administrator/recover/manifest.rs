@@ -123,14 +123,14 @@ impl Manifest {
             .iter()
             .map(receipt::Version::manifest)
             .flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
-        let last = lines.map(|line| line.ordinal).max().unwrap_or(0);
-        let log = make_log_key(&self.origin, random);
+        let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
+        let log_key = make_log_key(&self.origin, random);
         let mut new_nodes = Vec::new();
-        for (addresses, ordinal) in self.node.iter().zip(last.saturating_add(1)..) {
+        for (addresses, ordinal) in self.node.iter().zip(max_ordinal.saturating_add(1)..) {
             let plan = NodePlan::numbered('r', ordinal, *addresses)
                 .ok_or_else(|| Failure::new(Exit::Usage, "too many nodes for their ids"))?;
             let keys =
-                make_node_of(&log, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
+                make_node_of(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             new_nodes.push((plan, keys));
         }
         Ok(new_nodes)
@@ -159,11 +159,11 @@ impl Manifest {
         }
         let folder = self.out.join("bundle");
         bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)?;
-        let (authority, now) = (authority(development)?, SystemClock::start().unix());
+        let (ca, now) = (open_ca(development)?, SystemClock::start().unix());
         let node_setup = Desk {
             election: opened.election.id(),
             genesis: opened.election.genesis(),
-            authority: &authority,
+            authority: &ca,
             witnesses: &[],
         };
         let write = |(plan, keys): &(NodePlan, NodeKeys)| {
@@ -187,19 +187,19 @@ impl Manifest {
         };
         let (version, origin, size) = (manifest.version, &manifest.origin, recovered.size);
         let code = ShortCode::of(&sha256(manifest.text().as_bytes()));
-        let signed = self.development.is_some();
-        let written = json!({
+        let is_signed = self.development.is_some();
+        let json = json!({
             "folder": self.out.display().to_string(),
             "version": version,
             "origin": origin.to_string(),
             "size": size.get(),
             "root": note::b64::encode_hash(&recovered.root),
             "code": code.to_string(),
-            "signed": signed,
+            "signed": is_signed,
             "node_configs": node_configs,
         });
-        output.result("tally.recovery-manifest/v1", &written, || {
-            let next = if signed {
+        output.result("tally.recovery-manifest/v1", &json, || {
+            let next = if is_signed {
                 "signed with the authority's keys in that folder; start the new nodes, then run `tally recover start`"
             } else {
                 "let the authority sign manifest.txt, then put the note and the policies into the bundle"
@@ -232,7 +232,7 @@ fn sign(
     Ok(note)
 }
 
-fn authority(development: &Path) -> Outcome<Authority> {
+fn open_ca(development: &Path) -> Outcome<Authority> {
     let pair = Pair {
         certificate: files::read_text(&development.join("ca.crt"))?,
         key: files::read_text(&development.join("ca.key"))?,

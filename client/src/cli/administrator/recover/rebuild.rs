@@ -45,7 +45,7 @@ impl Rebuild {
     pub(super) fn run(self, output: Output) -> Outcome {
         files::EmptyFolder::at(&self.out)?;
         let opened = trust::open_folder(&self.trust)?;
-        let first = super::read_copy(None, &opened)?;
+        let first_leaf = super::read_copy(None, &opened)?;
         let receipts = read_receipts(&self.receipts, &opened.election, output)?;
         let receipts = receipts.into_iter().map(|it| (it.index().get(), it));
         let receipts = keep_newest_log(receipts.collect())?;
@@ -53,7 +53,7 @@ impl Rebuild {
         let mut entries: BTreeMap<u64, &[u8]> = by_index
             .map(|(index, receipt)| (*index, receipt.entry()))
             .collect();
-        for entry in &first {
+        for entry in &first_leaf {
             entries.entry(0).or_insert(entry);
         }
         let prefix: Vec<&[u8]> = (0..)
@@ -77,28 +77,28 @@ impl Rebuild {
         let (folder, size) = (self.out.display().to_string(), tree.size().get());
         let checkpoint = signed.checkpoint();
         let (origin, root) = (&checkpoint.origin, checkpoint.root.to_hex());
-        // `later` counts the leaves after the copy's end that receipts have. `gaps` lists those
+        // `later_leaves` counts the leaves after the copy's end that receipts have. `gaps` lists those
         // that no receipt has.
-        let (later, gaps) = (entries.range(size..).count(), gaps(&entries, &receipts));
-        let rebuilt = json!({
+        let (later_leaves, gaps) = (entries.range(size..).count(), gaps(&entries, &receipts));
+        let json = json!({
             "folder": folder,
             "origin": origin.to_string(),
             "leaves": size,
             "root": root,
-            "behind": later,
+            "behind": later_leaves,
             "gaps": gaps,
         });
-        output.result("tally.recover-rebuilt/v1", &rebuilt, || {
+        output.result("tally.recover-rebuilt/v1", &json, || {
             let copy = format!(
                 "{size} leaves of `{origin}` were rebuilt in `{folder}`; a majority has cosigned their root {root}"
             );
-            let later = (later > 0).then(|| {
+            let later_leaves = (later_leaves > 0).then(|| {
                 format!(
-                    "receipts have {later} later leaves: `tally recover refill` sends them again"
+                    "receipts have {later_leaves} later leaves: `tally recover refill` sends them again"
                 )
             });
             let gaps = gaps.iter().map(|leaf| format!("there is no receipt for leaf {leaf}"));
-            let lines = [copy].into_iter().chain(later).chain(gaps);
+            let lines = [copy].into_iter().chain(later_leaves).chain(gaps);
             lines.collect::<Vec<_>>().join("\n")
         })
     }
@@ -125,13 +125,13 @@ fn longest_tree(
     prefix: &[&[u8]],
     receipts: &BTreeMap<u64, Receipt>,
 ) -> Outcome<Option<(SignedCheckpoint, Hashes)>> {
-    let known = u64::try_from(prefix.len()).unwrap_or(u64::MAX);
-    let best = receipts
+    let max_size = u64::try_from(prefix.len()).unwrap_or(u64::MAX);
+    let largest = receipts
         .values()
         .map(Receipt::checkpoint)
-        .filter(|signed| signed.checkpoint().size.get() <= known)
+        .filter(|signed| signed.checkpoint().size.get() <= max_size)
         .max_by_key(|signed| signed.checkpoint().size);
-    let Some(signed) = best else {
+    let Some(signed) = largest else {
         return Ok(None);
     };
     let checkpoint = signed.checkpoint();

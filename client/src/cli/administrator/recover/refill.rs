@@ -16,7 +16,7 @@ use note::SignedNote;
 use receipt::{Election, Leaf};
 use serde::Serialize;
 
-use super::lost::{LostNote, Sources, is_test};
+use super::lost::{LostNote, Sources, is_canary};
 use super::unguarded;
 use crate::cli::shared::args::{Patience, Remote};
 use crate::cli::shared::{
@@ -91,12 +91,12 @@ fn copied_leaves(election: &Election) -> usize {
     recovered.map_or(0, |it| usize::try_from(it.size.get()).unwrap_or(usize::MAX))
 }
 
-/// Sends the notes in their order, and saves the new receipts in `out`. `log` has the leaves before the first of them.
+/// Sends the notes in their order, and saves the new receipts in `folder`. `log` has the leaves before the first of them.
 pub(super) async fn send(
     client: &Client,
     notes: &[LostNote],
     log: Option<&[Vec<u8>]>,
-    out: &Path,
+    folder: &Path,
 ) -> Outcome<Refilled> {
     let (connections, election) = (client.connections(), client.election());
     let newer = log.map(|log| newer_notes(log, notes, election));
@@ -114,7 +114,7 @@ pub(super) async fn send(
             Decision::SignAgain => &mut refilled.sign_again,
             Decision::AfterCertification => &mut refilled.after_certification,
             Decision::Send => {
-                match resend(client, &lost.note, out).await? {
+                match resend(client, &lost.note, folder).await? {
                     Ok(effect) => refilled.add(lost, effect, newer.as_deref(), election),
                     Err(why) => refilled.not_sent.push(format!("{}: {why}", name_of(lost))),
                 }
@@ -131,13 +131,13 @@ pub(super) async fn send(
 
 /// The notes that the log has taken since the loss, without those that were sent again.
 fn newer_notes(log: &[Vec<u8>], lost: &[LostNote], election: &Election) -> Vec<LostNote> {
-    let first = match copied_leaves(election) {
+    let start = match copied_leaves(election) {
         0 => lost.iter().filter_map(|it| it.index).min(),
-        copied => u64::try_from(copied).ok(),
+        copy_size => u64::try_from(copy_size).ok(),
     };
     let lost: HashSet<&[u8]> = lost.iter().map(|it| it.note.bytes()).collect();
     let newer = (0..).zip(log).filter(|(index, entry)| {
-        first.is_some_and(|first| *index >= first) && !lost.contains(entry.as_slice())
+        start.is_some_and(|start| *index >= start) && !lost.contains(entry.as_slice())
     });
     let note = |(index, entry): (u64, &Vec<u8>)| {
         LostNote::new(format!("leaf {index}"), entry, Some(index))
@@ -245,13 +245,13 @@ impl Refilled {
         election: &Election,
     ) {
         let (name, is_new) = (name_of(lost), effect != Effect::AlreadyRecorded);
-        let counts = is_new || lost.follows_copy || lost.index.is_none();
-        self.sent = self.sent.saturating_add(counts.into());
+        let is_counted = is_new || lost.follows_copy || lost.index.is_none();
+        self.sent = self.sent.saturating_add(is_counted.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
             self.gap_before = self.gap_before.max(lost.index.filter(|_| lost.follows_gap));
         }
-        if !is_new || is_test(&lost.leaf, election) {
+        if !is_new || is_canary(&lost.leaf, election) {
             return;
         }
         if effect == Effect::Corrected

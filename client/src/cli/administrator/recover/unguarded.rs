@@ -3,15 +3,15 @@
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Election, Leaf};
 
-use super::lost::{LostNote, is_test};
+use super::lost::{LostNote, is_canary};
 
-/// Whether the lost note `guard` would have stopped `new`, which was recorded while it was missing.
-pub(super) fn would_stop(guard: &Leaf, new: &LostNote, election: &Election) -> bool {
+/// Whether the lost note `guard` would have stopped `new_note`, which was recorded while it was missing.
+pub(super) fn would_stop(guard: &Leaf, new_note: &LostNote, election: &Election) -> bool {
     if let Leaf::Revoke(revoke) = guard {
-        let mut signers = new.note.signatures().iter();
+        let mut signers = new_note.note.signatures().iter();
         return signers.any(|line| KeyReference::of_line(line) == revoke.key);
     }
-    let Leaf::Submission(report) = &new.leaf else {
+    let Leaf::Submission(report) = &new_note.leaf else {
         return false;
     };
     if let Leaf::Hold(hold) = guard {
@@ -21,7 +21,7 @@ pub(super) fn would_stop(guard: &Leaf, new: &LostNote, election: &Election) -> b
             Scope::County(id) => county() == Some(id),
             Scope::Unit(id) => report.unit == *id,
         };
-        return is_covered && !is_test(&new.leaf, election);
+        return is_covered && !is_canary(&new_note.leaf, election);
     }
     let is_correction = guard.unit() == Some(&report.unit) && report.supersedes.is_some();
     confirms(guard) && is_correction && election.latest().rules().has_safeguards()

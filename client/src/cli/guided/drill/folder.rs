@@ -11,9 +11,9 @@ use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, causes, files};
 /// Fails if the plan is for another election.
 pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> Outcome<Drill> {
     let path = folder.join(PLAN);
-    let read =
+    let parsed =
         files::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
-    let saved: SavedPlan = read.advise("give a folder that `tally drill plan` wrote")?;
+    let saved: SavedPlan = parsed.advise("give a folder that `tally drill plan` wrote")?;
     if saved.fingerprint != election.to_string() {
         let why = format!(
             "its fingerprint is {}, and the bundle's is {election}",

@@ -17,13 +17,13 @@ use crate::cli::shared::{Advise, Exit, Failure, Outcome, files, warn};
 const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
-pub(super) fn players(file: &Path) -> Outcome<Vec<Player>> {
+pub(super) fn read_players(file: &Path) -> Outcome<Vec<Player>> {
     let players = read_rows(file, ("players", tables::PLAYER_COLUMNS), tables::players);
     players.advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
-pub(super) fn precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId>> {
+pub(super) fn read_precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId>> {
     let text = files::read_text(file).unwrap_or_default();
     if let Some(ids) = tables::bare_ids(&text, roster) {
         return Ok(ids);
@@ -38,7 +38,7 @@ pub(super) fn precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId
 }
 
 /// The sheets in a table of figures, which is read as by `tally compare`.
-pub(super) fn sheets(
+pub(super) fn read_sheets(
     file: &Path,
     rules: &Rules,
     roster: &Roster,
@@ -52,7 +52,7 @@ pub(super) fn sheets(
     let table = checked_list(headings.open(file, None, &[]), file, "figures", warn)?;
     let (sheets, problems) =
         tables::true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
-    for problem in shortened(problems) {
+    for problem in truncate_list(problems) {
         warn(&format!("`{}`: {problem}", file.display()));
     }
     if sheets.is_empty() {
@@ -63,29 +63,29 @@ pub(super) fn sheets(
     Ok(sheets)
 }
 
-/// Lets `read` give a result for each row. Fails if there is no row, or one has a problem.
+/// Lets `parse_rows` give a result for each row. Fails if there is no row, or one has a problem.
 fn read_rows<T>(
     file: &Path,
     (what, kinds): (&str, &[ColumnKind]),
-    read: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
+    parse_rows: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
 ) -> Outcome<Vec<T>> {
     let table = read_list(file, None, (what, kinds), &[], warn)?;
     let columns = Columns::among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
     let (mut values, mut problems) = (Vec::new(), Vec::new());
-    for (row, value) in table.rows().zip(read(&table, &columns)) {
+    for (row, value) in table.rows().zip(parse_rows(&table, &columns)) {
         match value {
             Ok(value) => values.push(value),
             Err(why) => problems.push(format!("line {}: {why}", row.line())),
         }
     }
     match (values.is_empty(), problems.is_empty()) {
-        (_, false) => Err(unusable(file).why_each(shortened(problems))),
+        (_, false) => Err(unusable(file).why_each(truncate_list(problems))),
         (true, true) => Err(unusable(file).why(format!("it lists no {what}"))),
         (false, true) => Ok(values),
     }
 }
 
-fn shortened(mut problems: Vec<String>) -> Vec<String> {
+fn truncate_list(mut problems: Vec<String>) -> Vec<String> {
     let more = problems.len().saturating_sub(MAX_PROBLEMS);
     problems.truncate(MAX_PROBLEMS);
     problems.extend((more > 0).then(|| format!("and {more} more")));

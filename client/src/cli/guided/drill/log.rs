@@ -38,7 +38,7 @@ pub(super) struct VerifiedLog<'l> {
 }
 
 /// The nodes as the source of the log.
-pub(super) fn nodes(remote: &Remote, reader: &ReadKeyFlag) -> LogSource {
+pub(super) fn node_source(remote: &Remote, reader: &ReadKeyFlag) -> LogSource {
     LogSource {
         from: None,
         remote: remote.clone(),
@@ -46,17 +46,17 @@ pub(super) fn nodes(remote: &Remote, reader: &ReadKeyFlag) -> LogSource {
     }
 }
 
-/// Verifies the log as `tally log verify` does, and lets `read` look at it.
+/// Verifies the log as `tally log verify` does, and lets `inspect` look at it.
 pub(super) async fn read<R>(
     output: Output,
     source: &LogSource,
-    read: impl FnOnce(&VerifiedLog<'_>) -> Outcome<R>,
+    inspect: impl FnOnce(&VerifiedLog<'_>) -> Outcome<R>,
 ) -> Outcome<R> {
     let verify = |path: &Path, trust: &Trust| {
         let folder = Folder::at(path);
         let (bundle, election) = &election_of(&folder, trust)?;
         verify_and_read(&folder, bundle, election, |_, state| {
-            read(&VerifiedLog {
+            inspect(&VerifiedLog {
                 path,
                 bundle,
                 election,

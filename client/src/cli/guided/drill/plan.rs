@@ -70,7 +70,7 @@ pub(crate) struct PlanDrill {
     reader: ReadKeyFlag,
 }
 
-const POPPLER: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
+const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
 
 impl PlanDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
@@ -78,7 +78,7 @@ impl PlanDrill {
         let target =
             files::EmptyFolder::at(&self.out).advise("give a new folder with --out DIR")?;
         let players = match &self.players {
-            Some(file) => lists::players(file)?,
+            Some(file) => lists::read_players(file)?,
             // Numbers with 555-01 are reserved for fiction.
             None => vec![Player {
                 name: "Player with callers.pdf".to_owned(),
@@ -87,7 +87,7 @@ impl PlanDrill {
         };
         let drill = on_network(log::read(
             output,
-            &log::nodes(&self.remote, &self.reader),
+            &log::node_source(&self.remote, &self.reader),
             |log| self.write(output, log, &players),
         ));
         show(output, &drill.inspect_err(|_| target.clear())?)
@@ -156,10 +156,10 @@ impl PlanDrill {
             return Ok(true);
         }
         if self.photographs.is_some_and(|count| count > 0) {
-            return Err(Failure::new(Exit::Usage, "cannot draw photographs").advise(POPPLER));
+            return Err(Failure::new(Exit::Usage, "cannot draw photographs").advise(POPPLER_ADVICE));
         }
         warn(&format!(
-            "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER}"
+            "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER_ADVICE}"
         ));
         Ok(false)
     }
@@ -167,8 +167,8 @@ impl PlanDrill {
 
 fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> Outcome<()> {
     let units = drill.saved.plan.units.iter();
-    let wanted = units.filter(|part| part.photograph.is_some()).count();
-    let progress = Progress::start(output, "drawing", wanted, "photographs");
+    let total = units.filter(|it| it.photograph.is_some()).count();
+    let progress = Progress::start(output, "drawing", total, "photographs");
     Ok(drill.draw_photographs(election, |done| progress.set(done))?)
 }
 
@@ -178,7 +178,7 @@ fn show(output: Output, drill: &Drill) -> Outcome {
         minutes,
         units,
     } = &drill.saved.plan;
-    let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|part| matches(part)).count();
+    let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();
     let (faults, calls) = (
         count(|it| it.mistake.is_some()),
         count(|it| it.channel == Channel::Call),

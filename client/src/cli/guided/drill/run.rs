@@ -61,10 +61,10 @@ pub(crate) struct RunDrill {
 }
 
 /// The most steps that wait for an answer at one time.
-const IN_FLIGHT: usize = 64;
+const MAX_IN_FLIGHT: usize = 64;
 
 /// Long enough to switch on a machine that was switched off by mistake.
-const PATIENCE: Patience = Patience { wait: 600 };
+const RETRY_WINDOW: Patience = Patience { wait: 600 };
 
 impl RunDrill {
     pub(super) fn run(self, output: Output) -> Outcome {
@@ -73,7 +73,7 @@ impl RunDrill {
         let _chairs_lock = self.reserve_chairs(&drill)?;
         let journal = drill.journal()?;
         on_network(async {
-            let nodes = log::nodes(&self.remote, &self.reader);
+            let nodes = log::node_source(&self.remote, &self.reader);
             let read = log::read(output, &nodes, |log| {
                 check_log(log, &drill)?;
                 Ok((log.election.clone(), self.units(log, &drill, &journal)?))
@@ -105,7 +105,7 @@ impl RunDrill {
 
     fn units(&self, log: &VerifiedLog<'_>, drill: &Drill, journal: &Journal) -> Outcome<RunUnits> {
         let chairs = self.keys_folder(drill);
-        let ids = drill.saved.plan.units.iter().map(|part| &part.unit.id);
+        let ids = drill.saved.plan.units.iter().map(|it| &it.unit.id);
         let planned = ids.map(|id| unit_keys(chairs, id).map(|keys| (id.clone(), keys)));
         let planned = planned
             .collect::<Result<_, _>>()
@@ -114,7 +114,7 @@ impl RunDrill {
         let units = RunUnits::choose(&log.view, chairs, journal, planned)
             .or_fail(Exit::Failed, UNREADABLE)?;
         if units.keys.is_empty() {
-            return Err(outdated(
+            return Err(outdated_plan(
                 "all its precincts have reports, other cards or another drill",
             ));
         }
@@ -146,12 +146,12 @@ impl RunDrill {
         let pace = Pace {
             elapsed,
             finished: journal.steps().into_keys().collect(),
-            in_flight: IN_FLIGHT,
+            in_flight: MAX_IN_FLIGHT,
         };
         if pace.finished.len() == steps.len() {
             return Ok(());
         }
-        let chairs = self.chairs(drill, election, units)?;
+        let chairs = self.connect_chairs(drill, election, units)?;
         let writer = &drill.continue_journal(chairs.clock)?;
         if journal.0.is_empty() {
             writer.write(Event::Start {
@@ -189,13 +189,13 @@ impl RunDrill {
         }
     }
 
-    fn chairs<'c>(
+    fn connect_chairs<'c>(
         &self,
         drill: &Drill,
         election: Election,
         units: &'c RunUnits,
     ) -> Outcome<Chairs<'c>> {
-        let (network, schedule) = (&self.remote.network, PATIENCE.schedule());
+        let (network, schedule) = (&self.remote.network, RETRY_WINDOW.schedule());
         Ok(Chairs {
             retry_timeout: schedule.budget,
             client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
@@ -217,14 +217,14 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
         .plan
         .units
         .iter()
-        .all(|part| part.paper.lists_cells_of(rules.of_unit(&part.unit)))
+        .all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit)))
     {
-        return Err(outdated("a candidate was added since it was made"));
+        return Err(outdated_plan("a candidate was added since it was made"));
     }
     let receipts = check_receipts(&log.view, log.election, &drill.notes()?)
         .or_fail(Exit::Failed, UNREADABLE)?;
     if receipts.verified == 0 && !receipts.problems.is_empty() {
-        return Err(outdated(
+        return Err(outdated_plan(
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
@@ -254,7 +254,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     Ok(())
 }
 
-fn outdated(why: &str) -> Failure {
+fn outdated_plan(why: &str) -> Failure {
     Failure::new(Exit::Usage, "the plan is out of date; nothing was sent")
         .why(why)
         .advise("make a new one with `tally drill plan`")
@@ -289,7 +289,7 @@ async fn send_all(
     writer: &JournalWriter,
     steps_done: &Cell<usize>,
 ) -> Outcome<()> {
-    let stopped = |error: Error| {
+    let to_failure = |error: Error| {
         let exit = if matches!(error, Error::NoAnswer(_)) {
             Exit::NoAnswer
         } else {
@@ -298,7 +298,7 @@ async fn send_all(
         Failure::new(exit, "the drill has stopped").because(&error)
     };
     let mut playing = pin!(chairs.play(steps, pace));
-    while let Some(played) = playing.try_next().await.map_err(stopped)? {
+    while let Some(played) = playing.try_next().await.map_err(to_failure)? {
         if let Answer::Refused(why) = &played.answer {
             let (action, unit) = (played.step.action.name(), played.step.unit);
             warn(&format!("the {action} of {unit} was refused: {why}"));
@@ -309,7 +309,7 @@ async fn send_all(
     Ok(())
 }
 
-fn show(output: Output, drill: &Drill, before: &Journal) -> Outcome {
+fn show(output: Output, drill: &Drill, old_journal: &Journal) -> Outcome {
     let journal = drill.journal()?;
     let steps = journal.steps();
     let receipts = journal.receipts();
@@ -317,7 +317,7 @@ fn show(output: Output, drill: &Drill, before: &Journal) -> Outcome {
         .values()
         .filter(|(_, step)| step.refusal.is_some())
         .count();
-    let played = steps.len().saturating_sub(before.steps().len());
+    let played = steps.len().saturating_sub(old_journal.steps().len());
     let value = json!({ "steps": steps.len(), "steps_of_this_run": played, "receipts": receipts, "refused": refused });
     output.result("tally.drill-run/v1", &value, || {
         let state = if played == 0 {

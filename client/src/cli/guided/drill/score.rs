@@ -42,8 +42,8 @@ pub(crate) struct ScoreDrill {
 }
 
 /// How often a log is fetched that is older than the export. Each attempt begins with another node.
-const ATTEMPTS: usize = 6;
-const PAUSE: Duration = Duration::from_millis(500);
+const FETCH_ATTEMPTS: usize = 6;
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
     pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
@@ -60,7 +60,7 @@ impl ScoreDrill {
             let evidence = Evidence {
                 journal,
                 outbox: drill.notes()?,
-                exports: self.exports(output).await?,
+                exports: self.fetch_exports(output).await?,
             };
             let (score, records) = &self.score(output, drill, &evidence).await?;
             let page = ScorePage {
@@ -80,7 +80,7 @@ impl ScoreDrill {
         })
     }
 
-    async fn exports(&self, output: Output) -> Outcome<Vec<(v1::ExportHead, Vec<u8>)>> {
+    async fn fetch_exports(&self, output: Output) -> Outcome<Vec<(v1::ExportHead, Vec<u8>)>> {
         if self.source.from.is_some() {
             return Ok(Vec::new());
         }
@@ -106,7 +106,7 @@ impl ScoreDrill {
         evidence: &Evidence,
     ) -> Outcome<(Score, Records)> {
         let mut source = self.source.clone();
-        for _ in 0..ATTEMPTS {
+        for _ in 0..FETCH_ATTEMPTS {
             if let Some(scored) =
                 log::read(output, &source, |log| score_log(drill, evidence, log)).await?
             {
@@ -116,7 +116,7 @@ impl ScoreDrill {
             if let Some(last) = nodes.pop() {
                 nodes.insert(0, last);
             }
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(RETRY_DELAY).await;
         }
         Err(Failure::new(
             Exit::CannotVerify,

@@ -24,7 +24,7 @@ pub(super) struct UnitOptions {
     #[arg(long, value_name = "NAME")]
     county: Vec<String>,
     /// Play only this share of the precincts, such as 1/3. The others remain for later drills.
-    #[arg(long, value_name = "SHARE", value_parser = share)]
+    #[arg(long, value_name = "SHARE", value_parser = parse_share)]
     share: Option<(usize, usize)>,
     /// A list of precincts whose real chairs will report.
     #[arg(long, value_name = "FILE")]
@@ -46,7 +46,7 @@ impl UnitOptions {
         let true_sheets = self
             .sheets
             .as_ref()
-            .map(|file| lists::sheets(file, rules, roster))
+            .map(|file| lists::read_sheets(file, rules, roster))
             .transpose()?;
         let mut units = self.selected_units(roster)?;
         units.retain(|unit| {
@@ -94,7 +94,7 @@ impl UnitOptions {
         let except = self
             .except
             .as_ref()
-            .map(|file| lists::precincts(file, roster))
+            .map(|file| lists::read_precincts(file, roster))
             .transpose()?
             .unwrap_or_default();
         let units = roster.precincts().filter(|unit| !except.contains(&unit.id));
@@ -146,7 +146,7 @@ pub(super) fn playable(log: &VerifiedLog<'_>, chairs: &Path) -> Outcome<Telephon
     Ok(playable)
 }
 
-fn share(text: &str) -> Result<(usize, usize), &'static str> {
+fn parse_share(text: &str) -> Result<(usize, usize), &'static str> {
     let parts = text
         .strip_suffix('%')
         .map(|percent| (percent, "100"))

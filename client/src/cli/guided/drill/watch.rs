@@ -14,13 +14,13 @@ use crate::cli::shared::output::counted;
 use crate::cli::shared::{Outcome, Output, warn};
 
 /// The time between two looks at the nodes.
-const PAUSE: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The time between two lines of progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A step that has no answer after this time is shown as waiting.
-const SLOW: Duration = Duration::from_secs(10);
+const SLOW_STEP_TIME: Duration = Duration::from_secs(10);
 
 pub(super) struct Watch<'a> {
     pub(super) output: Output,
@@ -35,41 +35,42 @@ pub(super) struct Watch<'a> {
 impl Watch<'_> {
     /// Returns only if the journal cannot be written.
     pub(super) async fn run(&self) -> Outcome<()> {
-        let (mut before, mut next_line, mut last) = (self.writer.now(), Duration::ZERO, None);
+        let (mut last_poll, mut next_report, mut last_event) =
+            (self.writer.now(), Duration::ZERO, None);
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
             let failed = view.nodes.iter().filter(|(_, status)| status.is_err());
             let unreachable: Vec<String> = failed.map(|(address, _)| address.to_string()).collect();
             let leader = view.leader().ok().map(|leader| leader.address.to_string());
-            let (now, nodes) = (
+            let (now, event) = (
                 self.writer.now(),
                 Event::Nodes {
                     leader,
                     unreachable: unreachable.clone(),
                 },
             );
-            if let Some(cue) = self.cue(&unreachable, before..now).await {
+            if let Some(cue) = self.cue(&unreachable, last_poll..now).await {
                 self.announce(&cue);
             }
             // An unchanged entry saves the drill's clock for the next run.
-            if now >= next_line || last.as_ref() != Some(&nodes) {
-                self.writer.write(nodes.clone())?;
+            if now >= next_report || last_event.as_ref() != Some(&event) {
+                self.writer.write(event.clone())?;
                 self.output.say(&self.progress(now, &unreachable).await);
-                next_line = now + PROGRESS_INTERVAL;
+                next_report = now + PROGRESS_INTERVAL;
             }
-            (before, last) = (now, Some(nodes));
-            tokio::time::sleep(PAUSE).await;
+            (last_poll, last_event) = (now, Some(event));
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
 
     /// What the drill's leader must do within this time.
     async fn cue(&self, unreachable: &[String], time: std::ops::Range<Duration>) -> Option<String> {
-        let (off, on) = self
+        let (off_time, on_time) = self
             .drill
             .saved
             .outage
             .then(|| self.drill.saved.plan.outage())?;
-        if time.contains(&off) {
+        if time.contains(&off_time) {
             let view = &View::tested(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {
                 (Ok(leader), stoppable) if stoppable.contains(&leader.status().node) => format!(
@@ -83,7 +84,7 @@ impl Watch<'_> {
                 }
             });
         }
-        (time.contains(&on) && !unreachable.is_empty())
+        (time.contains(&on_time) && !unreachable.is_empty())
             .then(|| format!("Switch it on again now: {}", unreachable.join(", ")))
     }
 
@@ -105,11 +106,13 @@ impl Watch<'_> {
         )];
         let waiting = self
             .steps
-            .partition_point(|step| step.at + SLOW < now)
+            .partition_point(|step| step.at + SLOW_STEP_TIME < now)
             .saturating_sub(steps_done);
         parts.extend((waiting > 0).then(|| format!("{waiting} without an answer")));
-        if let Ok(Ok(desk)) = tokio::time::timeout(PAUSE, self.chairs.desks.desk(None)).await {
-            let open = [
+        if let Ok(Ok(desk)) =
+            tokio::time::timeout(POLL_INTERVAL, self.chairs.desks.desk(None)).await
+        {
+            let counts = [
                 (Queue::Calls, "call"),
                 (Queue::Photos, "photograph"),
                 (Queue::Review, "review"),
@@ -118,7 +121,7 @@ impl Watch<'_> {
                 let queue = desk.queues.iter().find(|it| it.queue == queue);
                 counted(queue.map_or(0, |it| it.waiting + it.held), noun)
             });
-            parts.push(format!("open at the desks: {}", open.join(", ")));
+            parts.push(format!("open at the desks: {}", counts.join(", ")));
         }
         parts.extend(
             unreachable

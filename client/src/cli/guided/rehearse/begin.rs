@@ -1,6 +1,6 @@
 //! Makes a rehearsal whose nodes run ready for people: its log, its cards and its PDFs.
 
-use super::rehearsal::{Rehearsal, START};
+use super::rehearsal::{Rehearsal, START_STEP};
 use super::{reset, staff};
 use crate::cli::guided::print;
 use crate::cli::headquarters::cards;
@@ -13,7 +13,7 @@ impl Rehearsal {
         let cluster = self.cluster();
         cluster.write_environment(pages)?;
         output.say("waiting for the nodes");
-        self.folder.once(START, "", || {
+        self.folder.run_once(START_STEP, "", || {
             cluster.wait_for_view(|view| view.responding().count() == view.nodes.len())?;
             let key = self.folder.path("keys/admin/admin-1.key");
             cluster
@@ -41,11 +41,11 @@ impl Rehearsal {
     fn print(&self, output: Output, pages: &CardAddresses) -> Outcome<()> {
         let (folder, paper) = (&self.folder, self.saved.paper);
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {
-            folder.undo("print")?;
+            folder.mark_undone("print")?;
         }
         // Each amendment adds a file to the bundle.
         let inputs = format!("{pages:?} {paper:?} {:?}", folder.list("bundle"));
-        folder.once("print", &inputs, || {
+        folder.run_once("print", &inputs, || {
             print::cards_and_guides(output, folder, "chairs", pages, paper)?;
             let pdf = cards::draw(&self.election, &staff::cards(self)?, Some(pages), paper)?;
             folder.write(print::HEADQUARTERS_CARDS, pdf)

@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use note::UnixSeconds;
 
 use super::ports::Ports;
-use super::rehearsal::{Rehearsal, SETTINGS, Settings};
+use super::rehearsal::{Rehearsal, SETTINGS_FILE, Settings};
 use super::{Rehearse, staff};
 use crate::cli::authority::embargo::Opening;
 use crate::cli::authority::import::{Defaults, ImportResult, ListOptions};
@@ -20,11 +20,11 @@ use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, time};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
-const UNFINISHED: &str = ".unfinished";
+const STAGING: &str = ".unfinished";
 
 impl Rehearse {
     pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
-        folder.remove(UNFINISHED)?;
+        folder.remove(STAGING)?;
         let target = files::EmptyFolder::at(folder.root())
             .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
@@ -46,13 +46,13 @@ impl Rehearse {
         ports: Ports,
     ) -> Outcome<()> {
         folder.create()?;
-        let inputs = Folder::at(folder.path(UNFINISHED));
-        imported.write(inputs.root())?;
+        let staging = Folder::at(folder.path(STAGING));
+        imported.write(staging.root())?;
         let opens = self.opening_option()?;
         Step::new("election new --election rehearsal")
-            .option("--development", inputs.path("made"))
-            .option("--roster", inputs.path("roster.txt"))
-            .option("--rules", inputs.path("rules.txt"))
+            .option("--development", staging.path("made"))
+            .option("--roster", staging.path("roster.txt"))
+            .option("--rules", staging.path("rules.txt"))
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
         let settings = Settings {
@@ -60,14 +60,14 @@ impl Rehearse {
             ports,
             paper: PaperSize::Letter,
             kept_acts: Vec::new(),
-            cards: staff::new_cards(&inputs.path("staff.csv"))?,
+            cards: staff::new_cards(&staging.path("staff.csv"))?,
         };
-        for name in inputs.list("made") {
-            std::fs::rename(inputs.path("made").join(&name), folder.path(&name))
+        for name in staging.list("made") {
+            std::fs::rename(staging.path("made").join(&name), folder.path(&name))
                 .or_unwritable(folder.root())?;
         }
-        folder.write_toml(SETTINGS, &settings)?;
-        folder.remove(UNFINISHED)
+        folder.write_toml(SETTINGS_FILE, &settings)?;
+        folder.remove(STAGING)
     }
 
     /// Fails if the command line asks for another election than the one in the folder.
@@ -110,13 +110,13 @@ impl Rehearse {
             .transpose()
     }
 
-    /// `earlier` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
+    /// `old_rules` has the time of the embargo and the safeguards of a rehearsal that continues. Otherwise an embargo
     /// without a time is planned to end with the drill.
     fn import(
         &self,
         output: Output,
         opens: UnixSeconds,
-        earlier: Option<&Rules>,
+        old_rules: Option<&Rules>,
     ) -> Outcome<ImportResult> {
         let (mut options, mut imported) = if let Some(list) = self.list_file() {
             (
@@ -125,16 +125,16 @@ impl Rehearse {
             )
         } else {
             let options = self.list.or_sample();
-            let imported = sample(&options, output)?;
+            let imported = read_sample(&options, output)?;
             (options, imported)
         };
         let zone = TimeZone::system();
         let length = u64::from(self.minutes).saturating_add(1).saturating_mul(60);
         let drill_ends = UnixSeconds::new(opens.get().saturating_add(length));
-        if let Some(earlier) = earlier {
-            imported.rules = safeguards::set(imported.rules, earlier.has_safeguards());
+        if let Some(old_rules) = old_rules {
+            imported.rules = safeguards::set(imported.rules, old_rules.has_safeguards());
         }
-        let release = earlier.and_then(Rules::embargo).cloned();
+        let release = old_rules.and_then(Rules::embargo).cloned();
         options.embargo.usual_time = release.or_else(|| time::local(drill_ends, &zone));
         let opening = Opening::new(Some(opens), zone);
         let offer = options.embargo.offer_for(imported.night);
@@ -143,7 +143,7 @@ impl Rehearse {
     }
 }
 
-fn sample(options: &ListOptions, output: Output) -> Outcome<ImportResult> {
+fn read_sample(options: &ListOptions, output: Output) -> Outcome<ImportResult> {
     let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
     let list = folder.path().join("sample.csv");
     files::write_new(&list, include_bytes!("sample.csv"))?;

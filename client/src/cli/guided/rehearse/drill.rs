@@ -14,7 +14,7 @@ use crate::cli::on_network;
 use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Remote, Trust};
 
 /// The drill's folder inside the rehearsal's.
-pub(super) const DRILL: &str = "drill";
+pub(super) const DRILL_FOLDER: &str = "drill";
 
 /// The precincts that the drill leaves to the user.
 const EXCLUDED_FILE: &str = "nodes/not-in-drill.txt";
@@ -28,7 +28,7 @@ impl Rehearsal {
         minutes: u16,
         user_unit: &UnitId,
     ) -> Outcome<()> {
-        let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL)));
+        let (cluster, folder) = (self.cluster(), Folder::at(self.folder.path(DRILL_FOLDER)));
         let key = |role: &str, number: u8| {
             self.folder
                 .path(&format!("keys/{role}/{role}-{number}.key"))
@@ -40,7 +40,7 @@ impl Rehearsal {
             self.plan_drill(output, minutes, user_unit)?;
         }
         if self.read_key().is_none() {
-            folder.once("publish", "", || {
+            folder.run_once("publish", "", || {
                 cluster
                     .step("publish --all --yes --reason drill")
                     .options("--key", [key("publisher", 1), key("publisher", 2)])
@@ -80,13 +80,13 @@ impl Rehearsal {
         let Amounts {
             calls, photographs, ..
         } = Amounts::usual(unreported);
-        self.folder.remove(DRILL)?;
+        self.folder.remove(DRILL_FOLDER)?;
         self.folder.write(EXCLUDED_FILE, user_unit.as_str())?;
         cluster
             .step("drill plan --no-outage")
             .options("--read-key", self.read_key())
             .option("--chairs", self.folder.path("chairs"))
-            .option("--out", self.folder.path(DRILL))
+            .option("--out", self.folder.path(DRILL_FOLDER))
             .option("--except", self.folder.path(EXCLUDED_FILE))
             .option("--minutes", minutes.to_string())
             .option(
@@ -106,7 +106,7 @@ impl Rehearsal {
 
     /// Plays the drill to its end, and shows the score.
     pub(super) fn play_drill(&self, output: Output) -> Outcome<()> {
-        let (cluster, folder) = (self.cluster(), self.folder.path(DRILL));
+        let (cluster, folder) = (self.cluster(), self.folder.path(DRILL_FOLDER));
         cluster
             .step("drill run")
             .options("--read-key", self.read_key())
@@ -138,7 +138,7 @@ impl Rehearsal {
         format!(
             ". {}; tally drill score {}{}",
             self.folder.quoted("tally.env"),
-            self.folder.quoted(DRILL),
+            self.folder.quoted(DRILL_FOLDER),
             key.unwrap_or_default()
         )
     }

@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::{Child, Command};
 
-use super::ports::pages_of;
+use super::ports::pages_address;
 use super::rehearsal::Rehearsal;
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, warn};
@@ -48,7 +48,7 @@ pub(super) fn find_program() -> Outcome<PathBuf> {
 
 /// Fails if nodes have outlived a rehearsal that was killed. Each node holds a lock on its log file.
 pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
-    let running = folder.list("nodes").into_iter().filter_map(|id| {
+    let pids = folder.list("nodes").into_iter().filter_map(|id| {
         let log = File::open(folder.path(&format!("nodes/{id}/log"))).ok()?;
         let is_locked = matches!(log.try_lock(), Err(std::fs::TryLockError::WouldBlock));
         folder
@@ -56,14 +56,14 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
             .ok()
             .filter(|_| is_locked)
     });
-    let running: Vec<String> = running.collect();
-    if running.is_empty() {
+    let pids: Vec<String> = pids.collect();
+    if pids.is_empty() {
         return Ok(());
     }
     Err(
         Failure::new(Exit::Usage, "nodes of this rehearsal still run").advise(format!(
             "stop them with `kill {}`, and run the command again",
-            running.join(" ")
+            pids.join(" ")
         )),
     )
 }
@@ -133,8 +133,8 @@ impl Node {
     fn start(program: &Path, rehearsal: &Rehearsal, plan: &NodePlan) -> Outcome<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
         // A user's changes to the file last until the ports change.
-        folder.once("settings", &plan.api.to_string(), || {
-            folder.write("node.toml", settings(rehearsal, plan))
+        folder.run_once("settings", &plan.api.to_string(), || {
+            folder.write("node.toml", node_toml(rehearsal, plan))
         })?;
         let path = folder.path("log");
         let log = File::create(&path).or_unwritable(&path)?;
@@ -187,13 +187,13 @@ impl Drop for Node {
 }
 
 /// The text of `node.toml`. The rehearsal takes place in this computer's time zone.
-fn settings(rehearsal: &Rehearsal, plan: &NodePlan) -> String {
+fn node_toml(rehearsal: &Rehearsal, plan: &NodePlan) -> String {
     let zone = TimeZone::system();
     let opens = timestamp(rehearsal.election.first().manifest().opens);
     format!(
         "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\n\n{TIMERS}",
         ceremony::node_config(plan, rehearsal.election.genesis(), &[]),
-        pages_of(plan),
+        pages_address(plan),
         zone.to_datetime(opens).date(),
         zone.iana_name().unwrap_or("UTC"),
     )

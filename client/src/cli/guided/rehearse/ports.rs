@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cli::shared::{Exit, Failure, Outcome};
 
-const NODES: u16 = 3;
+const NODE_COUNT: u16 = 3;
 const DEFAULT_BASE: u16 = 7100;
 
 /// The first port. Each node has the three ports of [`NodePlan::on_loopback`], and one for its pages.
@@ -16,14 +16,14 @@ pub(super) struct Ports(u16);
 
 impl Ports {
     pub(super) fn first_free() -> Self {
-        let mut hundreds = (DEFAULT_BASE..8000).step_by(100).map(Self);
-        hundreds
+        let mut candidates = (DEFAULT_BASE..8000).step_by(100).map(Self);
+        candidates
             .find(|ports| ports.first_in_use().is_none())
             .unwrap_or(Self(DEFAULT_BASE))
     }
 
     pub(super) fn nodes(self) -> Vec<NodePlan> {
-        NodePlan::on_loopback(NODES, self.0).unwrap_or_default()
+        NodePlan::on_loopback(NODE_COUNT, self.0).unwrap_or_default()
     }
 
     /// The two addresses that browsers open. Each leads to any node that runs.
@@ -51,7 +51,8 @@ impl Ports {
 
     fn first_in_use(self) -> Option<SocketAddr> {
         let nodes = self.nodes().into_iter();
-        let all = nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_of(&node)]);
+        let all =
+            nodes.flat_map(|node| [node.api, node.peers, node.operations, pages_address(&node)]);
         all.chain(self.proxy_addresses())
             .chain([self.health()])
             .find(|address| TcpListener::bind(address).is_err())
@@ -59,6 +60,6 @@ impl Ports {
 }
 
 /// Where a node serves its pages without TLS.
-pub(super) fn pages_of(node: &NodePlan) -> SocketAddr {
+pub(super) fn pages_address(node: &NodePlan) -> SocketAddr {
     (node.api.ip(), node.api.port().saturating_add(4)).into()
 }

@@ -12,7 +12,7 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::sync::watch;
 
-use super::ports::{Ports, pages_of};
+use super::ports::{Ports, pages_address};
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 
@@ -20,7 +20,7 @@ use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
 const MAX_CONNECTIONS: usize = 480;
 
 /// The pause after a connection could not be accepted.
-const PAUSE: Duration = Duration::from_millis(50);
+const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// The pause between two requests to each node, and the time after which a node without an answer counts as frozen.
 const PROBE_INTERVAL: Duration = Duration::from_millis(500);
@@ -97,11 +97,11 @@ impl Proxy {
 
     /// Forwards connections until it is dropped.
     pub(super) async fn forward(self) {
-        let nodes = self.ports.nodes().into_iter().map(|plan| Node {
-            address: pages_of(&plan),
+        let nodes = self.ports.nodes().into_iter().map(|plan| Backend {
+            address: pages_address(&plan),
             is_frozen: watch::Sender::new(false),
         });
-        let nodes: Vec<Node> = nodes.collect();
+        let nodes: Vec<Backend> = nodes.collect();
         let accepted = self.listeners.into_iter().map(|listener| {
             Box::pin(unfold(listener, async |listener| {
                 Some((accept(&listener).await, listener))
@@ -109,16 +109,16 @@ impl Proxy {
         });
         let forward = async |caller| drop(forward_one(caller, &nodes).await);
         let forwarding = select_all(accepted).for_each_concurrent(MAX_CONNECTIONS, forward);
-        tokio::join!(forwarding, join_all(nodes.iter().map(Node::watch)));
+        tokio::join!(forwarding, join_all(nodes.iter().map(Backend::watch)));
     }
 }
 
-struct Node {
+struct Backend {
     address: SocketAddr,
     is_frozen: watch::Sender<bool>,
 }
 
-impl Node {
+impl Backend {
     /// A frozen node still accepts connections, so it must answer a request.
     async fn watch(&self) {
         let probe = async || {
@@ -138,12 +138,12 @@ async fn accept(listener: &TcpListener) -> TcpStream {
     loop {
         match listener.accept().await {
             Ok((caller, _)) => return caller,
-            Err(_) => tokio::time::sleep(PAUSE).await,
+            Err(_) => tokio::time::sleep(ACCEPT_BACKOFF).await,
         }
     }
 }
 
-async fn forward_one(mut caller: TcpStream, nodes: &[Node]) -> io::Result<()> {
+async fn forward_one(mut caller: TcpStream, nodes: &[Backend]) -> io::Result<()> {
     for node in nodes.iter().filter(|node| !*node.is_frozen.borrow()) {
         let socket = socket_for(caller.peer_addr()?.ip())?;
         let Ok(mut stream) = socket.connect(node.address).await else {

@@ -15,10 +15,10 @@ use crate::cli::guided::setup;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
-pub(super) const SETTINGS: &str = "rehearsal.toml";
+pub(super) const SETTINGS_FILE: &str = "rehearsal.toml";
 
 /// The step that gives empty nodes their election and makes the cards work.
-pub(super) const START: &str = "start";
+pub(super) const START_STEP: &str = "start";
 
 /// A rehearsal that has been made.
 #[derive(Debug, Clone)]
@@ -51,7 +51,7 @@ pub(super) struct SavedCard {
 
 impl Rehearsal {
     pub(super) fn is_in(folder: &Folder) -> bool {
-        folder.has(SETTINGS)
+        folder.has(SETTINGS_FILE)
     }
 
     pub(super) fn open(folder: Folder) -> Outcome<Self> {
@@ -65,17 +65,17 @@ impl Rehearsal {
         }
         Ok(Self {
             election: trust::open_at(&folder.path("bundle"), None)?.election,
-            saved: folder.read_toml(SETTINGS)?,
+            saved: folder.read_toml(SETTINGS_FILE)?,
             folder,
         })
     }
 
     pub(super) fn save(&self) -> Outcome<()> {
-        self.folder.write_toml(SETTINGS, &self.saved)
+        self.folder.write_toml(SETTINGS_FILE, &self.saved)
     }
 
     pub(super) fn has_started(&self) -> bool {
-        self.folder.is_done(START)
+        self.folder.is_done(START_STEP)
     }
 
     /// The command that continues it.

@@ -3,8 +3,8 @@
 use client_core::disk::files_ending;
 use drill_client::PLAYED;
 
-use super::drill::DRILL;
-use super::rehearsal::{Rehearsal, START};
+use super::drill::DRILL_FOLDER;
+use super::rehearsal::{Rehearsal, START_STEP};
 use super::staff;
 use crate::cli::guided::changes;
 use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
@@ -19,7 +19,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
         output.say("cards from `tally headquarters cards` work again after `tally headquarters restore --lists FILE`");
     }
     let (folder, saved) = (&rehearsal.folder, &rehearsal.saved);
-    folder.undo(START)?;
+    folder.mark_undone(START_STEP)?;
     for file in folder.list("outbox") {
         let name = file.strip_suffix(".note");
         if !saved
@@ -36,7 +36,7 @@ pub(super) fn empty_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
     for node in saved.ports.nodes() {
         folder.remove(&format!("nodes/{}/data", node.id))?;
     }
-    folder.remove(DRILL)?;
+    folder.remove(DRILL_FOLDER)?;
     folder.remove(&format!("chairs/{PLAYED}"))?;
     folder.remove(staff::OUTBOX)
 }

@@ -47,18 +47,18 @@ pub(super) fn activate(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
     };
     let registrar = Passphrases::default().signer(output, &key(1))?;
     on_network(async {
-        let failed = "headquarters' cards do not work";
+        let message = "headquarters' cards do not work";
         let desks = cluster.network()?.desks()?;
         let time = proof_time(&desks).await.ok_or_else(|| {
-            Failure::new(Exit::NoAnswer, failed)
+            Failure::new(Exit::NoAnswer, message)
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;
         let lists = notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
-        for list in lists.or_fail(Exit::Failed, failed)? {
+        for list in lists.or_fail(Exit::Failed, message)? {
             desks
                 .ask(None, &list)
                 .await
-                .map_err(|error| desk_failure(failed, &error))?;
+                .map_err(|error| desk_failure(message, &error))?;
         }
         Ok(())
     })?;

@@ -48,9 +48,9 @@ pub(super) enum Mode {
 
 /// The precinct whose chair the user plays.
 pub(super) fn user_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
-    let later = changes::units_with_later_cards(&rehearsal.folder)?;
+    let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let units = rehearsal.election.latest().roster().units();
-    let unit = units.min_by_key(|unit| (unit.id.is_canary(), later.contains(&unit.id)));
+    let unit = units.min_by_key(|unit| (unit.id.is_canary(), reissued.contains(&unit.id)));
     unit.ok_or_else(|| Failure::new(Exit::Usage, "the rehearsal has no precinct"))
 }
 
@@ -60,7 +60,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         second,
     } = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
-    let later = changes::units_with_later_cards(&rehearsal.folder)?;
+    let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let unit = user_unit(rehearsal)?;
     let link = |extension: &str| {
         let file = rehearsal
@@ -77,7 +77,7 @@ pub(super) fn show(output: Output, rehearsal: &Rehearsal, proxy: &Proxy, mode: M
         chair: link("key")?,
         secretary: link("s.key")?,
         headquarters: desk_links(rehearsal, &pages)?,
-        later_cards: later.iter().map(ToString::to_string).collect(),
+        later_cards: reissued.iter().map(ToString::to_string).collect(),
         pages,
         second_pages: second,
         health: format!("http://{}/", proxy.public(rehearsal.saved.ports.health())),

@@ -23,7 +23,7 @@ const ROLES: [Role; 6] = [
 ];
 
 /// So many people sign the manifest, and most other acts.
-pub(super) const SIGNERS: usize = 2;
+pub(super) const MIN_SIGNERS: usize = 2;
 
 /// The owner of the passphrase of all nodes' keys and certificates.
 pub(super) const MACHINES: &str = "machines";
@@ -94,9 +94,9 @@ impl FromStr for Holder {
 
     fn from_str(text: &str) -> Result<Self, String> {
         let role = |word: &str| {
-            let known = ROLES.map(Role::as_str).join(", ");
+            let valid_roles = ROLES.map(Role::as_str).join(", ");
             Role::parse(word.trim())
-                .ok_or_else(|| format!("`{word}` is not one of {known}, observer"))
+                .ok_or_else(|| format!("`{word}` is not one of {valid_roles}, observer"))
         };
         let (name, roles) = match text.split_once('=') {
             Some((name, roles)) => (name, roles.split(',').map(role).collect::<Result<_, _>>()?),
@@ -136,14 +136,14 @@ impl From<Holder> for String {
 
 /// Checks that different people can sign every act.
 pub(super) fn check_holders(holders: &[Holder]) -> Result<(), String> {
-    if let Some(id) = repeated(holders.iter().map(|holder| &holder.id)) {
+    if let Some(id) = first_duplicate(holders.iter().map(|holder| &holder.id)) {
         return Err(format!(
             "two key holders are called `{id}`; write names that differ"
         ));
     }
-    let is_short =
-        |role: &&Role| holders.iter().filter(|it| it.roles.contains(role)).count() < SIGNERS;
-    ROLES.iter().find(is_short).map_or(Ok(()), |role| {
+    let lacks_holders =
+        |role: &&Role| holders.iter().filter(|it| it.roles.contains(role)).count() < MIN_SIGNERS;
+    ROLES.iter().find(lacks_holders).map_or(Ok(()), |role| {
         Err(format!(
             "two people must have the role {role}; name three, so that one may be ill"
         ))
@@ -151,7 +151,7 @@ pub(super) fn check_holders(holders: &[Holder]) -> Result<(), String> {
 }
 
 pub(super) fn check_machines(hosts: &[String]) -> Result<(), String> {
-    match (hosts.len(), repeated(hosts.iter())) {
+    match (hosts.len(), first_duplicate(hosts.iter())) {
         (_, Some(host)) => Err(format!(
             "`{host}` is named twice; each node needs its own machine"
         )),
@@ -160,7 +160,7 @@ pub(super) fn check_machines(hosts: &[String]) -> Result<(), String> {
     }
 }
 
-fn repeated<'n>(mut names: impl Iterator<Item = &'n String>) -> Option<&'n String> {
+fn first_duplicate<'n>(mut names: impl Iterator<Item = &'n String>) -> Option<&'n String> {
     let mut seen = BTreeSet::new();
     names.find(|name| !seen.insert(name.to_lowercase()))
 }

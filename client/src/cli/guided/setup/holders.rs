@@ -9,13 +9,13 @@ use receipt::leaf::Role;
 use serde::{Deserialize, Serialize};
 
 use super::answers::Holder;
-use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
-use super::{Run, Setup};
+use super::next::{HERE_OR_THEIR_OWN, NextStep, Stage};
+use super::{Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, files, secrets, wrong_file};
 
 /// The file that marks a holder's folder.
-pub(super) const LABEL: &str = "holder.toml";
+pub(super) const LABEL_FILE: &str = "holder.toml";
 
 /// The key of the backup service under an embargo. It can read all figures, and sign nothing.
 pub(super) const READ_KEY: &str = "backup-reader.key";
@@ -33,16 +33,16 @@ pub(super) struct PresentKey {
     pub(super) passphrase_files: Vec<PathBuf>,
 }
 
-impl Run<'_> {
+impl SetupRun<'_> {
     /// Writes `people.txt`, or says whose keys are missing.
-    pub(super) fn collect_keys(&self) -> Outcome<Option<Next>> {
+    pub(super) fn collect_keys(&self) -> Outcome<Option<NextStep>> {
         self.take_public_keys()?;
-        if self.without_keys().next().is_some() {
+        if self.keyless_holders().next().is_some() {
             Stage::HolderKeys.announce(self.output);
         }
-        for holder in self.without_keys() {
+        for holder in self.keyless_holders() {
             let (dir, label) = (self.folder_of(holder), self.label(holder));
-            dir.write_toml(LABEL, &label)?;
+            dir.write_toml(LABEL_FILE, &label)?;
             dir.write(
                 "README.txt",
                 format!(
@@ -52,14 +52,14 @@ impl Run<'_> {
                     election = label.election
                 ),
             )?;
-            if self.is_here(holder, "to choose a passphrase")? {
+            if self.confirm_presence(holder, "to choose a passphrase")? {
                 for (role, key) in label.make_keys(self.options, self.output, &dir)? {
                     self.folder
                         .write(&public_file(holder, role), format!("{key}\n"))?;
                 }
             }
         }
-        let absent: Vec<&Holder> = self.without_keys().collect();
+        let absent: Vec<&Holder> = self.keyless_holders().collect();
         if !absent.is_empty() {
             return Ok(Some(self.wait_for_keys(&absent)));
         }
@@ -98,7 +98,7 @@ impl Run<'_> {
         Ok(Some(format!("key reader {}", self.folder.read(PUBLIC)?)))
     }
 
-    fn wait_for_keys(&self, absent: &[&Holder]) -> Next {
+    fn wait_for_keys(&self, absent: &[&Holder]) -> NextStep {
         let mut instructions = vec![
             "Run this again when they are here:".to_owned(),
             format!("  {}", self.command()),
@@ -113,7 +113,7 @@ impl Run<'_> {
             ]);
         }
         instructions.extend(self.hand_in_instructions());
-        Next {
+        NextStep {
             state: vec![format!(
                 "{} of {} key holders have no keys yet.",
                 absent.len(),
@@ -212,7 +212,7 @@ impl Run<'_> {
             .chain([self.folder_of(holder)]);
         let mut files = folders.map(|folder| folder.path(&key_file(role)));
         match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
-            Some(file) if self.is_here(holder, purpose)? => {
+            Some(file) if self.confirm_presence(holder, purpose)? => {
                 let passphrase_files = self.options.passphrase_of(&holder.id).files;
                 Ok(Some(PresentKey {
                     file,
@@ -223,7 +223,7 @@ impl Run<'_> {
         }
     }
 
-    fn is_here(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
+    fn confirm_presence(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
         let has_file = !self.options.passphrase_of(&holder.id).files.is_empty();
         Ok(has_file
             || self
@@ -252,7 +252,7 @@ impl Run<'_> {
         holders.flat_map(|holder| holder.roles.iter().map(move |role| (holder, *role)))
     }
 
-    fn without_keys(&self) -> impl Iterator<Item = &Holder> {
+    fn keyless_holders(&self) -> impl Iterator<Item = &Holder> {
         let holders = self.answers.holders.iter();
         holders.filter(|holder| {
             holder

@@ -14,10 +14,10 @@ use receipt::Fingerprint;
 use serde::{Deserialize, Serialize};
 
 use super::answers::{Answers, MACHINES};
-use super::next::{ELSEWHERE, Next, Stage};
-use super::{Run, Setup};
+use super::next::{NextStep, SETUP_COMPUTER, Stage};
+use super::{Setup, SetupRun};
 use crate::cli::administrator::node::settings::bracketed;
-use crate::cli::administrator::package_settings::Etc;
+use crate::cli::administrator::package_settings::EtcFolder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{
@@ -25,12 +25,12 @@ use crate::cli::shared::{
 };
 
 /// The file that marks a machine's folder.
-pub(super) const LABEL: &str = "machine.toml";
+pub(super) const LABEL_FILE: &str = "machine.toml";
 
 /// The port for clients that `tally node install` chooses.
-const PORT: u16 = 7100;
+const API_PORT: u16 = 7100;
 
-const UNNAMED: &str = "the nodes' keys cannot be named";
+const BAD_NAME: &str = "the nodes' keys cannot be named";
 
 #[derive(Debug, Serialize, Deserialize)]
 struct Label {
@@ -53,7 +53,7 @@ pub(super) struct Machine<'a> {
 }
 
 impl<'a> Machine<'a> {
-    pub(super) fn numbered(ordinal: u64, host: &'a str) -> Self {
+    pub(super) fn new_node(ordinal: u64, host: &'a str) -> Self {
         Self {
             ordinal,
             id: format!("n{ordinal}"),
@@ -89,7 +89,7 @@ impl LogKey {
 
 /// The host of the machine with this id; `None` if its folder is unfinished.
 pub(super) fn host_in_label(election: &Folder, id: &str) -> Outcome<Option<String>> {
-    let file = format!("{MACHINES}/{id}/{LABEL}");
+    let file = format!("{MACHINES}/{id}/{LABEL_FILE}");
     let label = election
         .has(&file)
         .then(|| election.read_toml::<Label>(&file));
@@ -98,10 +98,10 @@ pub(super) fn host_in_label(election: &Folder, id: &str) -> Outcome<Option<Strin
 
 /// Where clients reach the node on a machine that is installed by hand.
 pub(super) fn address(host: &str) -> String {
-    format!("{}:{PORT}", bracketed(host))
+    format!("{}:{API_PORT}", bracketed(host))
 }
 
-impl Run<'_> {
+impl SetupRun<'_> {
     /// The nodes, then the spare.
     pub(super) fn machines(&self) -> impl Iterator<Item = Machine<'_>> {
         let Answers {
@@ -111,7 +111,7 @@ impl Run<'_> {
             .zip(machines.iter().chain(spare))
             .map(|(ordinal, host)| Machine {
                 is_spare: spare.as_ref() == Some(host),
-                ..Machine::numbered(ordinal, host)
+                ..Machine::new_node(ordinal, host)
             })
     }
 
@@ -125,10 +125,10 @@ impl Run<'_> {
             spare,
             ..
         } = &self.answers;
-        let second = second_pages.as_deref().unwrap_or_default();
-        self.folder.once(
+        let second_page = second_pages.as_deref().unwrap_or_default();
+        self.folder.run_once(
             MACHINES,
-            &format!("{origin} {pages}{second} {machines:?} {spare:?}"),
+            &format!("{origin} {pages}{second_page} {machines:?} {spare:?}"),
             || {
                 Stage::MachineKeys.announce(self.output);
                 self.output.say(
@@ -142,13 +142,13 @@ impl Run<'_> {
     }
 
     fn write_machines(&self, passphrase: &Passphrase) -> Outcome<()> {
-        let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, UNNAMED)?;
-        let authority = Authority::new(&self.election_id()?, SystemClock::start().unix())?;
-        write_pair(&self.folder, "ca/ca", authority.pair(), passphrase)?;
-        let log = LogKey::new(&origin, passphrase)?;
+        let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, BAD_NAME)?;
+        let ca = Authority::new(&self.election_id()?, SystemClock::start().unix())?;
+        write_pair(&self.folder, "ca/ca", ca.pair(), passphrase)?;
+        let log_key = LogKey::new(&origin, passphrase)?;
         let lines = self
             .machines()
-            .map(|it| self.write_machine(&it, &log, &authority, passphrase));
+            .map(|it| self.write_machine(&it, &log_key, &ca, passphrase));
         self.folder
             .write("machines.txt", lines.collect::<Outcome<String>>()?)
     }
@@ -157,8 +157,8 @@ impl Run<'_> {
     pub(super) fn write_machine(
         &self,
         machine: &Machine<'_>,
-        log: &LogKey,
-        authority: &Authority,
+        log_key: &LogKey,
+        ca: &Authority,
         passphrase: &Passphrase,
     ) -> Outcome<String> {
         let (Machine { ordinal, id, .. }, dir) = (machine, self.folder_for(machine));
@@ -170,18 +170,19 @@ impl Run<'_> {
         // Every node has both names, so that it answers pages from either, and can take over either.
         let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
         let now = SystemClock::start().unix();
-        write_pair(&dir, "api", &authority.api(&node, &hosts, now)?, passphrase)?;
-        write_pair(&dir, "peer", &authority.peer(&node, now)?, passphrase)?;
-        dir.write("ca.crt", &authority.pair().certificate)?;
-        let origin = Origin::parse(log.public.name().as_str()).or_fail(Exit::Usage, UNNAMED)?;
-        let name = origin.cosigner(id).or_fail(Exit::Usage, UNNAMED)?;
+        write_pair(&dir, "api", &ca.api(&node, &hosts, now)?, passphrase)?;
+        write_pair(&dir, "peer", &ca.peer(&node, now)?, passphrase)?;
+        dir.write("ca.crt", &ca.pair().certificate)?;
+        let origin =
+            Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
+        let name = origin.cosigner(id).or_fail(Exit::Usage, BAD_NAME)?;
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
-        dir.write("log.key", &log.sealed)?;
+        dir.write("log.key", &log_key.sealed)?;
         dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
         let keyword = if machine.is_spare { "spare" } else { "node" };
         Ok(format!(
             "{keyword} {ordinal} {id} {} {}\n",
-            log.public,
+            log_key.public,
             cosigner.verifier()
         ))
     }
@@ -193,17 +194,17 @@ impl Run<'_> {
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
     pub(super) fn machines_passphrase(&self) -> Outcome<(String, Authority)> {
-        const TRIES: usize = 3;
+        const MAX_TRIES: usize = 3;
         let source = self.options.expect_passphrase(self.output, MACHINES)?;
         let (file, mut tries) = (self.folder.path("ca/ca.key"), 1);
         loop {
-            let typed = source.text(self.output, std::iter::empty())?;
-            match secrets::open_pem(&file, &secrets::read_text(&file)?, &typed) {
+            let input = source.text(self.output, std::iter::empty())?;
+            match secrets::open_pem(&file, &secrets::read_text(&file)?, &input) {
                 Ok(key) => {
                     let certificate = self.folder.read("ca/ca.crt")?;
-                    return Ok((typed, Authority::open(Pair { certificate, key })?));
+                    return Ok((input, Authority::open(Pair { certificate, key })?));
                 }
-                Err(_) if source.are_typed() && tries < TRIES => {
+                Err(_) if source.are_typed() && tries < MAX_TRIES => {
                     warn("wrong passphrase; type it again");
                 }
                 Err(failure) => return Err(failure),
@@ -233,7 +234,7 @@ impl Run<'_> {
             fingerprint: fingerprint.to_string(),
             pages: self.answers.page_addresses().cloned().collect(),
         };
-        dir.write_toml(LABEL, &label)
+        dir.write_toml(LABEL_FILE, &label)
     }
 
     /// The commands that bring a machine's folder there and install it.
@@ -261,7 +262,7 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 }
 
 /// Does a machine's part: installs the node and starts its service.
-pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<Next> {
+pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
     let Label {
         id,
         host,
@@ -269,10 +270,10 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
         time_zone,
         fingerprint,
         pages,
-    } = dir.read_toml(LABEL)?;
+    } = dir.read_toml(LABEL_FILE)?;
     output.say(&format!("this folder is for the machine {host}"));
     page_files::warn_if_missing();
-    let installed = Folder::at(Etc::below(Path::new("/"))?.path(&id));
+    let installed = Folder::at(EtcFolder::open(Path::new("/"))?.path(&id));
     if installed.read("cosigner.key") != Ok(dir.read("cosigner.key")?) {
         Step::new("node install")
             .operand(&id)
@@ -308,27 +309,27 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
             "  tally election setup FOLDER".to_owned(),
         ]
     };
-    Ok(Next {
+    Ok(NextStep {
         state: vec![
             format!("{unit} runs, and starts with this machine."),
             format!("Its election has the fingerprint {fingerprint}."),
         ],
         stage: if is_spare { Stage::Done } else { Stage::Start },
         who: "two key holders".to_owned(),
-        location: ELSEWHERE.to_owned(),
+        location: SETUP_COMPUTER.to_owned(),
         instructions: instructions.into(),
     })
 }
 
 /// Returns when the node has told systemd that it is ready.
 fn start_service(unit: &str) -> Outcome<()> {
-    let failed = format!("the node is installed, but {unit} did not start");
+    let message = format!("the node is installed, but {unit} did not start");
     let result = Command::new("systemctl")
         .args(["enable", "--now", "--", unit])
         .output();
-    let result = result.or_fail(Exit::Failed, &failed)?;
+    let result = result.or_fail(Exit::Failed, &message)?;
     if result.status.success() {
         return Ok(());
     }
-    Err(Failure::new(Exit::Failed, failed).why(String::from_utf8_lossy(&result.stderr).trim()))
+    Err(Failure::new(Exit::Failed, message).why(String::from_utf8_lossy(&result.stderr).trim()))
 }

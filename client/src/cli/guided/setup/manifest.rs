@@ -3,10 +3,10 @@
 use note::{Limits, SignedNote};
 use receipt::leaf::Role;
 
-use super::answers::{Answers, Holder, SIGNERS};
+use super::answers::{Answers, Holder, MIN_SIGNERS};
 use super::holders::{PresentKey, names, signature_lines};
-use super::next::{HERE_OR_THEIR_OWN, Next, Stage};
-use super::{Run, Setup, questions};
+use super::next::{HERE_OR_THEIR_OWN, NextStep, Stage};
+use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
@@ -20,15 +20,15 @@ pub(super) fn is_signed(folder: &Folder) -> bool {
     folder.has("bundle") || folder.is_done("print")
 }
 
-const SPARE_TEXTS: &str = "You sign the election, and then one more text for each node that the spare may replace. \
+const SPARE_NOTICE: &str = "You sign the election, and then one more text for each node that the spare may replace. \
     Those texts change nothing until a node is lost and you bring in the spare.";
 
-impl Run<'_> {
+impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
     pub(super) fn draft(&self) -> Outcome<()> {
         let folder = &self.folder;
         folder.write("election.toml", plan(&self.answers, &self.answers.origin))?;
-        folder.once("chairs", &folder.read("roster.txt")?, || {
+        folder.run_once("chairs", &folder.read("roster.txt")?, || {
             self.output.say("making the chairs' keys");
             folder.remove("sealed")?;
             Step::new("election chairs")
@@ -46,7 +46,7 @@ impl Run<'_> {
             "machines.txt",
         ];
         let inputs: Outcome<String> = inputs.iter().map(|name| folder.read(name)).collect();
-        folder.once("draft", &inputs?, || {
+        folder.run_once("draft", &inputs?, || {
             if folder.has(CEREMONY) {
                 warn("the election has changed; signatures of the earlier text do not count");
             }
@@ -68,22 +68,22 @@ impl Run<'_> {
     }
 
     /// Writes the bundle, or says whose signatures are missing.
-    pub(super) fn collect_signatures(&self) -> Outcome<Option<Next>> {
+    pub(super) fn collect_signatures(&self) -> Outcome<Option<NextStep>> {
         Stage::Signatures.announce(self.output);
         self.take_signatures()?;
         let authority = self.holders_of(Role::Authority).into_iter();
-        let (mut signers, others): (Vec<_>, Vec<_>) =
-            authority.partition(|it| unsigned(&self.folder, it).is_empty());
+        let (mut signers, non_signers): (Vec<_>, Vec<_>) =
+            authority.partition(|it| unsigned_versions(&self.folder, it).is_empty());
         let mut absent = Vec::new();
-        for holder in others {
-            if signers.len() >= SIGNERS {
+        for holder in non_signers {
+            if signers.len() >= MIN_SIGNERS {
                 break;
             }
             if let Some(key) = self.present_key(holder, Role::Authority, "to proofread and sign")? {
                 self.output
                     .say(&questions::summary(&self.answers).lines().join("\n"));
                 if self.answers.spare.is_some() {
-                    self.output.say(SPARE_TEXTS);
+                    self.output.say(SPARE_NOTICE);
                 }
                 sign(self.options, self.output, &self.folder, holder, key)
                     .map_err(|it| self.with_correction_hint(it))?;
@@ -92,7 +92,7 @@ impl Run<'_> {
                 absent.push(holder);
             }
         }
-        if signers.len() < SIGNERS {
+        if signers.len() < MIN_SIGNERS {
             return Ok(Some(self.wait_for_signatures(signers.len(), &absent)));
         }
         self.assemble(&signers).map(|()| None)
@@ -112,11 +112,10 @@ impl Run<'_> {
     }
 
     fn assemble(&self, signers: &[&Holder]) -> Outcome<()> {
-        const UNFINISHED: &str = "bundle.unfinished";
+        const STAGING: &str = "bundle.unfinished";
         let folder = &self.folder;
-        folder.remove(UNFINISHED)?;
-        let mut step =
-            Step::new("election assemble").option("--out-bundle", folder.path(UNFINISHED));
+        folder.remove(STAGING)?;
+        let mut step = Step::new("election assemble").option("--out-bundle", folder.path(STAGING));
         for version in versions(folder) {
             folder.remove(&format!("{version}/manifest.note"))?;
             step = step.operands(
@@ -126,10 +125,10 @@ impl Run<'_> {
             );
         }
         step.run(self.output)?;
-        std::fs::rename(folder.path(UNFINISHED), folder.path("bundle")).or_unwritable(folder.root())
+        std::fs::rename(folder.path(STAGING), folder.path("bundle")).or_unwritable(folder.root())
     }
 
-    fn wait_for_signatures(&self, signed: usize, absent: &[&Holder]) -> Next {
+    fn wait_for_signatures(&self, count: usize, absent: &[&Holder]) -> NextStep {
         let mut instructions = self.come_here_instructions().to_vec();
         instructions.push(format!(
             "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
@@ -141,14 +140,14 @@ impl Run<'_> {
                 .map(|holder| format!("  tally election setup {}", holder.id)),
         );
         instructions.extend(self.hand_in_instructions());
-        Next {
+        NextStep {
             state: vec![format!(
-                "The election has {signed} of {SIGNERS} signatures."
+                "The election has {count} of {MIN_SIGNERS} signatures."
             )],
             stage: Stage::Signatures,
             who: format!(
                 "{} of {}",
-                SIGNERS.saturating_sub(signed),
+                MIN_SIGNERS.saturating_sub(count),
                 names(absent, ", ")
             ),
             location: HERE_OR_THEIR_OWN.to_owned(),
@@ -211,7 +210,7 @@ pub(super) fn sign(
     holder: &Holder,
     key: PresentKey,
 ) -> Outcome<()> {
-    let versions = unsigned(folder, holder);
+    let versions = unsigned_versions(folder, holder);
     if versions.is_empty() {
         return Ok(());
     }
@@ -254,16 +253,16 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
 /// The folder of each version.
 fn versions(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY}/successors");
-    let later = folder
+    let dirs = folder
         .list(&successors)
         .into_iter()
         .map(|name| format!("{successors}/{name}"));
-    let later = later.filter(|version| folder.path(version).is_dir());
-    std::iter::once(CEREMONY.to_owned()).chain(later).collect()
+    let dirs = dirs.filter(|version| folder.path(version).is_dir());
+    std::iter::once(CEREMONY.to_owned()).chain(dirs).collect()
 }
 
 /// The versions whose present text the holder has not signed.
-fn unsigned(folder: &Folder, holder: &Holder) -> Vec<String> {
+fn unsigned_versions(folder: &Folder, holder: &Holder) -> Vec<String> {
     let is_signed = |version: &str| -> Outcome<bool> {
         let text = folder.read(&format!("{version}/manifest.txt"))?;
         Ok(folder.read(&note_file(version, holder))?.starts_with(&text))
@@ -294,7 +293,7 @@ origin = "{origin}"
 kind = "live"
 opens = "{opens}"
 closes = "{closes}"
-threshold = {SIGNERS}
+threshold = {MIN_SIGNERS}
 roster = "roster.txt"
 rules = "rules.txt"
 roll = "sealed/roll.txt"

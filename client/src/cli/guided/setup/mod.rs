@@ -27,7 +27,7 @@ use keyfile::Passphrase;
 pub(super) use self::answers::ANSWERS;
 use self::answers::Answers;
 use self::hosting::HostingOptions;
-use self::next::{Next, Stage};
+use self::next::{NextStep, Stage};
 use self::questions::AnswerOptions;
 use super::folder::Folder;
 use super::print;
@@ -84,10 +84,10 @@ pub(crate) struct Setup {
 impl Setup {
     pub(crate) fn run(self, output: Output) -> Outcome {
         let source = Folder::at(&self.source);
-        if source.has(holders::LABEL) {
+        if source.has(holders::LABEL_FILE) {
             return remote_holder::run_holder_step(&self, output, &source)?.show(output);
         }
-        if source.has(machines::LABEL) {
+        if source.has(machines::LABEL_FILE) {
             return machines::install(&self, output, &source)?.show(output);
         }
         let folder = if source.has(ANSWERS) {
@@ -97,7 +97,7 @@ impl Setup {
         };
         let _lock = folder.has(ANSWERS).then(|| folder.lock()).transpose()?;
         let answers = self.resolve_answers(output, &folder)?;
-        let run = Run {
+        let run = SetupRun {
             options: &self,
             output,
             folder,
@@ -144,15 +144,15 @@ impl Setup {
 }
 
 /// One run of the command in the election's folder.
-struct Run<'s> {
+struct SetupRun<'s> {
     options: &'s Setup,
     output: Output,
     folder: Folder,
     answers: Answers,
 }
 
-impl Run<'_> {
-    fn advance(&self) -> Outcome<Next> {
+impl SetupRun<'_> {
+    fn advance(&self) -> Outcome<NextStep> {
         if !manifest::is_signed(&self.folder) {
             if let Some(next) = self.collect_keys()? {
                 return Ok(next);
@@ -163,7 +163,7 @@ impl Run<'_> {
                 return Ok(next);
             }
         }
-        self.folder.once("print", "", || {
+        self.folder.run_once("print", "", || {
             Stage::Cards.announce(self.output);
             let (pages, paper) = (self.answers.addresses(), self.answers.paper);
             print::cards_and_guides(self.output, &self.folder, CHAIRS_KEYS, &pages, paper)?;
@@ -182,10 +182,10 @@ impl Run<'_> {
     /// Sheets have no secret, so they are drawn again if they are missing or the bundle has a further amendment.
     fn print_sheets(&self) -> Outcome<()> {
         let folder = &self.folder;
-        if !folder.has(print::SHEETS) {
-            folder.undo("sheets")?;
+        if !folder.has(print::SHEETS_PDF) {
+            folder.mark_undone("sheets")?;
         }
-        folder.once("sheets", &folder.list("bundle").join(" "), || {
+        folder.run_once("sheets", &folder.list("bundle").join(" "), || {
             let (pages, paper) = (self.answers.addresses(), self.answers.paper);
             print::sheets(self.output, folder, None, None, &pages, paper)
         })

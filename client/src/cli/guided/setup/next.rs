@@ -32,11 +32,11 @@ impl Stage {
 
 pub(super) const HERE: &str = "this computer";
 pub(super) const HERE_OR_THEIR_OWN: &str = "this computer, or their own";
-pub(super) const ELSEWHERE: &str = "the computer with the election's folder";
+pub(super) const SETUP_COMPUTER: &str = "the computer with the election's folder";
 
 /// The next step.
 #[derive(Debug, Serialize)]
-pub(super) struct Next {
+pub(super) struct NextStep {
     /// What is true now.
     pub(super) state: Vec<String>,
     #[serde(rename = "next")]
@@ -50,7 +50,7 @@ pub(super) struct Next {
 
 const SCHEMA: &str = "tally.election-setup/v1";
 
-impl Next {
+impl NextStep {
     /// Leaves out the preparations for the night, which has begun.
     pub(super) fn show_after_opening(&self, output: Output) -> Outcome<Exit> {
         output.result(SCHEMA, self, || {

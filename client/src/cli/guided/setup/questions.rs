@@ -56,7 +56,7 @@ pub(super) struct AnswerOptions {
 impl AnswerOptions {
     /// Without a terminal, names all missing options at once.
     pub(super) fn expect_complete(&self, output: Output) -> Outcome<()> {
-        let needed = [
+        let required = [
             (self.election.is_none(), "--election straw-poll-2028"),
             (self.time_zone.is_none(), "--time-zone America/Chicago"),
             (self.opens.is_none(), "--opens '2028-01-31 7:00 PM'"),
@@ -73,7 +73,7 @@ impl AnswerOptions {
                 "--holder NAME --holder NAME --holder NAME",
             ),
         ];
-        let missing: Vec<&str> = needed
+        let missing: Vec<&str> = required
             .iter()
             .filter_map(|(is_missing, example)| is_missing.then_some(*example))
             .collect();
@@ -89,17 +89,17 @@ impl AnswerOptions {
     }
 
     pub(super) fn answers(&self, output: Output, previous: Option<&Answers>) -> Outcome<Answers> {
-        let preset = |option: &Option<String>, earlier: fn(&Answers) -> String| {
-            option.clone().or_else(|| previous.map(earlier))
+        let preset = |option: &Option<String>, from_previous: fn(&Answers) -> String| {
+            option.clone().or_else(|| previous.map(from_previous))
         };
         let question = "Short name of the election, such as straw-poll-2028";
-        let election = answer(
+        let election = ask_or_parse(
             preset(&self.election, |it| it.election.clone()),
             question,
-            election_name,
+            parse_name,
         )?;
         let question = "Time zone of the caucuses, such as America/Chicago";
-        let zone = answer(
+        let zone = ask_or_parse(
             preset(&self.time_zone, |it| it.time_zone.clone()),
             question,
             zone,
@@ -107,17 +107,17 @@ impl AnswerOptions {
         let [opens, closes] = self.hours(&zone, previous)?;
         let (pages, second_pages) = self.addresses(output, previous)?;
         let question = "Host names of the three or five machines, separated by commas";
-        let machines = answer(
+        let machines = ask_or_parse(
             preset(&self.machines, |it| it.machines.join(",")),
             question,
-            hosts,
+            parse_hosts,
         )?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
         let spare =
             spare.or_else(|| (!output.can_ask() || self.machines.is_some()).then(String::new));
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
-        let spare = answer(spare, question, |text| spare_host(text, &machines))?;
+        let spare = ask_or_parse(spare, question, |text| spare_host(text, &machines))?;
         Ok(Answers {
             origin: log_name(&pages, &election),
             election,
@@ -148,13 +148,13 @@ impl AnswerOptions {
             .or_else(|| previous.map(|it| it.pages.clone()));
         let is_given = preset.is_some() || !output.can_ask();
         let question = "Address of the pages on the cards, such as report.example.org";
-        let first = answer(preset, question, secure_address)?;
+        let first = ask_or_parse(preset, question, parse_address)?;
         let preset = self
             .second_pages
             .clone()
             .or_else(|| previous?.second_pages.clone());
         let question = "Second address, for when a machine behind the first is dead, such as report2.example.org";
-        let second = answer(
+        let second = ask_or_parse(
             preset.or_else(|| is_given.then(String::new)),
             question,
             |text| second_address(text, &first),
@@ -169,7 +169,7 @@ impl AnswerOptions {
             .opens
             .clone()
             .or_else(|| previous.map(|it| it.opens.clone()));
-        let opens = answer(
+        let opens = ask_or_parse(
             option,
             "When the caucuses begin, such as 2028-01-31 7:00 PM",
             |text| {
@@ -187,9 +187,9 @@ impl AnswerOptions {
             .or_else(|| same_opening.map(|it| &it.closes));
         let closes = option
             .map_or_else(|| Ok(default_end(opens)), |text| parse_time(text, zone))
-            .map_err(unusable)?;
+            .map_err(bad_answer)?;
         if closes <= opens {
-            return Err(unusable("--closes is not after --opens".to_owned()));
+            return Err(bad_answer("--closes is not after --opens".to_owned()));
         }
         let text = |time| {
             timestamp(time)
@@ -205,9 +205,9 @@ impl AnswerOptions {
         if let Some(holders) = option.or_else(|| previous.map(|it| &it.holders)) {
             return check_holders(holders)
                 .map(|()| holders.clone())
-                .map_err(unusable);
+                .map_err(bad_answer);
         }
-        answer(
+        ask_or_parse(
             None,
             "Three people who hold the keys, separated by commas (any two can act)",
             |text| {
@@ -223,8 +223,8 @@ impl AnswerOptions {
 
 /// When the election opens, and its time zone.
 pub(super) fn opening(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
-    let zone = zone(&answers.time_zone).map_err(unusable)?;
-    Ok((parse_time(&answers.opens, &zone).map_err(unusable)?, zone))
+    let zone = zone(&answers.time_zone).map_err(bad_answer)?;
+    Ok((parse_time(&answers.opens, &zone).map_err(bad_answer)?, zone))
 }
 
 /// The answers as they were understood.
@@ -258,7 +258,7 @@ pub(super) fn summary(answers: &Answers) -> Facts {
 }
 
 /// Parses the known text. Without one, asks until the answer can be parsed.
-pub(super) fn answer<T>(
+pub(super) fn ask_or_parse<T>(
     preset: Option<String>,
     question: &str,
     parse: impl Fn(&str) -> Result<T, String>,
@@ -268,13 +268,13 @@ pub(super) fn answer<T>(
         None => Input::<String>::new()
             .with_prompt(question)
             .allow_empty(true)
-            .validate_with(|typed: &String| parse(typed.trim()).map(drop))
+            .validate_with(|input: &String| parse(input.trim()).map(drop))
             .interact_text()?,
     };
-    parse(text.trim()).map_err(|why| unusable(format!("`{text}`: {why}")))
+    parse(text.trim()).map_err(|why| bad_answer(format!("`{text}`: {why}")))
 }
 
-fn unusable(why: String) -> Failure {
+fn bad_answer(why: String) -> Failure {
     Failure::new(Exit::Usage, "an answer cannot be used; nothing was changed").why(why)
 }
 
@@ -288,7 +288,7 @@ fn default_end(opens: UnixSeconds) -> UnixSeconds {
     UnixSeconds::new(opens.get().saturating_add(DEFAULT_NIGHT_SECONDS))
 }
 
-fn election_name(text: &str) -> Result<String, String> {
+fn parse_name(text: &str) -> Result<String, String> {
     let name = text::words(text).join("-");
     if name == "rehearsal" {
         return Err("this election will count, so give it another name".to_owned());
@@ -297,7 +297,7 @@ fn election_name(text: &str) -> Result<String, String> {
     parsed.map_err(|_| "write 1 to 32 Latin letters, digits and hyphens".to_owned())
 }
 
-fn secure_address(text: &str) -> Result<String, String> {
+fn parse_address(text: &str) -> Result<String, String> {
     let url = if text.contains("://") {
         text.to_owned()
     } else {
@@ -313,7 +313,7 @@ fn secure_address(text: &str) -> Result<String, String> {
 
 fn second_address(text: &str, first: &str) -> Result<Option<String>, String> {
     let second = (!text.is_empty())
-        .then(|| secure_address(text))
+        .then(|| parse_address(text))
         .transpose()?;
     if second.as_deref().and_then(host_of) == host_of(first) {
         return Err("the second address needs a name of its own".to_owned());
@@ -329,7 +329,7 @@ fn log_name(pages: &str, election: &str) -> String {
         .unwrap_or_else(|| format!("tally/{election}"))
 }
 
-fn hosts(text: &str) -> Result<Vec<String>, String> {
+fn parse_hosts(text: &str) -> Result<Vec<String>, String> {
     let words = text.split([',', ' ']).filter(|word| !word.is_empty());
     let hosts = words.map(host).collect::<Result<Vec<_>, _>>()?;
     check_machines(&hosts).map(|()| hosts)

@@ -3,15 +3,15 @@
 use receipt::leaf::Role;
 
 use super::answers::Holder;
-use super::holders::{LABEL, Label, PresentKey, key_file};
-use super::next::{ELSEWHERE, Next, Stage};
+use super::holders::{LABEL_FILE, Label, PresentKey, key_file};
+use super::next::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, manifest};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Outcome, Output};
 
 /// Makes her keys, or signs if the folder has a manifest.
-pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<Next> {
-    let label: Label = dir.read_toml(LABEL)?;
+pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
+    let label: Label = dir.read_toml(LABEL_FILE)?;
     let Holder { name, id, .. } = &label.holder;
     let (stage, file, text, state) = if dir.has(manifest::CEREMONY) {
         let key = PresentKey {
@@ -43,11 +43,11 @@ pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> 
         )
     };
     dir.write(&file, text)?;
-    Ok(Next {
+    Ok(NextStep {
         state,
         stage,
         who: "the person who sent you this folder".to_owned(),
-        location: ELSEWHERE.to_owned(),
+        location: SETUP_COMPUTER.to_owned(),
         instructions: vec![
             format!(
                 "Send back {}, which has no secret. Keep the rest. That person runs:",

@@ -13,9 +13,9 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Advise, Exit, Failure, Outcome, Output, files, warn, wrong_file};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
-const LIST_HASH: &str = ".list";
+const LIST_HASH_FILE: &str = ".list";
 
-const LATER_CHANGES: &str = "once the cluster runs, `tally election amend` changes names, title and telephone number and adds \
+const AMEND_HINT: &str = "once the cluster runs, `tally election amend` changes names, title and telephone number and adds \
                              a candidate, and `tally roster` changes precincts; the cards stay valid";
 
 impl Setup {
@@ -27,7 +27,7 @@ impl Setup {
         if previous.is_none() {
             files::EmptyFolder::at(folder.root()).advise("give a new folder with --out DIR")?;
         }
-        let read = self.read_source(output, folder)?;
+        let imported = self.read_source(output, folder)?;
         if previous.is_none() {
             self.answers.expect_complete(output)?;
         }
@@ -35,23 +35,25 @@ impl Setup {
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening(&answers)?;
         let opening = Opening::new(Some(opens), zone);
-        let read = read.map(|source| self.with_embargo(source, &opening, folder, output));
-        let read = read.transpose()?;
+        let imported = imported.map(|source| self.with_embargo(source, &opening, folder, output));
+        let imported = imported.transpose()?;
         if manifest::is_signed(folder) {
             let signed = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
             // The source still has the time that `plan_release` replaced.
-            let read = read.map(|(roster, rules)| match signed.1.embargo() {
+            let imported = imported.map(|(roster, rules)| match signed.1.embargo() {
                 Some(time) if embargo::check_time(&rules, opens).is_err() => {
                     (roster, rules.with_first_results(time.clone()))
                 }
                 Some(_) | None => (roster, rules),
             });
-            if previous.as_ref() != Some(&answers) || read.is_some_and(|read| read != signed) {
+            if previous.as_ref() != Some(&answers)
+                || imported.is_some_and(|imported| imported != signed)
+            {
                 return Err(signed_already(folder));
             }
             if roster_and_rules(folder)? != signed {
                 warn(&format!(
-                    "changes to roster.txt and rules.txt have no effect after signing; {LATER_CHANGES}"
+                    "changes to roster.txt and rules.txt have no effect after signing; {AMEND_HINT}"
                 ));
             }
             return Ok(answers);
@@ -67,7 +69,7 @@ impl Setup {
             .advise("begin again with --out NEW-FOLDER"));
         }
         folder.create()?;
-        if let Some((roster, rules)) = read {
+        if let Some((roster, rules)) = imported {
             self.write_source(folder, &roster, &rules)?;
         }
         if previous.as_ref() != Some(&answers) {
@@ -88,16 +90,18 @@ impl Setup {
         output: Output,
     ) -> Outcome<(Roster, Rules)> {
         let (rules, offer) = match wrong_file::rules(&folder.path("rules.txt")) {
-            Ok(earlier) => {
-                let time = earlier.embargo().filter(|_| rules.embargo().is_none());
+            Ok(old_rules) => {
+                let time = old_rules.embargo().filter(|_| rules.embargo().is_none());
                 let with_earlier_time = time.and_then(|time| {
                     rules
                         .clone()
                         .with_first_results(time.clone())
                         .with_embargo()
                 });
-                let rules =
-                    safeguards::set(with_earlier_time.unwrap_or(rules), earlier.has_safeguards());
+                let rules = safeguards::set(
+                    with_earlier_time.unwrap_or(rules),
+                    old_rules.has_safeguards(),
+                );
                 (rules, Offer::None)
             }
             Err(_) => (rules, offer.max(Offer::Optional)),
@@ -135,7 +139,7 @@ impl Setup {
     ) -> Outcome<Option<(Roster, Rules, Offer)>> {
         if !self.source.is_dir() {
             let hash = files::hash(&self.source)?;
-            if self.list.is_empty() && folder.read(LIST_HASH) == Ok(hash) {
+            if self.list.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
             let imported = self
@@ -165,13 +169,13 @@ impl Setup {
         if source.has(ANSWERS) && self.list.is_empty() {
             return Ok(None);
         }
-        let read = if source.has("bundle") && !source.has(ANSWERS) {
+        let loaded = if source.has("bundle") && !source.has(ANSWERS) {
             changes::roster_and_rules(output, &source)
         } else {
             roster_and_rules(&source)
         };
         let (roster, mut rules) =
-            read.advise("give a list of precincts, or the folder of a rehearsal")?;
+            loaded.advise("give a list of precincts, or the folder of a rehearsal")?;
         if self.list.needs_list() {
             rules = self.list.change_sheet(&rules, &roster, output)?;
         }
@@ -180,34 +184,34 @@ impl Setup {
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
     fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
-        let earlier = folder.read("rules.txt").unwrap_or_default();
+        let old_rules = folder.read("rules.txt").unwrap_or_default();
         for (name, text) in [
             ("roster.txt", roster.to_string()),
             ("rules.txt", rules.to_string()),
         ] {
-            folder.once(name, &text, || folder.write(name, &text))?;
+            folder.run_once(name, &text, || folder.write(name, &text))?;
         }
-        warn_of_lost_lines(&earlier, &folder.read("rules.txt")?);
+        warn_of_lost_lines(&old_rules, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
             folder.write("staff.csv", lists::import::staff(roster.unit_count()))?;
         }
         if self.source.is_dir() {
-            folder.remove(LIST_HASH)
+            folder.remove(LIST_HASH_FILE)
         } else {
-            folder.write(LIST_HASH, files::hash(&self.source)?)
+            folder.write(LIST_HASH_FILE, files::hash(&self.source)?)
         }
     }
 }
 
 /// A list that is read again brings none of the earlier answers, such as the title.
-fn warn_of_lost_lines(earlier: &str, rules: &str) {
-    let lost = earlier
+fn warn_of_lost_lines(old_rules: &str, rules: &str) {
+    let lost_lines = old_rules
         .lines()
         .filter(|line| !line.is_empty() && rules.lines().all(|it| it != *line));
-    let lost = lost.collect::<Vec<_>>().join("\n  ");
-    if !lost.is_empty() {
+    let lost_lines = lost_lines.collect::<Vec<_>>().join("\n  ");
+    if !lost_lines.is_empty() {
         warn(&format!(
-            "rules.txt no longer has these lines; edit it before signing if you need one:\n  {lost}"
+            "rules.txt no longer has these lines; edit it before signing if you need one:\n  {lost_lines}"
         ));
     }
 }
@@ -225,6 +229,6 @@ fn signed_already(folder: &Folder) -> Failure {
         folder.root().display()
     );
     Failure::new(Exit::Usage, what).advise(format!(
-        "{LATER_CHANGES}\nfor a new election with new cards, give --out NEW-FOLDER"
+        "{AMEND_HINT}\nfor a new election with new cards, give --out NEW-FOLDER"
     ))
 }

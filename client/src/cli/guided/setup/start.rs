@@ -4,21 +4,21 @@ use admin::members::View;
 use receipt::Fingerprint;
 use receipt::leaf::Role;
 
-use super::Run;
-use super::answers::SIGNERS;
+use super::SetupRun;
+use super::answers::MIN_SIGNERS;
 use super::holders::{PresentKey, READ_KEY, names};
 use super::machines::address;
-use super::next::{HERE, Next, Stage};
+use super::next::{HERE, NextStep, Stage};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, Outcome, trust};
 
 /// The signed lists of headquarters' cards. They exist once the cards work.
-const LISTS: &str = "print/cards-headquarters.lists";
+const LISTS_FILE: &str = "print/cards-headquarters.lists";
 
-impl Run<'_> {
-    pub(super) fn start(&self) -> Outcome<Next> {
+impl SetupRun<'_> {
+    pub(super) fn start(&self) -> Outcome<NextStep> {
         let election = trust::open_at(&self.folder.path("bundle"), None)?.election;
         let cluster = Cluster {
             folder: self.folder.clone(),
@@ -37,12 +37,12 @@ impl Run<'_> {
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
         if self.folder.is_done("headquarters") {
             let state = "Setup is finished. `tally status` shows the cluster.";
-            return Ok(self.after_installation_by_hand(&cluster, state));
+            return Ok(self.manual_next_step(&cluster, state));
         }
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
             self.folder
-                .once("pack", "", || self.pack_machines(cluster.fingerprint))?;
+                .run_once("pack", "", || self.pack_machines(cluster.fingerprint))?;
             return Ok(self.wait_for_machines(&cluster, None));
         }
         let view = cluster.wait_for_view(|_| true)?;
@@ -50,13 +50,11 @@ impl Run<'_> {
             return Ok(self.wait_for_machines(&cluster, Some(&view)));
         }
         let next = self.start_nodes(&cluster, &view)?;
-        Ok(next.unwrap_or_else(|| {
-            self.after_installation_by_hand(&cluster, &healthy_message(&cluster))
-        }))
+        Ok(next.unwrap_or_else(|| self.manual_next_step(&cluster, &healthy_message(&cluster))))
     }
 
     /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
-    pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<Next>> {
+    pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<NextStep>> {
         Stage::Start.announce(self.output);
         if view.statuses().any(|it| it.tree_size == 0) {
             let Some(step) = self.with_signers(
@@ -94,17 +92,17 @@ impl Run<'_> {
         let Some(step) = self.with_signers(
             step,
             Role::Registrar,
-            SIGNERS,
+            MIN_SIGNERS,
             "to sign a card for each line of staff.csv",
         )?
         else {
             return Ok(Some(self.wait_for_holders(
                 &healthy_message(cluster),
                 Role::Registrar,
-                SIGNERS,
+                MIN_SIGNERS,
             )));
         };
-        self.folder.once("headquarters", "", || {
+        self.folder.run_once("headquarters", "", || {
             self.folder.remove(HEADQUARTERS_CARDS)?;
             step.run_verbose(self.output)
         })?;
@@ -138,7 +136,7 @@ impl Run<'_> {
     }
 
     /// Without a view, no machine has its folder yet.
-    fn wait_for_machines(&self, cluster: &Cluster, view: Option<&View>) -> Next {
+    fn wait_for_machines(&self, cluster: &Cluster, view: Option<&View>) -> NextStep {
         let mut state = vec![format!(
             "The election is signed. Its fingerprint is {}.",
             cluster.fingerprint
@@ -168,8 +166,8 @@ impl Run<'_> {
             ),
             format!("  {}", self.command()),
         ]);
-        state.extend(self.print_reminders());
-        Next {
+        state.extend(self.secret_reminders());
+        NextStep {
             state,
             stage: Stage::Machines,
             who: "the administrator, with the machines' passphrase".to_owned(),
@@ -178,8 +176,8 @@ impl Run<'_> {
         }
     }
 
-    fn wait_for_holders(&self, state: &str, role: Role, count: usize) -> Next {
-        Next {
+    fn wait_for_holders(&self, state: &str, role: Role, count: usize) -> NextStep {
+        NextStep {
             state: vec![state.to_owned()],
             stage: Stage::Start,
             who: format!("{count} of {}", names(&self.holders_of(role), ", ")),
@@ -189,14 +187,14 @@ impl Run<'_> {
     }
 
     /// A sentence for each file with secret cards that is still on the disk.
-    pub(super) fn print_reminders(&self) -> impl Iterator<Item = String> {
+    pub(super) fn secret_reminders(&self) -> impl Iterator<Item = String> {
         let files = [CHAIRS_CARDS, HEADQUARTERS_CARDS]
             .into_iter()
             .filter(|file| self.folder.has(file));
         files.map(|file| format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.", self.folder.quoted(file)))
     }
 
-    fn after_installation_by_hand(&self, cluster: &Cluster, state: &str) -> Next {
+    fn manual_next_step(&self, cluster: &Cluster, state: &str) -> NextStep {
         let pages = self.answers.page_addresses();
         let pages = pages.map(|page| format!("--page {}", page.trim_start_matches("https://")));
         let mut advice = format!(
@@ -214,7 +212,7 @@ impl Run<'_> {
                 "\n",
             ]);
         }
-        let state = std::iter::once(state.to_owned()).chain(self.print_reminders());
+        let state = std::iter::once(state.to_owned()).chain(self.secret_reminders());
         self.before_the_night(cluster, state.collect(), &advice)
     }
 
@@ -224,15 +222,15 @@ impl Run<'_> {
         cluster: &Cluster,
         state: Vec<String>,
         advice: &str,
-    ) -> Next {
+    ) -> NextStep {
         let text = format!(
             include_str!("before_the_night.txt"),
             fingerprint = cluster.fingerprint,
             holders = self.folder.quoted("holders"),
             print = self.folder.quoted("print"),
-            lists = self.folder.quoted(LISTS),
+            lists = self.folder.quoted(LISTS_FILE),
         );
-        Next {
+        NextStep {
             state,
             stage: Stage::Done,
             who: "the administrator and the party".to_owned(),

@@ -13,7 +13,7 @@ const MAX_SKEW_SECONDS: u64 = 10;
 
 /// The cores, the MiB of memory and the MiB of free disk without which a machine is refused. A machine that is sold
 /// with 2 GiB has less.
-const MIN_SIZE: [u64; 3] = [2, 1_700, 5_000];
+const MIN_RESOURCES: [u64; 3] = [2, 1_700, 5_000];
 
 /// The lines that `inspect.sh` prints.
 #[derive(Debug, Default, Deserialize)]
@@ -67,10 +67,10 @@ impl MachineFacts {
                 expected.package.processor
             ));
         }
-        if !self.has_firewall && self.is_below(MIN_SIZE) {
+        if !self.has_firewall && self.is_smaller_than(MIN_RESOURCES) {
             faults.push(format!(
                 "it has only {}; rent 4 cores, 4 GiB and a disk of 20 GiB",
-                self.size()
+                self.resources_text()
             ));
         }
         let skew = self.time.abs_diff(expected.time);
@@ -89,22 +89,22 @@ impl MachineFacts {
         {
             faults.push("it has a node of another election; follow \"Remove everything\" in operations.md there".to_owned());
         } else {
-            let others = self
+            let other_nodes = self
                 .enabled_nodes
                 .iter()
                 .filter(|id| Some(id.as_str()) != expected.node);
-            faults.extend(others.map(|id| {
+            faults.extend(other_nodes.map(|id| {
                 format!("it still runs the node {id}; if that is replaced, run `sudo systemctl disable --now tally-node@{id}` there")
             }));
         }
         faults
     }
 
-    fn is_below(&self, [cores, memory_mib, free_mib]: [u64; 3]) -> bool {
+    fn is_smaller_than(&self, [cores, memory_mib, free_mib]: [u64; 3]) -> bool {
         self.cores < cores || self.memory_mib < memory_mib || self.free_mib < free_mib
     }
 
-    fn size(&self) -> String {
+    fn resources_text(&self) -> String {
         let cores = caucus::counted(self.cores, "core");
         format!(
             "{cores}, {} MiB of memory and {} GiB free on its disk",

@@ -11,11 +11,11 @@ use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::shared::{Exit, Failure, Outcome, files};
 
-const TERMS: &str = "https://letsencrypt.org/repository/";
+const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
 /// The part of a machine in the monitoring.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Duty {
+enum WatchRole {
     /// Backups and alerts.
     Backups,
     /// Backups, alerts and the canary.
@@ -26,13 +26,15 @@ impl Installer<'_> {
     /// Prepares every machine that answers. A new machine with a fault is left out.
     pub(super) fn install(&mut self, survey: &mut Survey, package: &Package) -> Outcome<()> {
         let is_usable = |it: &Server| it.access.is_some() && (!it.is_new() || it.faults.is_empty());
-        let new: Vec<&str> = survey
+        let hosts: Vec<&str> = survey
             .servers
             .iter()
             .filter(|it| it.is_new() && is_usable(it))
             .map(Server::title)
             .collect();
-        let passphrase = (!new.is_empty()).then(|| self.confirm(&new)).transpose()?;
+        let passphrase = (!hosts.is_empty())
+            .then(|| self.confirm(&hosts))
+            .transpose()?;
         for index in 0..survey.servers.len() {
             let Some(server) = survey.servers.get(index).filter(|it| is_usable(it)) else {
                 continue;
@@ -48,11 +50,11 @@ impl Installer<'_> {
                 .facts()
                 .is_some_and(|it| it.version != package.version);
             if is_other_version && (server.is_new() || self.options().package.is_some()) {
-                files.push(self.file(PACKAGE, PACKAGE)?);
+                files.push(self.read_file(PACKAGE, PACKAGE)?);
             }
             if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
                 for name in own_file_names() {
-                    files.push(self.file(name, &format!("{MACHINES}/{id}/{name}"))?);
+                    files.push(self.read_file(name, &format!("{MACHINES}/{id}/{name}"))?);
                 }
                 files.push(("passphrase".to_owned(), passphrase.clone().into_bytes()));
             }
@@ -68,7 +70,7 @@ impl Installer<'_> {
             if let Some(server) = survey
                 .servers
                 .get(index)
-                .filter(|it| self.duty_of(it).is_some())
+                .filter(|it| self.role_of(it).is_some())
             {
                 let files = self.common_files(server, survey)?;
                 self.prepare(survey, index, &files)?;
@@ -78,7 +80,7 @@ impl Installer<'_> {
     }
 
     /// Asks before the first change. Returns the machines' passphrase.
-    fn confirm(&mut self, new: &[&str]) -> Outcome<String> {
+    fn confirm(&mut self, hosts: &[&str]) -> Outcome<String> {
         let (run, output) = (self.run, self.run.output);
         if !self.has_started() {
             output.say(&format!(
@@ -89,16 +91,16 @@ impl Installer<'_> {
         let terms = if self.hosting.accepts_terms {
             String::new()
         } else {
-            format!(", and accept the terms of Let's Encrypt ({TERMS})")
+            format!(", and accept the terms of Let's Encrypt ({TERMS_URL})")
         };
-        let question = format!("Install Tally on {}{terms}?", new.join(", "));
+        let question = format!("Install Tally on {}{terms}?", hosts.join(", "));
         if !run.options.list.yes && !output.ask(&question)? {
             let advice = "without a terminal, installing needs --yes";
             return Err(output.declined("no machine was changed", advice));
         }
         self.hosting.accepts_terms = true;
         self.save()?;
-        run.machines_passphrase().map(|(typed, _)| typed)
+        run.machines_passphrase().map(|(input, _)| input)
     }
 
     /// Before the start a needed machine's failure ends the run. Afterwards the other machines are still served.
@@ -111,8 +113,8 @@ impl Installer<'_> {
                 (true, "firewall"),
                 (server.id.is_some(), "node"),
                 (!certificate_names(server, survey).is_empty(), "certificate"),
-                (self.duty_of(server).is_some(), "backups, alerts"),
-                (self.duty_of(server) == Some(Duty::Canary), "canary"),
+                (self.role_of(server).is_some(), "backups, alerts"),
+                (self.role_of(server) == Some(WatchRole::Canary), "canary"),
             ];
             let parts: Vec<&str> = parts
                 .into_iter()
@@ -140,37 +142,37 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn duty_of(&self, server: &Server) -> Option<Duty> {
+    fn role_of(&self, server: &Server) -> Option<WatchRole> {
         let mut watchers = self.hosting.watchers.iter();
         let index = watchers.position(|it| *it == server.name.text)?;
-        let duty = if index == 0 {
-            Duty::Canary
+        let role = if index == 0 {
+            WatchRole::Canary
         } else {
-            Duty::Backups
+            WatchRole::Backups
         };
-        self.has_started().then_some(duty)
+        self.has_started().then_some(role)
     }
 
-    fn file(&self, name: &str, path: &str) -> Outcome<SentFile> {
+    fn read_file(&self, name: &str, path: &str) -> Outcome<SentFile> {
         Ok((name.to_owned(), files::read(&self.run.folder.path(path))?))
     }
 
     fn common_files(&self, server: &Server, survey: &Survey) -> Outcome<Vec<SentFile>> {
-        let (folder, duty) = (&self.run.folder, self.duty_of(server));
+        let (folder, role) = (&self.run.folder, self.role_of(server));
         let mut names: Vec<String> = folder
             .list("bundle")
             .iter()
             .map(|it| format!("bundle/{it}"))
             .collect();
-        names.extend((duty == Some(Duty::Canary)).then(|| "canary.key".to_owned()));
-        names.extend((duty.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend((role == Some(WatchRole::Canary)).then(|| "canary.key".to_owned()));
+        names.extend((role.is_some() && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
         let settings = (
             "settings".to_owned(),
             self.settings(server, survey).into_bytes(),
         );
-        let files = names.iter().map(|name| self.file(name, name));
+        let files = names.iter().map(|name| self.read_file(name, name));
         files
-            .chain([self.file("ca.crt", "ca/ca.crt"), Ok(settings)])
+            .chain([self.read_file("ca.crt", "ca/ca.crt"), Ok(settings)])
             .collect()
     }
 
@@ -182,9 +184,9 @@ impl Installer<'_> {
             .iter()
             .map(|it| it.name.text.as_str())
             .collect();
-        let duty = self.duty_of(server).map_or("", |duty| match duty {
-            Duty::Backups => "backups",
-            Duty::Canary => "canary",
+        let role = self.role_of(server).map_or("", |role| match role {
+            WatchRole::Backups => "backups",
+            WatchRole::Canary => "canary",
         });
         let variables = [
             ("FINGERPRINT", self.cluster.fingerprint.to_string()),
@@ -202,7 +204,7 @@ impl Installer<'_> {
                 "CERTIFICATE_NAMES",
                 certificate_names(server, survey).join(" "),
             ),
-            ("WATCH", duty.to_owned()),
+            ("WATCH", role.to_owned()),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
         variables

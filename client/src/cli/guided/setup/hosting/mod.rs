@@ -18,15 +18,15 @@ use health::Comparison;
 use note::b64;
 use receipt::Fingerprint;
 
-use self::names::Name;
+use self::names::DnsName;
 pub(super) use self::settings::HostingOptions;
-use self::settings::{HOSTING, Hosting, Package};
+use self::settings::{HOSTING_FILE, Hosting, Package};
 use self::survey::{Server, Survey, Surveyor};
-use super::Run;
+use super::SetupRun;
 use super::answers::MACHINES;
 use super::machines::host_in_label;
-use super::next::{Next, Stage};
-use super::questions::answer;
+use super::next::{NextStep, Stage};
+use super::questions::ask_or_parse;
 use crate::cli::administrator::log_memory::LogMemory;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::on_network;
@@ -38,19 +38,19 @@ const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
 
 /// A run that installs the machines itself.
 struct Installer<'r> {
-    run: &'r Run<'r>,
+    run: &'r SetupRun<'r>,
     hosting: Hosting,
     cluster: Cluster,
 }
 
-impl Run<'_> {
+impl SetupRun<'_> {
     /// The settings, unless the machines are installed by hand.
     pub(super) fn hosting(&self) -> Outcome<Option<Hosting>> {
         let options = &self.options.hosting;
-        let mut hosting = if self.folder.has(HOSTING) {
-            self.folder.read_toml(HOSTING)?
+        let mut hosting = if self.folder.has(HOSTING_FILE) {
+            self.folder.read_toml(HOSTING_FILE)?
         } else {
-            let Some(user) = self.first_user()? else {
+            let Some(user) = self.ask_ssh_user()? else {
                 return Ok(None);
             };
             let nodes = self.machines().take(self.answers.machines.len());
@@ -60,7 +60,7 @@ impl Run<'_> {
         Ok(Some(hosting))
     }
 
-    fn first_user(&self) -> Outcome<Option<String>> {
+    fn ask_ssh_user(&self) -> Outcome<Option<String>> {
         let options = &self.options.hosting;
         if options.recover.is_some() {
             let missing = || {
@@ -85,9 +85,9 @@ impl Run<'_> {
             return Ok(options.ssh_user.clone());
         }
         let question = "Your user on the machines, such as admin (leave empty to install by hand)";
-        answer(None, question, |typed| {
-            (!typed.is_empty())
-                .then(|| settings::user(typed))
+        ask_or_parse(None, question, |input| {
+            (!input.is_empty())
+                .then(|| settings::user(input))
                 .transpose()
         })
     }
@@ -97,16 +97,16 @@ impl Run<'_> {
         hosting: Hosting,
         cluster: Cluster,
         genesis: &merkle::Hash,
-    ) -> Outcome<Next> {
+    ) -> Outcome<NextStep> {
         self.folder
-            .once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
-        let system = system_authorities().ok_or_else(|| {
+            .run_once("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
+        let system_cas = system_authorities().ok_or_else(|| {
             Failure::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
         self.folder.write(
             TRUSTED_CA_FILE,
-            [files::read(&cluster.ca)?, files::read(system.as_ref())?].concat(),
+            [files::read(&cluster.ca)?, files::read(system_cas.as_ref())?].concat(),
         )?;
         let cluster = Cluster {
             ca: self.folder.path(TRUSTED_CA_FILE),
@@ -117,7 +117,7 @@ impl Run<'_> {
             hosting,
             cluster,
         };
-        installer.list_nodes()?;
+        installer.refresh_nodes()?;
         match (&installer.options().recover, &installer.options().new_node) {
             (Some(copy), _) => installer.recover(copy),
             (None, Some(host)) => installer.add_node(host),
@@ -132,7 +132,7 @@ impl<'r> Installer<'r> {
     }
 
     fn save(&self) -> Outcome<()> {
-        self.run.folder.write_toml(HOSTING, &self.hosting)
+        self.run.folder.write_toml(HOSTING_FILE, &self.hosting)
     }
 
     /// From then on one machine's fault does not keep setup from serving the others.
@@ -140,7 +140,7 @@ impl<'r> Installer<'r> {
         self.run.folder.is_done("headquarters")
     }
 
-    fn complete_machines(&mut self, full_fingerprint: &str) -> Outcome<Next> {
+    fn complete_machines(&mut self, full_fingerprint: &str) -> Outcome<NextStep> {
         let (run, output) = (self.run, self.run.output);
         if self.has_started() {
             self.follow_members()?;
@@ -177,7 +177,7 @@ impl<'r> Installer<'r> {
             .map(|it| format!("✗ {it}"))
             .collect();
         state.push(self.compare_log()?);
-        state.extend(run.print_reminders());
+        state.extend(run.secret_reminders());
         state.extend(readiness::verdict_lines(&list, &run.command()));
         let desks = match self.hosting.desk_networks.as_slice() {
             [] => {
@@ -197,7 +197,7 @@ impl<'r> Installer<'r> {
         let output = self.run.output;
         output.say("checking the machines");
         let pages = self.run.answers.page_hosts();
-        let pages = pages.iter().map(|host| Name::resolve(host)).collect();
+        let pages = pages.iter().map(|host| DnsName::resolve(host)).collect();
         let surveyor = Surveyor {
             hosting: &self.hosting,
             package,
@@ -241,7 +241,7 @@ impl<'r> Installer<'r> {
 
     /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
     fn mark_lost_nodes(&self, survey: &mut Survey) {
-        const REPLACE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
+        const REPLACE_ADVICE: &str = "replace the node, as /usr/share/doc/tally/recovery.md says";
         for server in survey.servers.iter_mut().filter(|it| it.is_needed) {
             let was_installed = server
                 .id
@@ -250,11 +250,11 @@ impl<'r> Installer<'r> {
             if was_installed && server.is_new() {
                 server
                     .faults
-                    .push(format!("its node's files are gone; {REPLACE}"));
+                    .push(format!("its node's files are gone; {REPLACE_ADVICE}"));
             } else if was_installed && server.access.is_none() {
                 server
                     .faults
-                    .push(format!("if it is lost for good, {REPLACE}"));
+                    .push(format!("if it is lost for good, {REPLACE_ADVICE}"));
             }
         }
     }
@@ -294,7 +294,7 @@ impl<'r> Installer<'r> {
         self.hosting.nodes.iter().map(host).collect()
     }
 
-    fn list_nodes(&mut self) -> Outcome<()> {
+    fn refresh_nodes(&mut self) -> Outcome<()> {
         let hosts = self.node_hosts()?;
         self.cluster.nodes = hosts.iter().map(|host| format!("{host}:443")).collect();
         self.hosting
@@ -324,19 +324,19 @@ impl<'r> Installer<'r> {
             .collect();
         voters.sort_by_key(|it| it.ordinal);
         let voters: Vec<String> = voters.iter().map(|it| it.name.clone()).collect();
-        let known = folder.list(MACHINES);
-        if voters == self.hosting.nodes || !voters.iter().all(|id| known.contains(id)) {
+        let known_ids = folder.list(MACHINES);
+        if voters == self.hosting.nodes || !voters.iter().all(|id| known_ids.contains(id)) {
             return Ok(());
         }
         self.cluster.fetch_bundle(self.run.output)?;
-        let before = std::mem::replace(&mut self.hosting.nodes, voters);
-        self.list_nodes()?;
+        let old_nodes = std::mem::replace(&mut self.hosting.nodes, voters);
+        self.refresh_nodes()?;
         self.save()?;
         self.run.output.say(&format!(
             "the nodes are now {}",
             self.hosting.nodes.join(", ")
         ));
-        before
+        old_nodes
             .iter()
             .filter(|id| !self.hosting.nodes.contains(id))
             .try_for_each(|id| self.retire(id))

@@ -4,7 +4,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs as _};
 
 /// A name with its addresses.
 #[derive(Debug, Clone)]
-pub(super) struct Name {
+pub(super) struct DnsName {
     pub(super) text: String,
     pub(super) ipv4: Vec<Ipv4Addr>,
     ipv6: Vec<Ipv6Addr>,
@@ -12,12 +12,12 @@ pub(super) struct Name {
 
 /// A node to which a name on the cards may lead.
 pub(super) struct PageServer<'s> {
-    pub(super) name: &'s Name,
+    pub(super) name: &'s DnsName,
     /// `None` if the machine does not answer.
     pub(super) ipv6_addresses: Option<&'s [Ipv6Addr]>,
 }
 
-impl Name {
+impl DnsName {
     pub(super) fn resolve(text: &str) -> Self {
         let resolved = (text, 0).to_socket_addrs().into_iter().flatten();
         Self::from_addresses(text, resolved.map(|it| it.ip()))
@@ -67,11 +67,8 @@ impl Name {
     }
 
     /// Phones and Let's Encrypt prefer IPv6, so each such address must be the machine's.
-    pub(super) fn ipv6_fault(&self, machine_addresses: &[Ipv6Addr]) -> Option<String> {
-        let foreign = self
-            .ipv6
-            .iter()
-            .find(|it| !machine_addresses.contains(it))?;
+    pub(super) fn ipv6_fault(&self, own_ipv6: &[Ipv6Addr]) -> Option<String> {
+        let foreign = self.ipv6.iter().find(|it| !own_ipv6.contains(it))?;
         Some(format!(
             "{} has the AAAA record {foreign}, which is not its machine's address; correct or delete it",
             self.text
@@ -80,11 +77,11 @@ impl Name {
 }
 
 /// The faults of the names on the cards, each with its cure.
-pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<String> {
-    let is_free = |it: &&PageServer<'_>| {
+pub(super) fn page_faults(pages: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
+    let is_unused = |it: &&PageServer<'_>| {
         it.ipv6_addresses.is_some() && !pages.iter().any(|page| page.same_machine(it.name))
     };
-    let mut free = servers.iter().filter(is_free);
+    let mut unused = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
     for (index, page) in pages.iter().enumerate() {
         let server = servers.iter().find(|it| page.same_machine(it.name));
@@ -99,12 +96,12 @@ pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<Str
                     host.text
                 )
             }
-            Some((_, Some(machine_addresses))) => {
-                faults.extend(page.ipv6_fault(machine_addresses));
+            Some((_, Some(own_ipv6))) => {
+                faults.extend(page.ipv6_fault(own_ipv6));
                 continue;
             }
         };
-        let target = free.next().map_or("ANOTHER-NODE", |it| &it.name.text);
+        let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
         faults.push(format!(
             "{name} {fault}; set this record in the DNS: {name} CNAME {target}",
             name = page.text
@@ -117,8 +114,8 @@ pub(super) fn page_faults(pages: &[Name], servers: &[PageServer<'_>]) -> Vec<Str
 mod tests {
     use super::*;
 
-    fn name(text: &str, addresses: &str) -> Name {
-        Name::from_addresses(
+    fn name(text: &str, addresses: &str) -> DnsName {
+        DnsName::from_addresses(
             text,
             addresses
                 .split_terminator(' ')
@@ -129,8 +126,8 @@ mod tests {
     #[test]
     fn page_faults_names_a_free_machine_that_answers() {
         let hosts = [1, 2, 3].map(|n| name(&format!("n{n}"), &format!("192.0.2.{n}")));
-        let machine_addresses = ["2001:db8::3".parse().unwrap()];
-        let addresses = [Some(&[][..]), None, Some(&machine_addresses[..])];
+        let own_ipv6 = ["2001:db8::3".parse().unwrap()];
+        let addresses = [Some(&[][..]), None, Some(&own_ipv6[..])];
         let servers: Vec<_> = hosts
             .iter()
             .zip(addresses)

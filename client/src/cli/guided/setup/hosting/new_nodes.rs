@@ -9,33 +9,33 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::machines::{LogKey, Machine};
 use crate::cli::guided::setup::manifest::plan;
-use crate::cli::guided::setup::next::{HERE, Next, Stage};
+use crate::cli::guided::setup::next::{HERE, NextStep, Stage};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, trust};
 
 /// The folders of the nodes that no longer take part.
-const RETIRED: &str = "retired";
+const RETIRED_FOLDER: &str = "retired";
 
 /// The unsigned version of a recovery.
-const RECOVERY: &str = "recovery";
+const RECOVERY_FOLDER: &str = "recovery";
 
 impl Installer<'_> {
-    pub(super) fn add_node(&mut self, host: &str) -> Outcome<Next> {
+    pub(super) fn add_node(&mut self, host: &str) -> Outcome<NextStep> {
         let folder = &self.run.folder;
         self.follow_members()?;
         self.cluster.fetch_bundle(self.run.output)?;
-        let first = self
+        let first_id = self
             .hosting
             .nodes
             .first()
             .map(String::as_str)
             .unwrap_or_default();
-        let log = LogKey::read(&folder.path(&format!("{MACHINES}/{first}/log.key")))?;
-        let (typed, authority) = self.run.machines_passphrase()?;
-        let machine = Machine::numbered(self.next_ordinal(), host);
+        let log_key = LogKey::read(&folder.path(&format!("{MACHINES}/{first_id}/log.key")))?;
+        let (input, ca) = self.run.machines_passphrase()?;
+        let machine = Machine::new_node(self.next_ordinal(), host);
         let line = self
             .run
-            .write_machine(&machine, &log, &authority, &passphrase(&typed)?)?;
+            .write_machine(&machine, &log_key, &ca, &parse_passphrase(&input)?)?;
         folder.write("machines.txt", self.current_lines()? + &line)?;
         self.run.pack_machine(&machine, self.cluster.fingerprint)?;
         let state = format!(
@@ -45,7 +45,7 @@ impl Installer<'_> {
         Ok(next_step(state, "Replace a lost node"))
     }
 
-    pub(super) fn recover(&mut self, copy: &Path) -> Outcome<Next> {
+    pub(super) fn recover(&mut self, copy: &Path) -> Outcome<NextStep> {
         let (run, folder) = (self.run, &self.run.folder);
         if let Ok(leader) = self.cluster.wait_for_view(|_| true)?.leader() {
             let what = format!(
@@ -56,28 +56,28 @@ impl Installer<'_> {
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",
             ));
         }
-        let (hosts, first) = (self.node_hosts()?, self.next_ordinal());
-        let origin = format!("{}/r{first}", run.answers.origin);
+        let (hosts, first_ordinal) = (self.node_hosts()?, self.next_ordinal());
+        let origin = format!("{}/r{first_ordinal}", run.answers.origin);
         let parsed =
             Origin::parse_election(&origin).or_fail(Exit::Usage, "the new log cannot be named")?;
-        let (typed, authority) = run.machines_passphrase()?;
-        let passphrase = passphrase(&typed)?;
-        let log = LogKey::new(&parsed, &passphrase)?;
-        let machines: Vec<Machine<'_>> = (first..)
+        let (input, ca) = run.machines_passphrase()?;
+        let passphrase = parse_passphrase(&input)?;
+        let log_key = LogKey::new(&parsed, &passphrase)?;
+        let machines: Vec<Machine<'_>> = (first_ordinal..)
             .zip(&hosts)
-            .map(|(ordinal, host)| Machine::numbered(ordinal, host))
+            .map(|(ordinal, host)| Machine::new_node(ordinal, host))
             .collect();
-        folder.remove(RECOVERY)?;
+        folder.remove(RECOVERY_FOLDER)?;
         let mut step = Step::new("recover manifest")
             .option("--from", copy)
             .option("--origin", &origin)
             .option("--fingerprint", self.cluster.fingerprint.to_string())
-            .option("--out", folder.path(RECOVERY));
+            .option("--out", folder.path(RECOVERY_FOLDER));
         let mut lines = String::new();
         for machine in &machines {
             let (file, line) = (
                 format!("{MACHINES}/{}/line", machine.id),
-                run.write_machine(machine, &log, &authority, &passphrase)?,
+                run.write_machine(machine, &log_key, &ca, &passphrase)?,
             );
             folder.write(&file, &line)?;
             step = step.option("--line", folder.path(&file));
@@ -98,7 +98,7 @@ impl Installer<'_> {
         let state = format!(
             "The new nodes {} have their keys. {} has the version that names them, which is not signed yet.",
             self.hosting.nodes.join(", "),
-            folder.quoted(RECOVERY)
+            folder.quoted(RECOVERY_FOLDER)
         );
         Ok(next_step(state, "Go on from a backup"))
     }
@@ -116,8 +116,8 @@ impl Installer<'_> {
                 it.ordinal, it.id, it.log, it.cosigner
             )
         });
-        let before = folder.read("machines.txt")?;
-        let witnesses = before
+        let old_lines = folder.read("machines.txt")?;
+        let witnesses = old_lines
             .lines()
             .filter(|it| it.starts_with("witness "))
             .map(str::to_owned);
@@ -127,17 +127,17 @@ impl Installer<'_> {
     /// Moves a node's folder aside, so that it is not installed again.
     pub(super) fn retire(&self, id: &str) -> Outcome<()> {
         let folder = &self.run.folder;
-        Folder::at(folder.path(RETIRED)).create()?;
+        Folder::at(folder.path(RETIRED_FOLDER)).create()?;
         std::fs::rename(
             folder.path(MACHINES).join(id),
-            folder.path(RETIRED).join(id),
+            folder.path(RETIRED_FOLDER).join(id),
         )
         .or_unwritable(folder.root())
     }
 
     /// An ordinal is never used twice.
     fn next_ordinal(&self) -> u64 {
-        let ids = [MACHINES, RETIRED]
+        let ids = [MACHINES, RETIRED_FOLDER]
             .map(|name| self.run.folder.list(name))
             .concat();
         let ordinals = ids
@@ -147,13 +147,13 @@ impl Installer<'_> {
     }
 }
 
-fn passphrase(typed: &str) -> Outcome<keyfile::Passphrase> {
-    keyfile::Passphrase::parse(typed)
+fn parse_passphrase(input: &str) -> Outcome<keyfile::Passphrase> {
+    keyfile::Passphrase::parse(input)
         .or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 
-fn next_step(state: String, section: &str) -> Next {
-    Next {
+fn next_step(state: String, section: &str) -> NextStep {
+    NextStep {
         state: vec![state],
         stage: Stage::Signatures,
         who: "two key holders".to_owned(),

@@ -7,24 +7,24 @@ use headquarters::readiness::{Check, Readiness, State, Topic, Verdict};
 use receipt::leaf::Role;
 
 use super::Installer;
-use super::settings::NTFY;
+use super::settings::NTFY_URL;
 use super::ssh::Ssh;
 use super::survey::Survey;
 use crate::cli::administrator::doctor::{checklist, with_doc_paths};
-use crate::cli::guided::setup::questions::{answer, opening};
+use crate::cli::guided::setup::questions::{ask_or_parse, opening};
 use crate::cli::guided::step::Step;
 use crate::cli::on_network;
 use crate::cli::shared::{Outcome, warn};
 
 /// The canary needs two reports, a minute apart.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
-const PAUSE: Duration = Duration::from_secs(5);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The freeze is offered from this long before the night.
-const EVE_SECONDS: u64 = 48 * 3_600;
+const FREEZE_LEAD_SECONDS: u64 = 48 * 3_600;
 
 /// Prints the name of the newest backup and its bytes, or nothing if there is none yet.
-const NEWEST_BACKUP: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.tar 2>/dev/null | tail --lines 1)
+const BACKUP_SCRIPT: &str = r#"cd /var/lib/tally-backups && name=$(ls tally-*.tar 2>/dev/null | tail --lines 1)
 if [ -n "$name" ]; then echo "$name" && cat "$name"; fi"#;
 
 /// A machine that sends alerts.
@@ -93,15 +93,15 @@ impl Installer<'_> {
         if self.hosting.desk_networks.is_empty() {
             return Ok(self.doctor());
         }
-        let signed =
+        let signed_step =
             self.run
                 .with_signers(self.doctor(), Role::Admin, 1, "to read the nodes' checks")?;
-        Ok(signed.unwrap_or_else(|| self.doctor()))
+        Ok(signed_step.unwrap_or_else(|| self.doctor()))
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
     fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
-        let Some((first, others)) = watchers.split_first() else {
+        let Some((first_watcher, other_watchers)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
         let with_code = |step: Step| {
@@ -109,8 +109,8 @@ impl Installer<'_> {
             let codes = self.hosting.alert_codes.iter().filter(|_| has_tunnel);
             step.options("--alert-code", codes.map(u32::to_string))
         };
-        let mut list = self.run_doctor(with_code(first.add_tunnels(doctor)))?;
-        for watcher in others {
+        let mut list = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
+        for watcher in other_watchers {
             let checks = self
                 .run_doctor(with_code(watcher.add_tunnels(self.doctor())))?
                 .checks
@@ -148,14 +148,14 @@ impl Installer<'_> {
             self.run.output.say("waiting for the first test reports, backups and alerts; this takes up to 3 minutes");
         }
         while is_starting(&list) && started_at.elapsed() < STARTUP_TIMEOUT {
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(POLL_INTERVAL);
             list = self.checklist(watchers, self.doctor())?;
         }
         Ok(list)
     }
 
     pub(super) fn alerts_target(&self) -> String {
-        match self.hosting.alerts.strip_prefix(NTFY) {
+        match self.hosting.alerts.strip_prefix(NTFY_URL) {
             Some(topic) => {
                 format!("Alerts go to the secret topic {topic}; subscribe to it in the app ntfy")
             }
@@ -191,12 +191,12 @@ impl Installer<'_> {
             "The code in the test alert from {}, six digits (leave empty if none came)",
             watcher.title
         );
-        let parse = |typed: &str| {
-            let digits = typed.replace([' ', '.'], "");
+        let parse = |input: &str| {
+            let digits = input.replace([' ', '.'], "");
             let code = (!digits.is_empty()).then(|| digits.parse()).transpose();
             code.map_err(|_| "write only the six digits".to_owned())
         };
-        while let Some(code) = answer(None, &question, parse)? {
+        while let Some(code) = ask_or_parse(None, &question, parse)? {
             self.hosting.alert_codes.insert(code);
             self.save()?;
             let list = self.checklist(std::slice::from_ref(watcher), self.doctor())?;
@@ -212,8 +212,8 @@ impl Installer<'_> {
     fn offer_freeze(&self) -> Outcome<()> {
         let (run, now) = (self.run, SystemClock::start().unix().get());
         let question = "Freeze the build, so that no update changes the nodes before the night?";
-        let is_eve = opening(&run.answers)?.0.get().saturating_sub(now) <= EVE_SECONDS;
-        if !is_eve || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
+        let is_due = opening(&run.answers)?.0.get().saturating_sub(now) <= FREEZE_LEAD_SECONDS;
+        if !is_due || !(run.options.list.yes || run.output.ask_with_default(question, true)?) {
             return Ok(());
         }
         let step = run.with_signers(
@@ -227,7 +227,7 @@ impl Installer<'_> {
 
     /// The checklist names a machine that has no backup yet.
     fn fetch_backup(&self, watcher: &Watcher<'_>) -> Outcome<()> {
-        let answer = watcher.ssh.run(NEWEST_BACKUP).unwrap_or_else(|error| {
+        let answer = watcher.ssh.run(BACKUP_SCRIPT).unwrap_or_else(|error| {
             let title = watcher.title;
             warn(&format!(
                 "the backup of {title} was not copied to this computer: {error}"
@@ -261,8 +261,8 @@ pub(super) fn verdict_lines(list: &Readiness, command: &str) -> Vec<String> {
     } else {
         "NOT READY"
     };
-    let (proven, all) = (list.count(State::Proven), list.checks.len());
-    let mut lines = vec![format!("{verdict}: {proven} of {all} items are proven.")];
+    let (proven, total) = (list.count(State::Proven), list.checks.len());
+    let mut lines = vec![format!("{verdict}: {proven} of {total} items are proven.")];
     let program = std::env::current_exe().unwrap_or_default();
     let manual = with_doc_paths("docs/monitoring.md", &program);
     for check in list.checks.iter().filter(|it| it.state != State::Proven) {

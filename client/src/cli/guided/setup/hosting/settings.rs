@@ -12,16 +12,16 @@ use crate::cli::administrator::node::install::{host, network};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{Exit, Failure, OrFail, Outcome, files};
 
-pub(in crate::cli::guided::setup) const HOSTING: &str = "hosting.toml";
+pub(in crate::cli::guided::setup) const HOSTING_FILE: &str = "hosting.toml";
 
 /// The copy of the Debian package in the election's folder.
 pub(super) const PACKAGE: &str = "tally.deb";
 
 /// The service that gets the alerts by default. It needs no account.
-pub(super) const NTFY: &str = "https://ntfy.sh/";
+pub(super) const NTFY_URL: &str = "https://ntfy.sh/";
 
 /// So many machines send alerts, so that the death of one of them is reported too.
-const WATCHERS: usize = 2;
+const WATCHER_COUNT: usize = 2;
 
 #[derive(Debug, Args)]
 pub(in crate::cli::guided::setup) struct HostingOptions {
@@ -32,7 +32,7 @@ pub(in crate::cli::guided::setup) struct HostingOptions {
     #[arg(long, value_name = "FILE")]
     pub(super) package: Option<PathBuf>,
     /// The webhook that gets the alerts [default: a new, secret topic at ntfy.sh].
-    #[arg(long, value_name = "URL", value_parser = webhook)]
+    #[arg(long, value_name = "URL", value_parser = parse_webhook)]
     alerts: Option<String>,
     /// The code of a test alert, as the person on call has read it. Repeat it for each machine that sends alerts.
     #[arg(long = "alert-code", value_name = "CODE")]
@@ -77,7 +77,7 @@ impl Hosting {
         topic.truncate(16);
         Self {
             ssh_user,
-            alerts: format!("{NTFY}tally-{topic}"),
+            alerts: format!("{NTFY_URL}tally-{topic}"),
             nodes,
             ..Self::default()
         }
@@ -123,7 +123,7 @@ impl Hosting {
         self.watchers
             .retain(|it| node_hosts.contains(&it.as_str()) || monitor == Some(it));
         for host in node_hosts.iter().rev() {
-            if self.watchers.len() < WATCHERS && !self.watchers.iter().any(|it| it == host) {
+            if self.watchers.len() < WATCHER_COUNT && !self.watchers.iter().any(|it| it == host) {
                 self.watchers.push((*host).to_owned());
             }
         }
@@ -158,7 +158,7 @@ impl Package {
     }
 
     fn read(file: &Path) -> Outcome<Self> {
-        let failed = format!("`{}` is not Tally's Debian package", file.display());
+        let message = format!("`{}` is not Tally's Debian package", file.display());
         let result = Command::new("dpkg-deb")
             .args([
                 "--showformat=${Package} ${Version} ${Architecture}",
@@ -179,7 +179,7 @@ impl Package {
                 version: version.to_owned(),
                 processor: processor.to_owned(),
             }),
-            _ => Err(Failure::new(Exit::Usage, failed)
+            _ => Err(Failure::new(Exit::Usage, message)
                 .why_each(String::from_utf8_lossy(&result.stderr).lines())),
         }
     }
@@ -193,7 +193,7 @@ pub(super) fn user(text: &str) -> Result<String, String> {
         .ok_or_else(|| "write only the user's name, such as admin".to_owned())
 }
 
-fn webhook(text: &str) -> Result<String, String> {
+fn parse_webhook(text: &str) -> Result<String, String> {
     let address = reqwest::Url::parse(text)
         .ok()
         .filter(|it| matches!(it.scheme(), "http" | "https"));

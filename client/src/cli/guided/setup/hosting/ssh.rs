@@ -50,7 +50,7 @@ impl Ssh {
 
     /// Runs lines of bash, and returns what they print.
     pub(super) fn run(&self, script: &str) -> Result<Vec<u8>, SshError> {
-        finish(self.start(script)?)
+        wait_for(self.start(script)?)
     }
 
     /// Copies the files to the machine, and runs `prepare-machine` with them.
@@ -64,7 +64,7 @@ impl Ssh {
             // If the script has ended early, its exit code and its message say why.
             let _ = sent.and_then(|()| writeln!(input, "end"));
         }
-        finish(child).map(drop)
+        wait_for(child).map(drop)
     }
 
     /// Starts `inspect.sh`, and returns the text of the machine's facts.
@@ -85,7 +85,7 @@ impl Ssh {
                 line => facts.extend([line, "\n"]),
             }
         }
-        finish(child)?;
+        wait_for(child)?;
         Err(SshError::Command("it has printed no facts".to_owned()))
     }
 
@@ -95,7 +95,7 @@ impl Ssh {
         self.run("true")?;
         let local = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?.local_addr()?;
         let ports = format!("{local}:127.0.0.1:{port}");
-        finish(self.command(&["-O", "forward", "-L", &ports]).spawn()?)?;
+        wait_for(self.command(&["-O", "forward", "-L", &ports]).spawn()?)?;
         Ok(local)
     }
 
@@ -166,7 +166,7 @@ impl Drop for Prober {
     }
 }
 
-fn finish(child: Child) -> Result<Vec<u8>, SshError> {
+fn wait_for(child: Child) -> Result<Vec<u8>, SshError> {
     let process::Output {
         status,
         stdout,

@@ -6,7 +6,7 @@ use std::time::Duration;
 use client_core::clock::{Clock as _, SystemClock};
 
 use super::facts::{Expected, MachineFacts};
-use super::names::{Name, PageServer, page_faults};
+use super::names::{DnsName, PageServer, page_faults};
 use super::settings::{Hosting, Package};
 use super::ssh::{Prober, Ssh, SshError};
 use crate::cli::administrator::node::settings::SLOWEST_ROUND_TRIP_MS;
@@ -21,7 +21,7 @@ const PRIVATE_PORTS: [u16; 2] = [7101, 7102];
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A round trip is the shortest of so many, because a busy machine adds its own delay.
-const TRIES: usize = 5;
+const PING_COUNT: usize = 5;
 
 /// A machine of the cluster.
 pub(super) struct Server {
@@ -29,7 +29,7 @@ pub(super) struct Server {
     pub(super) id: Option<String>,
     /// False for a spare, and for a new node that does not vote yet.
     pub(super) is_needed: bool,
-    pub(super) name: Name,
+    pub(super) name: DnsName,
     /// `None` until it has answered.
     pub(super) access: Option<(Ssh, MachineFacts)>,
     pub(super) faults: Vec<String>,
@@ -37,7 +37,7 @@ pub(super) struct Server {
 
 impl Server {
     pub(super) fn new(id: Option<String>, host: &str, is_needed: bool) -> Self {
-        let name = Name::resolve(host);
+        let name = DnsName::resolve(host);
         Self {
             id,
             is_needed,
@@ -74,7 +74,7 @@ impl Server {
 /// All machines and the names on the cards.
 pub(super) struct Survey {
     pub(super) servers: Vec<Server>,
-    pub(super) pages: Vec<Name>,
+    pub(super) pages: Vec<DnsName>,
     /// The slowest between two machines, as far as one of them is bare.
     pub(super) round_trip_ms: u64,
 }
@@ -88,9 +88,9 @@ pub(super) struct Surveyor<'s> {
 }
 
 impl Surveyor<'_> {
-    pub(super) fn survey(&self, mut servers: Vec<Server>, pages: Vec<Name>) -> Survey {
+    pub(super) fn survey(&self, mut servers: Vec<Server>, pages: Vec<DnsName>) -> Survey {
         let mut probers: Vec<Option<Prober>> = Vec::new();
-        let mut names: Vec<Name> = Vec::new();
+        let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
             let duplicate = names.iter().find(|it| it.same_machine(&server.name));
             let duplicate = duplicate.map(|it| {
@@ -114,12 +114,12 @@ impl Surveyor<'_> {
         let mut round_trip_ms = 0;
         for (index, server) in servers.iter_mut().enumerate() {
             check_public_ports(server);
-            let others = probers
+            let other_probers = probers
                 .iter_mut()
                 .zip(&names)
                 .enumerate()
                 .filter(|(other, _)| *other != index);
-            for (_, (prober, source)) in others {
+            for (_, (prober, source)) in other_probers {
                 let measured = prober
                     .as_mut()
                     .and_then(|it| check_private_ports(server, it, source));
@@ -207,7 +207,7 @@ fn login_fault(error: &SshError, user: &str, host: &str) -> String {
 }
 
 /// The ports among these on which `inspect.sh` listens.
-fn listening(server: &Server, ports: [u16; 2]) -> Vec<u16> {
+fn probed_ports(server: &Server, ports: [u16; 2]) -> Vec<u16> {
     let listens = |port: &u16| {
         server
             .facts()
@@ -220,7 +220,7 @@ fn check_public_ports(server: &mut Server) {
     let (Some(address), true) = (server.name.address(), server.id.is_some()) else {
         return;
     };
-    for port in listening(server, PUBLIC_PORTS) {
+    for port in probed_ports(server, PUBLIC_PORTS) {
         if TcpStream::connect_timeout(&SocketAddr::from((address, port)), CONNECT_TIMEOUT).is_err()
         {
             server.faults.push(format!(
@@ -231,16 +231,16 @@ fn check_public_ports(server: &mut Server) {
 }
 
 /// Returns the round trip in milliseconds, if a port is open.
-fn check_private_ports(server: &mut Server, prober: &mut Prober, source: &Name) -> Option<u64> {
+fn check_private_ports(server: &mut Server, prober: &mut Prober, source: &DnsName) -> Option<u64> {
     let (address, source) = (
         server.name.address().filter(|_| server.id.is_some())?,
         &source.text,
     );
     let mut times = Vec::new();
-    for port in listening(server, PRIVATE_PORTS) {
-        let before = times.len();
-        times.extend((0..TRIES).map_while(|_| prober.round_trip(address, port)));
-        if times.len() == before {
+    for port in probed_ports(server, PRIVATE_PORTS) {
+        let old_len = times.len();
+        times.extend((0..PING_COUNT).map_while(|_| prober.round_trip(address, port)));
+        if times.len() == old_len {
             server.faults.push(format!(
                 "port {port} is closed to {source}; open it in your provider's firewall"
             ));
